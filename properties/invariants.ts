@@ -1,5 +1,5 @@
 /**
- * The four promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/machine, which
+ * The four promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/server, which
  * real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights, servers that behave as Apache's) and the
  * schedule (writes, crashes, power losses, pauses, one-way cuts, stops, hand-overs, lost files, restores, changes of members).
  *

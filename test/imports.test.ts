@@ -1,7 +1,7 @@
 /** The imports of the repository, also those of types, follow the tables of docs/architecture.md, and form no cycle across folders. */
 import { readdirSync, readFileSync } from "node:fs"
 import { posix } from "node:path"
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 
 const root = new URL("..", import.meta.url)
 const read = (file: string): string => readFileSync(new URL(file, root), "utf8")
@@ -60,12 +60,59 @@ it("each folder of src has a row", () => {
 })
 
 it("each folder imports only what its row allows", () => {
-  expect(files.get("src/server/server.ts")).toContain("src/protocol/machine/server.ts")
+  expect(files.get("src/server/server.ts")).toContain("src/protocol/server/server.ts")
   expect(forbiddenIn(files)).toEqual([])
 })
 
 it("no cycle of imports crosses a folder", () => {
   expect(cyclicIn(files, folderOf)).toEqual([])
+})
+
+describe("the protocol", () => {
+  const protocol: Graph = new Map([...files].filter(([file]) => isIn(file, "src/protocol")))
+  const extensionOf = (file: string) => /^src\/protocol\/extensions\/([\w-]+)\//.exec(file)?.[1]
+  const names = [...new Set([...protocol.keys()].flatMap((file) => extensionOf(file) ?? []))]
+
+  it("has no cycle of imports, not even of types", () => {
+    expect(cyclicIn(protocol, (file) => file)).toEqual([])
+  })
+
+  it("has no word of an extension in ZooKeeper's part", () => {
+    const words =
+      /extension|heartbeat|repair|filler|\bfills\b|intact|identity|ensembleId|\borigin\b|bootstrap|founding|\bleases?\b|confirmation|wantsTxns|hand-?over|\btrial|draining|absta?in|abstention|\bstall|pacing/gi
+    const found = (folder: string) =>
+      filesIn(folder).flatMap(
+        (file) =>
+          read(file)
+            .match(words)
+            ?.map((word) => `${file}: ${word}`) ?? [],
+      )
+    expect(found("src/protocol/zookeeper")).toEqual([])
+    expect(found("src/protocol/server")).not.toEqual([])
+  })
+
+  it("has no import between two extensions, also not through their shared files", () => {
+    expect(names).toContain("repair")
+    for (const file of filesIn("src/protocol/extensions"))
+      expect(
+        importsOf(file).filter((target) => (extensionOf(target) ?? extensionOf(file)) !== extensionOf(file)),
+        file,
+      ).toEqual([])
+  })
+
+  it.each(names)("has the extension %s, whose header says if it can reach packets and disk", (name) => {
+    const folder = `src/protocol/extensions/${name}`
+    const [header = ""] = read(`${folder}/${name}.ts`).split("*/")
+    expect(header).toMatch(/\* Apache's [^]*This extension (?:guards data|concerns only time)\.[^]*\bmodule\b/)
+    if (header.includes("guards data")) return
+    // Without these imports and types, the commands of `TimingStep` are its only effects.
+    expect(
+      filesIn(folder)
+        .flatMap(importsOf)
+        .filter((target) => /\/peer\/(?!state|roles)/.test(target)),
+    ).toEqual([])
+    expect(filesIn(folder).map(read).join("")).not.toMatch(/SafetyStep|\bChanges</)
+  })
 })
 
 it("the folders of the server do not depend on each other in a circle", () => {

@@ -54,7 +54,7 @@ describe("references to the specification", () => {
     expect(named.filter(({ name }) => !known.has(name))).toEqual([])
   })
 
-  it.each(["src/protocol/zookeeper/election/rules.ts", "src/protocol/zookeeper/zab/rules.ts", "src/protocol/machine/rules.ts"])(
+  it.each(["src/protocol/zookeeper/election/rules.ts", "src/protocol/zookeeper/zab/rules.ts", "src/protocol/zookeeper/peer/rules.ts"])(
     "explain every decision in %s",
     (file) => {
       const [, rules = ""] = /^export type Rules = \{\n(.*?)^\}/ms.exec(read(file)) ?? []

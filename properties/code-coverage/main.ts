@@ -11,7 +11,17 @@ import { notSimulated } from "./not-simulated.ts"
 import type { Counted, CoverageThread, Reach } from "./thread.ts"
 
 const root = new URL("../../", import.meta.url)
-const folders = ["src/client", "src/server", "src/platform", "src/protocol/machine", "src/store/service", "src/store/storage"]
+const folders = [
+  "src/client",
+  "src/server",
+  "src/platform",
+  "src/protocol/zookeeper/peer",
+  "src/protocol/zookeeper/reconfiguration",
+  "src/protocol/extensions",
+  "src/protocol/server",
+  "src/store/service",
+  "src/store/storage",
+]
 
 /** The paths of all modules in the folders. */
 export const coveredModules = (): readonly string[] =>

@@ -35,11 +35,11 @@ store/service/session-tracker.ts
 -(nowMs + timeoutMs)
 +(nowMs + timeoutMs / 4)`,
   QuorumDraws: mutant("a leader draws the id of its ensemble while a voter is absent")`
-protocol/machine/identity.ts
+protocol/extensions/identity/origins.ts
 -hasVoters && hasOthers ? newId : noId
 +newId`,
   LearnerDrawsId: mutant("a learner stores an id of its own instead of the leader's")`
-protocol/machine/identity-steps.ts
+protocol/extensions/identity/identity.ts
 -store(step, { id })
 +store(step, { id: step.state.identity.newId })`,
 }

@@ -9,7 +9,7 @@
  * - RejoinersCount, SnapKeepsLogTail and EpochBeforeHistory need a rare succession of leaders. The campaign `zab` reaches it sooner, because it lets any
  *   server lead whose history is the newest in some quorum.
  */
-import { type RepairRules, repairRules } from "../../src/protocol/machine/repair.ts"
+import { type RepairRules, repairRules } from "../../src/protocol/extensions/repair/state.ts"
 import { isEstablished } from "../../src/protocol/zookeeper/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../protocol/elections/world/quorum-peer.ts"
 import type { Rules } from "../protocol/machine/world.ts"

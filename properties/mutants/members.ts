@@ -5,44 +5,44 @@ const withChanges = { conditions: ["changes"] } as const
 
 export const membersMutants: SourceMutants = {
   AnyChange: mutant("a change may replace any number of participants at once, so old and new quorums may share no server")`
-protocol/machine/reconfiguration-plan.ts
+protocol/zookeeper/reconfiguration/plan.ts
 -if (!quorumsMeet(before, after)) return "disjoint quorums"`,
   ChangesOverlap: mutant("a change may be proposed before the previous change is committed")`
-protocol/machine/reconfiguration-plan.ts
+protocol/zookeeper/reconfiguration/plan.ts
 -arrayOf(pending).some(changesMembers) ||
 +false ||`,
   CommittedOnly: mutant("a server uses the last configuration that it knows to be committed, and not the last one in its log")`
-protocol/machine/membership.ts
+protocol/zookeeper/reconfiguration/membership.ts
 -last: newest(inFiles, inLog),
 +last: inFiles,
-protocol/machine/membership.ts
+protocol/zookeeper/reconfiguration/membership.ts
 -: { ...members, appended: input.configuration, last: input.configuration }
 +: { ...members, appended: input.configuration }
-protocol/machine/membership.ts
+protocol/zookeeper/reconfiguration/membership.ts
 -  return role === own.role ? members : { ...members, own: { ...own, role } }
 +  return { ...members, last: newest(members.last, committedConfiguration(members)), own: { ...own, role } }`,
   LeadsByHearsay: mutant("a server adopts the configuration of a server that leads or follows, and may lead with it")`
-protocol/machine/membership.ts
+protocol/zookeeper/reconfiguration/membership.ts
 -if (state === "LOOKING" && orderOf(configuration) <= orderOf(last)) return members
 +if (state !== "LOOKING") return { ...members, last: configuration }
 +      if (orderOf(configuration) <= orderOf(last)) return members`,
   ForgetsAsked: mutant("at the end of a truncation, a server forgets the configuration that it has appended since the truncation began")`
-protocol/machine/membership.ts
+protocol/zookeeper/reconfiguration/membership.ts
 -last: members.appended ?? newest(members.inFiles, input.configuration)
 +last: newest(members.inFiles, input.configuration)`,
   EchoesNotRecounted: mutant("a leader does not count the echoes of its confirmation again when the members change", withChanges)`
-protocol/machine/server.ts
--add(step, Confirmation.recounted(step.state))
+protocol/server/order.ts
+-Leases.recount(step)
 +void step`,
   DoubtsWithOldMembers: mutant(
     "a follower gives up a silent leader only with a quorum of the members that its role began with",
     withChanges,
   )`
-protocol/machine/steps.ts
+protocol/zookeeper/peer/steps.ts
 -next?.ensemble.positions.has(zab.leader) === true
 +false`,
   NewMembersNotGreeted: mutant("servers announce no heartbeats to a member that joins during their role", withChanges)`
-protocol/machine/server.ts
--Heartbeats.greetNewPartners(step, state)
+protocol/server/order.ts
+-Heartbeats.greetNewPartners(step, before)
 +void step`,
 }

@@ -91,7 +91,7 @@ server/quorum-port/channel.ts
 -if (signs === before && silence !== undefined) end("silent", why())
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended", withoutHeartbeats())`
-protocol/machine/server.ts
+protocol/zookeeper/peer/peer.ts
 -!input.isReplaced && !leaving ? learnerLost(step, input.other)
 +!input.isReplaced && !leaving ? undefined`,
   OldConnectionRemovesNew: mutant("the end of a learner's old connection removes its new one")`
@@ -107,14 +107,14 @@ server/incoming.ts
 -    })
 +    })`,
   ServesWithoutLeader: mutant("a follower that has lost its leader continues to serve")`
-protocol/machine/steps.ts
+protocol/zookeeper/peer/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.zab.role === "LEADING") step.outputs.push`,
   LeavesOnce: mutant("a server notices only the first loss of a leader")`
-protocol/machine/steps.ts
--"FOLLOWING" || Roles.hasEnded(step.state)) return
-+"FOLLOWING" || Roles.awaitsDisk(step.state) || end.pauseMs !== 0) return
-protocol/machine/timer-steps.ts
+protocol/zookeeper/peer/steps.ts
+-"LOOKING" || Roles.hasEnded(step.state)) return
++"LOOKING" || Roles.awaitsDisk(step.state) || (zab.role === "FOLLOWING" && end.pauseMs !== 0)) return
+protocol/zookeeper/peer/timers.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
@@ -135,15 +135,15 @@ protocol/zookeeper/zab/leader.ts
 -      )
 +      return violation(state, from, "ACK of a proposal before the ACK of NEWLEADER")`,
   EpochNeverEnds: mutant("a leader continues its epoch after the last transaction counter")`
-protocol/machine/packet-steps.ts
--  resign(step, \`epoch \${zab.epoch} has no zxid left\`)
+protocol/zookeeper/peer/ports.ts
+-  endRole(step, "NoZxidLeft", \`epoch \${zab.epoch} has no zxid left\`)
 +`,
   SignedLastZxid: mutant("the last zxid of the tree is compared as a signed number")`
 store/tree/apply.ts
 -zxidLow >>> 0 > tree.zxidLow >>> 0)) {
 +zxidLow > tree.zxidLow)) {`,
   ReadOnlyTimerKept: mutant("a server becomes read-only although it has found a leader in time")`
-protocol/machine/timer-steps.ts
+protocol/zookeeper/peer/timers.ts
 -      if (election.state !== "LOOKING") return
 +      void election`,
   ConnectionLimitExceeded: mutant("a server accepts one connection more than maxClientCnxns allows")`
@@ -182,10 +182,10 @@ server/client-port/write-buffer.ts
 +    if (count > largeBytes) return null
 +    flush()`,
   StandaloneForgotten: mutant("a new server waits for a standalone server only as long as that server answers")`
-protocol/machine/voting.ts
--awaitStandalone(now) ?? {
-+{
-protocol/machine/voting.ts
+protocol/extensions/bootstrap/bootstrap.ts
+-if (!awaitsStandalone(step)) askUnheard
++askUnheard
+protocol/extensions/bootstrap/bootstrap.ts
 -newer: { ...state.founding.newer, ...zxids }
 +newer: zxids`,
   StandaloneAnswersEarly: mutant("a standalone server answers all waiting writes as soon as the first ones are durable")`
@@ -201,11 +201,11 @@ server/tls/renewal.ts
 -      listeners.push(listener)
 +      if (listeners.length < 2) listeners.push(listener)`,
   ResignsForAnyLearner: mutant("a leader resigns when it loses a learner, although it still has a quorum")`
-protocol/machine/resignation.ts
+protocol/zookeeper/peer/roles.ts
 -lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))
 +leader.phase === "BROADCAST" ? !isRegular || lacksQuorum(leader) : lacksQuorum(leader) && isRegular && lackedQuorum`,
   StableRoleEnds: mutant("the timer after which a follower's role counts as stable ends this role")`
-protocol/machine/timer-steps.ts
+protocol/zookeeper/peer/timers.ts
 -update(step, { end: { ...end, pauseMs: 0 } })
 +(update(step, { end: { ...end, pauseMs: 0 } }), leaveWhenDiskIsIdle(step))`,
   CompactionCutsData: mutant("the compaction of the tree's memory moves the path of a node without its data", { conditions: ["amounts"] })`
@@ -235,10 +235,10 @@ server/disk/disk-space.ts
 -() => void look(), lookEveryMs
 +() => undefined, lookEveryMs`,
   ServesUntilDiskIsIdle: mutant("a server whose role has ended serves clients until its disk has finished", { conditions: ["hangs"] })`
-protocol/machine/steps.ts
+protocol/zookeeper/peer/steps.ts
 -if (isEstablished(step.state.zab)) step.outputs.push
 +if (isEstablished(step.state.zab) && step.state.unfinishedTasks === 0) step.outputs.push
-protocol/machine/steps.ts
+protocol/zookeeper/peer/steps.ts
 -  step.outputs.push({ _tag: "Disconnect", wasEstablished: isEstablished(before) })
 +  step.outputs.push({ _tag: "StopServing" }, { _tag: "Disconnect", wasEstablished: isEstablished(before) })`,
   WriteBlocks: mutant("the main thread writes to the log", { conditions: ["hangs"] })`
@@ -246,9 +246,9 @@ server/disk/file-steps.ts
 -written += await writeAt(files, handle, bytes, written, left, offset + written)
 +written += files.fs.writeSync(handle.fd, bytes, written, left, offset + written)`,
   StopAwaitsFrozen: mutant("a stopped leader waits for a follower that makes no progress", { conditions: ["outages"] })`
-protocol/machine/stalls.ts
--stall !== undefined && stall.ms >= limitMs
-+stall !== undefined && limitMs < 0`,
+protocol/extensions/hand-over/hand-over.ts
+-view.stalledMs(awaited) >= limitMs
++limitMs < 0`,
   PingsOvertake: mutant("a learner answers pings while a write of the client is stuck", withoutHeartbeats())`
 store/service/requests.ts
 -if (isIdle(connection) || ordersTransactions(context)) return answerPing
@@ -258,15 +258,15 @@ store/service/leaving.ts
 -silentMs <= settings.tickTimeMs
 +true`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
-protocol/machine/timer-steps.ts
--step.outputs.push({ _tag: "DropFollower", follower, why })
-+void [follower, why]`,
+protocol/extensions/stalls/stalls.ts
+-step.emit({ _tag: "DropFollower", follower: Number(id), why })
++void [id, why]`,
   NeverAbstains: mutant("a server that reaches only one other of five wins every election", withoutHeartbeats("outages", "five"))`
-protocol/machine/abstention.ts
+protocol/extensions/quick-election/abstention.ts
 -=> 1.5 * initLimitMs
 +=> 0 * initLimitMs`,
   StaysWithoutCommits: mutant("a leader that commits nothing stays as long as a quorum is connected", { conditions: ["outages"] })`
-protocol/machine/resignation.ts
+protocol/extensions/stalls/stalls.ts
 -if (stalls.commits.ms > syncLimitMs) return
 +if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
@@ -274,8 +274,8 @@ store/service/own-requests.ts
 -  finish(context, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
-protocol/machine/packet-steps.ts
--if (why !== undefined) step.outputs.push({ _tag: "Repair", task: { _tag: "SaveTree", why } })
+protocol/extensions/repair/learner.ts
+-if (why !== undefined) step.emit({ _tag: "Repair", task: { _tag: "SaveTree", why } })
 +void why`,
   ForgetsAddresses: mutant("a server cannot connect to its next leader without the name service", withNames)`
 server/known-hosts.ts
@@ -287,42 +287,42 @@ server/known-hosts.ts
 +if (known.has(key)) return known.get(key)
 +known.set(key, found)`,
   HandsOverUntried: mutant("a leader hands over to a server at which the others cannot log in", { conditions: ["successors"] })`
-protocol/machine/hand-over.ts
--const awaited = untried(step.state)
+protocol/extensions/hand-over/trial.ts
+-const awaited = untried(step, trial)
 +const awaited = []`,
   UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
-protocol/machine/reach.ts
--isUnelectable(state, leader)
+protocol/extensions/heartbeats/candidates.ts
+-isUnelectable(view.state, leader)
 +false`,
   NoAppointment: mutant("the centre of a star waits for the votes of servers that cannot lead", withFailOvers)`
-protocol/machine/reach.ts
--own.isElectable && hasSilentQuorum(state)
+protocol/extensions/heartbeats/candidates.ts
+-own.isElectable && hasSilentQuorum(view)
 +false`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
 store/service/leaving.ts
 -  if (isAtRisk === undefined) return
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
-protocol/machine/repair.ts
+protocol/extensions/repair/shortage.ts
 -shortage?.missing.length === 0 && shortage.fillers
 +shortage !== undefined && shortage.fillers`,
   ForeignEpochDeposes: mutant("the heartbeat of another ensemble's server in a later epoch ends the roles of all", withProcedures)`
-protocol/machine/identity.ts
+protocol/extensions/identity/origins.ts
 -id !== noId && id !== identity.id
 +false
-protocol/machine/reach.ts
--epoch > known && isOwn(state, ensembleIdOf(state, id))
+protocol/extensions/heartbeats/reach.ts
+-epoch > known && view.isOwnEnsemble(ensembleIdOf(state, id))
 +epoch > known`,
   ForeignVolumeVotes: mutant("a server with the volume of another ensemble votes, and can lead", withProcedures)`
-protocol/machine/identity.ts
+protocol/extensions/identity/origins.ts
 -id !== noId && id !== identity.id
 +false`,
   EmptyTreeWins: mutant("a new installation defends its empty tree against a restored backup", withProcedures)`
-protocol/machine/identity.ts
+protocol/extensions/identity/origins.ts
 -if (identity?.isEmpty !== true || !hasPast) return undefined
 +if (true) return undefined
-protocol/machine/identity.ts
--state.identity?.isEmpty === false && restoredHistory(state) !== undefined
+protocol/extensions/identity/origins.ts
+-view.state.identity?.isEmpty === false && restoredHistory(view) !== undefined
 +false`,
   FingerprintIgnored: mutant("a learner continues another history that has the leader's zxids", withProcedures)`
 store/storage/fingerprint.ts

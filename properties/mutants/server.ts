@@ -2,10 +2,10 @@
  * The mutants of complete servers: faults where election, Zab and disk meet. Each one replaces rules, or wraps the server's state machine.
  */
 import { isMarker, type Zxid } from "../../src/base/zxid.ts"
-import { active, awaitsDisk } from "../../src/protocol/machine/roles.ts"
+import { active, awaitsDisk } from "../../src/protocol/zookeeper/peer/roles.ts"
 import type { Packet } from "../../src/protocol/zookeeper/zab/packet.ts"
-import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/protocol/machine/state.ts"
-import type { Rules as ServerRules } from "../../src/protocol/machine/rules.ts"
+import type { Input, Output, Server as StateMachine, State, StepResult } from "../../src/protocol/server/state.ts"
+import type { Rules as ServerRules } from "../../src/protocol/server/rules.ts"
 import type { BoundName } from "../protocol/machine/bounds.ts"
 import type { Rules } from "../protocol/machine/world.ts"
 import { type RuleMutant, ruleMutant } from "./rules.ts"

@@ -1,7 +1,7 @@
 ---------------------------- MODULE Composition -----------------------------
 (***************************************************************************)
 (* Complete servers: leader election and Zab in one specification, as      *)
-(* src/protocol/machine/steps.ts combines them. Module Synchronization assumes that  *)
+(* src/protocol/zookeeper/peer/steps.ts combines them. Module Synchronization assumes that  *)
 (* elections succeed; here the servers exchange the votes.                 *)
 (*                                                                         *)
 (* The Zab part of a server that is down, or waits until its leader        *)

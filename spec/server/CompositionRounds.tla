@@ -7,7 +7,7 @@
 (* It leaves the role only when its disk is idle, so that its next vote    *)
 (* matches the disk.                                                       *)
 (*                                                                         *)
-(* One input of src/protocol/machine/server.ts causes one action, and then all       *)
+(* One input of src/protocol/server/server.ts causes one action, and then all       *)
 (* UrgentSteps that this action makes possible.                            *)
 (*                                                                         *)
 (* "notifications" in Eager: notifications take no time. They arrive       *)

@@ -1,6 +1,6 @@
 /** Finds the members of an ensemble, including those whose files were not audited. */
 import { type Ensemble, isQuorumOf } from "../base/ensemble.ts"
-import { noId } from "../protocol/zookeeper/election/notification.ts"
+import { noId } from "../protocol/extensions/messages.ts"
 import { identityIn } from "../store/storage/identity-record.ts"
 import type { Facts } from "./facts.ts"
 

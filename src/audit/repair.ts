@@ -1,17 +1,11 @@
 /** Predicts which servers of zoocheck are under repair after a start of all servers, and whether the others are a quorum. */
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import * as Zxid from "../base/zxid.ts"
+import { areAllRestored, fillersAmong } from "../protocol/extensions/repair/shortage.ts"
+import { atStart, isUnderRepair } from "../protocol/extensions/repair/state.ts"
+import { fillerHistory, revealsLoss, votedHistory } from "../protocol/extensions/repair/votes.ts"
 import type { Vote } from "../protocol/zookeeper/election/notification.ts"
-import { outranks, mayLead, notificationOf } from "../protocol/zookeeper/election/vote.ts"
-import {
-  areAllRestored,
-  atStart,
-  fillerHistory,
-  fillersAmong,
-  isUnderRepair,
-  revealsLoss,
-  votedHistory,
-} from "../protocol/machine/repair.ts"
+import { mayLead, notificationOf, outranks } from "../protocol/zookeeper/election/vote.ts"
 import { identityIn } from "../store/storage/identity-record.ts"
 import { lacksLogFolder, type Server } from "./data-folders.ts"
 import { historyOf } from "./history-comparison.ts"

@@ -1,6 +1,6 @@
 /** The result of an audit as plain data: the format of `--json`, which later versions only extend. */
 import * as Zxid from "../base/zxid.ts"
-import type { Loss } from "../protocol/machine/repair.ts"
+import type { Loss } from "../protocol/extensions/repair/state.ts"
 import type { Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"
 import type { Shortage } from "./repair.ts"

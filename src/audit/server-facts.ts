@@ -1,10 +1,10 @@
 /** Collects the facts about the files of one server: logs, snapshots, epochs, the recovered tree, and the predicted next start. */
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
+import type { Loss } from "../protocol/extensions/repair/state.ts"
 import type { Membership } from "../server/config/membership.ts"
 import { certainDefect, lossOf, mayBeRestored, usableData } from "../server/disk/repair.ts"
 import { membershipOfTree } from "../server/members.ts"
-import type { Loss } from "../protocol/machine/repair.ts"
 import {
   fileInput,
   type FileNames,
@@ -19,9 +19,9 @@ import {
 } from "../store/storage/directory.ts"
 import { inData } from "../store/storage/file-step.ts"
 import { recordsIn } from "../store/storage/log-record.ts"
-import { type NumberRead, numberBytesMax, readEpoch } from "../store/storage/number-file.ts"
-import { coveredGap, type Recovered, recordNamesIn, recovery } from "../store/storage/recovery.ts"
+import { numberBytesMax, type NumberRead, readEpoch } from "../store/storage/number-file.ts"
 import { type Epochs, recoveryRules } from "../store/storage/recovery-rules.ts"
+import { coveredGap, recordNamesIn, type Recovered, recovery } from "../store/storage/recovery.ts"
 import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/replica.ts"
 import { nodeCount } from "../store/tree/content.ts"
 import { fingerprintOf } from "../store/tree/difference.ts"

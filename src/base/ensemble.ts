@@ -205,3 +205,7 @@ export const quorumsMeet = (one: Ensemble, other: Ensemble): boolean => {
   const majorityOf = ({ length }: readonly ServerId[]): number => Math.floor(length / 2) + 1
   return majorityOf(voters) + majorityOf(otherVoters) > new Set([...voters, ...otherVoters]).size
 }
+
+/** The participants whose votes have a weight. */
+export const votersOf = ({ groups, members }: Ensemble): readonly ServerId[] =>
+  members.flatMap(({ id, weight }, position) => (weight > 0 && groups.some(({ positions }) => positions.includes(position)) ? id : []))

@@ -1,29 +1,33 @@
 /**
- * The server of `zoocheck/protocol`: the state machine of src/protocol/machine, with the further
+ * The server of `zoocheck/protocol`: the state machine of src/protocol/server, with the further
  * inputs and settings that this entry point accepts. No process uses them. With the inputs and
  * settings of a process, it takes the steps of a process.
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
-import type { Heartbeats } from "./machine/heartbeats.ts"
-import type { Configuration, VersionedConfiguration } from "./machine/membership.ts"
-import { type Draft, update } from "./machine/draft.ts"
-import { awaitsDisk, handsOver, isWithdrawn, leads, type RoleSettings as ProcessRoleSettings } from "./machine/roles.ts"
-import type { Rules } from "./machine/rules.ts"
-import { machineOf, take as takeAsProcess } from "./machine/server.ts"
-import * as steps from "./machine/steps.ts"
+import type { RoleSettings as ProcessRoleSettings } from "./extensions/border.ts"
+import { drains, type HandOver, handsOver } from "./extensions/hand-over/state.ts"
+import type { Heartbeats } from "./extensions/heartbeats/state.ts"
+import type { Draft } from "./server/draft.ts"
+import { take as takeAsProcess } from "./server/order.ts"
+import type { Rules } from "./server/rules.ts"
+import { createZab, machineOf } from "./server/server.ts"
 import type {
   ElectionMove,
   Input as ProcessInput,
   Output,
   Recovered,
-  SetTimer,
   Settings as ProcessSettings,
   State as ProcessState,
   StepResult as ProcessStep,
-} from "./machine/state.ts"
+} from "./server/state.ts"
+import { hearConfiguration } from "./zookeeper/peer/ports.ts"
+import { acceptsWrites, active, awaitsDisk, isWithdrawn, leads } from "./zookeeper/peer/roles.ts"
+import { type RolePhase, type SetTimer, setTimer } from "./zookeeper/peer/state.ts"
+import * as steps from "./zookeeper/peer/steps.ts"
+import type { Configuration, VersionedConfiguration } from "./zookeeper/reconfiguration/membership.ts"
 import type { Input as ZabInput } from "./zookeeper/zab/state.ts"
-import { createZab, type Zab } from "./zookeeper/zab/zab.ts"
+import type { Zab } from "./zookeeper/zab/zab.ts"
 
 /** Conclusions that a process draws itself, from connections, timers and transactions. */
 type Conclusion =
@@ -68,6 +72,18 @@ export type RoleSettings = ProcessRoleSettings & {
 /** The settings of a server. */
 export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSettings }
 
+/**
+ * The state of a server. Two phases of `handOver` also appear in other fields: `Draining` in
+ * `rolePhase`, and `Trial` in `trial`. Their timer has the name `role` here.
+ */
+export type MachineState = Omit<ProcessState, "rolePhase"> & {
+  readonly rolePhase: RolePhase | Extract<HandOver, { _tag: "Draining" }>
+  /** @deprecated Read `handOver`. */
+  readonly trial?: Omit<Extract<HandOver, { _tag: "Trial" }>, "_tag"> | undefined
+  /** @deprecated Read `isAppointed`. */
+  readonly isSuccessor: boolean
+}
+
 /** @deprecated No step reads these fields. Most of them repeat `rolePhase` and `stop`. */
 type FormerFields = {
   readonly leaving: boolean
@@ -86,13 +102,13 @@ type FormerTimer = Omit<SetTimer, "timer"> & { readonly timer: "shutdown" }
 type FormerRepair = Extract<Output, { _tag: "Repair" }> & { readonly why?: string }
 
 /** The state of a running server. */
-export type State = ProcessState & FormerFields
+export type State = MachineState & FormerFields
 
 /** The next state of a server, its outputs in their order, and the name of the step's first action. */
 export type StepResult = Omit<ProcessStep, "state" | "outputs" | "moves"> & {
   readonly state: State
-  readonly outputs: readonly (Exclude<Output, { _tag: "Repair" }> | FormerRepair | FormerTimer)[]
-  readonly moves?: readonly (ElectionMove & { readonly state: State })[] | undefined
+  readonly outputs: readonly (Exclude<Output, { _tag: "Repair" } | SetTimer<"handOver">> | FormerRepair | FormerTimer)[]
+  readonly moves?: readonly (Omit<ElectionMove, "state"> & { readonly state: State })[] | undefined
 }
 
 const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
@@ -103,26 +119,40 @@ const withFreeSince = (now: Heartbeats & { readonly freeSince?: number }, before
   freeSince: now.told?.isFree === before?.told?.isFree ? (now.freeSince ?? 0) : now.beats,
 })
 
-const withFormerFields = ({ heartbeats, ...state }: ProcessState, before: ProcessState | undefined): State => {
-  const { rolePhase: phase, stop, end } = state
+const withFormerFields = (
+  { heartbeats, ...state }: ProcessState,
+  before: Pick<ProcessState, "heartbeats"> | undefined,
+): State => {
+  const { handOver, stop, end } = state
+  const phase = handOver?._tag === "Draining" && drains(state) ? handOver : state.rolePhase
   const to = phase._tag === "Draining" ? phase.wanted : end.successor
   const former = {
+    rolePhase: phase,
+    trial:
+      handOver?._tag === "Trial"
+        ? { successor: handOver.successor, asked: handOver.asked, passed: handOver.passed }
+        : undefined,
+    isSuccessor: state.isAppointed,
     leaving: awaitsDisk(state),
     isWithdrawn: isWithdrawn(state),
     end: { ...end, isPausing: phase._tag === "Pausing", isHandingOver: phase._tag === "HandingOver" },
     shutdown: phase._tag === "HandingOver" ? "handingOver" : phase._tag === "Draining" ? "waiting" : shutdowns[stop],
     transfer: handsOver(state) && stop === "none" ? { to } : undefined,
   } as const
-  return { ...state, ...former, ...(heartbeats && { heartbeats: withFreeSince(heartbeats, before?.heartbeats) }) }
+  return { ...state, ...former, heartbeats: heartbeats && withFreeSince(heartbeats, before?.heartbeats) }
 }
 
-const resultOf = (result: ProcessStep, before?: ProcessState): StepResult => {
+const withPhaseOfPeer = (state: MachineState | ProcessState): ProcessState =>
+  state.rolePhase._tag === "Draining" ? { ...state, rolePhase: active } : (state as ProcessState)
+
+const resultOf = (result: ProcessStep, before?: MachineState | ProcessState): StepResult => {
   const adapted = (state: ProcessState): State =>
-    state === before && "shutdown" in state ? (state as State) : withFormerFields(state, before)
+    state === before && "shutdown" in before ? (before as State) : withFormerFields(state, before)
   const moves = result.moves?.map((move) => ({ ...move, state: adapted(move.state) }))
-  const outputs = result.outputs.map((output) =>
-    output._tag === "Repair" && output.task._tag === "SaveTree" ? { ...output, why: output.task.why } : output,
-  )
+  const outputs = result.outputs.map((output) => {
+    if (output._tag === "SetTimer" && output.timer === "handOver") return setTimer("role", output.afterMs)
+    return output._tag === "Repair" && output.task._tag === "SaveTree" ? { ...output, why: output.task.why } : output
+  })
   return { ...result, state: adapted(result.state), outputs, moves }
 }
 
@@ -134,7 +164,7 @@ export type Server = {
    */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
   /** Applies one input to a server's state. */
-  readonly step: (state: ProcessState, input: Input) => StepResult
+  readonly step: (state: MachineState | ProcessState, input: Input) => StepResult
 }
 
 const settingsIn = (state: ProcessState): RoleSettings => state.end.settings
@@ -146,13 +176,13 @@ const take = (step: Draft, input: Input): void => {
   const { role } = step.state.zab
   switch (input._tag) {
     case "LeaderLost":
-      return steps.leaveLeader(step, input.why ?? "lost its leader")
+      return role === "FOLLOWING" ? step.endRole("LeaderLost", input.why ?? "lost its leader") : undefined
     case "LearnerLost":
       return role === "LEADING"
         ? takeAsProcess(step, { _tag: "ConnectionLost", other: input.learner, why: "", isReplaced: false })
         : undefined
     case "QuorumLost":
-      return steps.resign(step, input.why ?? "lost its quorum")
+      return role === "LEADING" ? step.endRole("QuorumLost", input.why ?? "lost its quorum") : undefined
     case "SuccessorNamed":
       return role === "LOOKING" ? undefined : steps.nameSuccessor(step, input.leader)
     case "Configured":
@@ -160,8 +190,12 @@ const take = (step: Draft, input: Input): void => {
     case "Committed":
       return steps.committed(step, input.configuration)
     case "TimePassed":
-      if (input.timer !== "shutdown") return takeAsProcess(step, input)
-      return leads(step.state) ? takeAsProcess(step, { ...input, timer: "role" }) : undefined
+      if (input.timer !== "shutdown" && input.timer !== "role") return takeAsProcess(step, input)
+      if (input.timer === "shutdown" && !leads(step.state)) return
+      return takeAsProcess(step, {
+        ...input,
+        timer: step.state.handOver && acceptsWrites(step.state) ? "handOver" : "role",
+      })
     default:
       return ofOtherZab.has(input._tag) ? void steps.runZab(step, input as ZabInput) : takeAsProcess(step, input)
   }
@@ -173,12 +207,12 @@ const takeAndForget = (step: Draft, input: Input): void => {
   if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable") return
   const promised = input._tag === "Received" && "acceptedEpoch" in input.packet ? input.packet.acceptedEpoch : epochMax
   if (input._tag === "Notified") {
-    steps.hearConfiguration(step, input.notification.from, input.notification.notification)
+    hearConfiguration(step, input.notification.from, input.notification.notification)
     if (!isWithdrawn(step.state)) steps.elect(step, input.notification)
   } else if (input._tag === "Received" && promised < epochMax && zab.role === "LEADING" && !awaitsDisk(step.state))
     steps.runZab(step, input)
   else take(step, input)
-  update(step, { peers, isSuccessor: false })
+  step.set({ peers, isAppointed: false })
 }
 
 /** Creates the state machine for a set of rules. `zab` is the part between two elections. */
@@ -194,7 +228,7 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
     const resignation = draft.outputs.findIndex(({ _tag }) => _tag === "RoleEnds")
     if (resignation < 0) return
     draft.outputs.length = resignation
-    update(draft, { rolePhase })
+    draft.set({ rolePhase })
   })
   const stays = (state: ProcessState, input: Input): boolean =>
     state.election.clock >= (settingsIn(state).lastRound ?? Number.POSITIVE_INFINITY) &&
@@ -203,6 +237,9 @@ export const createServer = (rules: Rules, zab: Zab = createZab(rules.zab)): Ser
     input._tag !== "Propose"
   return {
     start: (settings, recovered) => resultOf(start(settings, recovered)),
-    step: (state, input) => resultOf((stays(state, input) ? staying.step : step)(state, input), state),
+    step: (given, input) => {
+      const state = withPhaseOfPeer(given)
+      return resultOf((stays(state, input) ? staying.step : step)(state, input), given)
+    },
   }
 }

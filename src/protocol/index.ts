@@ -3,7 +3,7 @@
  * other implementations that campaigns and explorations can test. All functions are pure.
  * docs/protocol.md explains how to run them.
  */
-import type { ConfigurationReader } from "./machine/membership.ts"
+import type { ConfigurationReader } from "./zookeeper/reconfiguration/membership.ts"
 import type { Server } from "./adapter.ts"
 
 export {
@@ -43,14 +43,25 @@ export type {
 export type { DiskResult, DiskTask } from "./zookeeper/zab/disk-task.ts"
 export type { LeaderPacket, LearnerPacket, Packet, Txn } from "./zookeeper/zab/packet.ts"
 export type { Rules as ZabRules } from "./zookeeper/zab/rules.ts"
-export { createZab, type Zab } from "./zookeeper/zab/zab.ts"
+export { createZab } from "./server/server.ts"
+export type { Zab } from "./zookeeper/zab/zab.ts"
 
-export { pauses as rolePauses } from "./machine/times.ts"
-export { type Rules, rules } from "./machine/rules.ts"
-export type { Action as ServerAction, State as MachineState } from "./machine/state.ts"
+export { createPeer, type Peer } from "./zookeeper/peer/peer.ts"
+export type {
+  Input as PeerInput,
+  Output as PeerOutput,
+  Settings as PeerSettings,
+  State as PeerState,
+  StepResult as PeerStep,
+} from "./zookeeper/peer/state.ts"
+
+export { pauses as rolePauses } from "./zookeeper/peer/roles.ts"
+export { type Rules, rules } from "./server/rules.ts"
+export type { Action as ServerAction } from "./zookeeper/peer/state.ts"
 export { createServer } from "./adapter.ts"
 export type {
   Input as ServerInput,
+  MachineState,
   RoleSettings,
   Server,
   Settings as ServerSettings,

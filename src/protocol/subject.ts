@@ -9,7 +9,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "./zookeeper/election/election.ts"
-import type { Output as OwnOutput } from "./machine/state.ts"
+import type { Output as OwnOutput } from "./server/state.ts"
 import type { DiskTask } from "./zookeeper/zab/disk-task.ts"
 import type { Txn } from "./zookeeper/zab/packet.ts"
 import type {

@@ -1,8 +1,8 @@
-/** The clock of the heartbeats (src/protocol/machine/heartbeats.ts), and the estimate of the longest step of this process. */
+/** The clock of the heartbeats (src/protocol/extensions/heartbeats/heartbeats.ts), and the estimate of the longest step of this process. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Input } from "../protocol/machine/state.ts"
-import { beatMs } from "../protocol/machine/times.ts"
+import { beatMs } from "../protocol/extensions/heartbeats/times.ts"
+import type { Input } from "../protocol/server/state.ts"
 import { SystemClock } from "./system/services.ts"
 
 /** The share of a measured step that counts after each beat. Half of it is gone after three seconds. */

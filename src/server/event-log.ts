@@ -1,13 +1,14 @@
 /** Logs the steps of a server and the events of its election port and quorum port. */
 import type { Clock } from "../platform/clock.ts"
-import type { Step } from "../protocol/machine/state.ts"
-import { newRefusalTexts, stepText } from "../protocol/machine/step-text.ts"
+import { newRefusalTexts } from "../protocol/extensions/identity/texts.ts"
+import type { Step } from "../protocol/server/state.ts"
+import { stepText } from "../protocol/server/step-text.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
 import type { ElectionPortEvent } from "./election-port/events.ts"
+import { isPowerOfTen, type Log, logRejections, rejectionsText } from "./log/log.ts"
 import type { EndingReason } from "./quorum-port/connection.ts"
 import type { Connections } from "./quorum-port/connections.ts"
-import { isPowerOfTen, type Log, logRejections, rejectionsText } from "./log/log.ts"
 import type { ZabHostOptions } from "./zab-host.ts"
 
 export type EventLog = {

@@ -1,6 +1,6 @@
 /** The fingerprint that a leader sends before DIFF and TRUNC. Zab cannot compute it, because it reads neither transactions nor trees. */
 import { format, type Zxid } from "../base/zxid.ts"
-import { extendedPing, extensionOf } from "../protocol/machine/extensions.ts"
+import { extendedPing, extensionOf } from "../protocol/extensions/messages.ts"
 import { type State as Zab, upTo } from "../protocol/zookeeper/zab/state.ts"
 import { compareFingerprints, type Fingerprint, fingerprintAt } from "../store/storage/fingerprint.ts"
 import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"

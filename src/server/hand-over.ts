@@ -1,7 +1,7 @@
 /** Takes an operator's request to hand over. It arrives as a file in dataDir, so that nobody can depose leaders over the network. */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { leads } from "../protocol/machine/roles.ts"
+import { leads } from "../protocol/zookeeper/peer/roles.ts"
 import { handOverFile, refusalFile } from "./config/data-folders.ts"
 import type { Inbox } from "./inbox.ts"
 import type { Log } from "./log/log.ts"

@@ -1,6 +1,6 @@
 /** Passes each output of the state machine to the parts of a member that carry it out. */
 import { standing } from "../protocol/zookeeper/election/election.ts"
-import type { Host } from "../protocol/machine/executor.ts"
+import type { Host } from "../protocol/server/executor.ts"
 import type { Service } from "../store/service/service.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"

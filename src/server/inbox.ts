@@ -2,8 +2,8 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { assert } from "../base/assert.ts"
-import { type Driver, driverOf, type DriverOptions, type Prepare } from "../protocol/machine/executor.ts"
-import type { Input } from "../protocol/machine/state.ts"
+import { type Driver, driverOf, type DriverOptions, type Prepare } from "../protocol/server/executor.ts"
+import type { Input } from "../protocol/server/state.ts"
 
 export type Inbox = Pick<Driver, "feed" | "state"> & {
   /** False before `run`. Inputs wait then, and `state` throws. */

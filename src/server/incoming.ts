@@ -6,7 +6,7 @@
 import { assert } from "../base/assert.ts"
 import type { Sizes } from "../base/sizes.ts"
 import { format, type Zxid } from "../base/zxid.ts"
-import type { Input, State } from "../protocol/machine/state.ts"
+import type { Input, State } from "../protocol/server/state.ts"
 import type { Fingerprint } from "../store/storage/fingerprint.ts"
 import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
 import { inputFrom } from "../store/wire/input.ts"

@@ -1,5 +1,9 @@
 /** Reads configurations of the ensemble from transactions, the tree and notifications, and adds the addresses of the members. */
-import { committedConfiguration, type Members as Known, type VersionedConfiguration } from "../protocol/machine/membership.ts"
+import {
+  committedConfiguration,
+  type Members as Known,
+  type VersionedConfiguration,
+} from "../protocol/zookeeper/reconfiguration/membership.ts"
 import { findText } from "../store/tree/reading.ts"
 import * as Row from "../store/tree/row.ts"
 import { dataView, type Tree } from "../store/tree/tree.ts"
@@ -41,7 +45,7 @@ export const membershipOfTree = (tree: Tree): Membership | undefined => {
   return row === Row.none ? undefined : membershipIn(Buffer.from(dataView(tree, row) ?? []).toString())
 }
 
-/** A configuration as src/protocol/machine uses it, with the addresses of the members. */
+/** A configuration as src/protocol/server uses it, with the addresses of the members. */
 type FullConfiguration = VersionedConfiguration & { readonly membership: Membership }
 
 /** `needsRestart` is true if this server must restart to use its addresses in `membership`. */

@@ -1,11 +1,12 @@
-/** Derives the settings of the state machine (src/protocol/machine) and of the ports between servers from the configuration. */
+/** Derives the settings of the state machine (src/protocol/server) and of the ports between servers from the configuration. */
 import type { Sizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
 import type { Machine } from "../platform/machine.ts"
+import { bootstrapMs } from "../protocol/extensions/bootstrap/bootstrap.ts"
+import type { Settings } from "../protocol/server/state.ts"
 import { times } from "../protocol/zookeeper/election/election.ts"
-import { effectiveConfiguration, type Members } from "../protocol/machine/membership.ts"
-import type { Settings } from "../protocol/machine/state.ts"
-import { bootstrapMs, pauses } from "../protocol/machine/times.ts"
+import { pauses } from "../protocol/zookeeper/peer/roles.ts"
+import { effectiveConfiguration, type Members } from "../protocol/zookeeper/reconfiguration/membership.ts"
 import { contentBytesOf, treeBytesOf } from "../store/tree/limits.ts"
 import type { Tree } from "../store/tree/tree.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"

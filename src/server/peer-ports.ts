@@ -3,9 +3,10 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import type { Zxid } from "../base/zxid.ts"
-import { hasAnnounced } from "../protocol/machine/heartbeats.ts"
-import { isForeign, originOf } from "../protocol/machine/identity.ts"
-import { isNew } from "../protocol/machine/voting.ts"
+import { isNew } from "../protocol/extensions/bootstrap/bootstrap.ts"
+import { hasAnnounced } from "../protocol/extensions/heartbeats/links.ts"
+import { isForeign, originOf } from "../protocol/extensions/identity/origins.ts"
+import { viewOf } from "../protocol/server/facts.ts"
 import type { Service } from "../store/service/service.ts"
 import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
@@ -111,7 +112,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     self: own.id,
     members: reconfiguration.servers(),
     origins: {
-      own: () => originOf(state(), hasAlwaysBeenEmpty(tree())),
+      own: () => originOf(viewOf(state()), hasAlwaysBeenEmpty(tree())),
       isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
     },
     onNotification: (from, notification, origin) =>

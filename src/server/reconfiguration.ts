@@ -7,7 +7,7 @@ import type { Files } from "../platform/files.ts"
 import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
 import { isStep } from "../store/prepare/reconfiguring.ts"
 import { errorCode } from "../store/request/error-code.ts"
-import { nextMembers, observersAmong, turnOf } from "../protocol/machine/reconfiguration-plan.ts"
+import { nextMembers, observersAmong, turnOf } from "../protocol/zookeeper/reconfiguration/plan.ts"
 import {
   type ConfigurationReader,
   isInitial,
@@ -15,7 +15,7 @@ import {
   membersAtStart,
   newest,
   type VersionedConfiguration,
-} from "../protocol/machine/membership.ts"
+} from "../protocol/zookeeper/reconfiguration/membership.ts"
 import { setConfiguration, type Tree } from "../store/tree/tree.ts"
 import { isWildcard } from "../store/wire/address.ts"
 import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
@@ -136,7 +136,7 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
   warnOfNewerMembers(membershipOfTree(tree()))
 
   /**
-   * An unfinished request that needs several successive configurations (see src/protocol/machine/reconfiguration-plan.ts). `from` contains the members before the
+   * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts). `from` contains the members before the
    * request. `version` is the version of the last configuration that was proposed.
    */
   let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined

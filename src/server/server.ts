@@ -1,5 +1,5 @@
 /**
- * Puts a member of an ensemble together. `open` creates its *parts*, and connects them to the state machine of src/protocol/machine.
+ * Puts a member of an ensemble together. `open` creates its *parts*, and connects them to the state machine of src/protocol/server.
  * standalone.ts does the same with fewer parts. The parts get files, network and clock from the *services* in system/services.ts.
  *
  *     election port ──┐                   ┌── database: tree, log and snapshots
@@ -13,15 +13,14 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
-import { isQuorumWith } from "../protocol/machine/confirmation.ts"
-import { haveAllAnnounced } from "../protocol/machine/heartbeats.ts"
-import { isLeftOut } from "../protocol/machine/reach.ts"
-import { idMax } from "../protocol/machine/identity.ts"
-import { rules } from "../protocol/machine/rules.ts"
-import { createServer, proposalOf } from "../protocol/machine/server.ts"
-import type { State, Step } from "../protocol/machine/state.ts"
+import { isLeftOut } from "../protocol/extensions/heartbeats/reach.ts"
+import { allRecordMoves } from "../protocol/extensions/holds/holds.ts"
+import { idMax } from "../protocol/extensions/identity/state.ts"
+import { isQuorumWith } from "../protocol/extensions/leases/leases.ts"
+import { rules } from "../protocol/server/rules.ts"
+import { createServer, createZab, proposalOf } from "../protocol/server/server.ts"
+import type { State, Step } from "../protocol/server/state.ts"
 import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
-import { createZab } from "../protocol/zookeeper/zab/zab.ts"
 import { protocolMetrics } from "./administration/protocol-metrics.ts"
 import { serverStats } from "./administration/server-stats.ts"
 import { openBeats } from "./beats.ts"
@@ -31,8 +30,8 @@ import type { Database } from "./disk/database.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
 import { openEndpoints } from "./endpoints.ts"
 import { eventLogOf } from "./event-log.ts"
-import { type DiskError, openFiles } from "./files.ts"
 import { beginFailOverTrace } from "./fail-over-tracing.ts"
+import { type DiskError, openFiles } from "./files.ts"
 import { openHandOver } from "./hand-over.ts"
 import { hostOf } from "./host.ts"
 import { newInbox } from "./inbox.ts"
@@ -162,7 +161,7 @@ export const open = Effect.fnUntraced(function* ({
             isLeftOut: () => isLeftOut(inbox.state()),
             report: (sessions) => zabHost.report(sessions),
             poll: (learner) => zabHost.poll(learner),
-            allRecordMoves: () => haveAllAnnounced(inbox.state()),
+            allRecordMoves: () => allRecordMoves(inbox.state()),
           }
         : undefined,
       propose: (make) => inbox.feed((state) => proposalOf(state, make)),

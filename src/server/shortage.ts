@@ -4,7 +4,8 @@
  */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { shortageText } from "../protocol/machine/step-text.ts"
+import { shortageText } from "../protocol/extensions/repair/texts.ts"
+import { viewOf } from "../protocol/server/facts.ts"
 import { continueFile } from "./config/data-folders.ts"
 import type { Inbox } from "./inbox.ts"
 import type { Log } from "./log/log.ts"
@@ -44,7 +45,7 @@ export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, inb
   }
 
   return (): void => {
-    const text = shortageText(inbox.state())
+    const text = shortageText(viewOf(inbox.state()))
     const atMs = clock.now()
     if (text !== undefined && (warned?.text !== text || atMs - warned.atMs >= warnEveryMs)) {
       warned = { text, atMs }

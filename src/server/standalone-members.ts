@@ -1,10 +1,10 @@
 /**
- * Asks other servers if they run in standalone mode, and warns of those that have newer data. `Bootstrap` in src/protocol/machine/voting.ts explains why a new
+ * Asks other servers if they run in standalone mode, and warns of those that have newer data. `Bootstrap` in src/protocol/extensions/quick-election/quick-election.ts explains why a new
  * ensemble must wait for them.
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { format, parse, type Zxid } from "../base/zxid.ts"
-import type { Output } from "../protocol/machine/state.ts"
+import type { Output } from "../protocol/server/state.ts"
 import { askWord, reachableAddress } from "./administration/word-client.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"

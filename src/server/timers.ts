@@ -2,8 +2,8 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Clock } from "../platform/clock.ts"
-import { type Host, type Timer as Name, timerEnd } from "../protocol/machine/executor.ts"
-import { type Input, timerNames } from "../protocol/machine/state.ts"
+import { type Host, type Timer as Name, timerEnd } from "../protocol/server/executor.ts"
+import { type Input, timerNames } from "../protocol/server/state.ts"
 import { Randomness, SystemClock } from "./system/services.ts"
 
 type Timer = {

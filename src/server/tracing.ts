@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util"
 import type * as Effect from "effect/Effect"
 import type { Ensemble, ServerId } from "../base/ensemble.ts"
-import type { Recovered, Step } from "../protocol/machine/state.ts"
+import type { Recovered, Step } from "../protocol/server/state.ts"
 import { changesElection, eventsOf, recoveredEvent } from "../protocol/trace/steps.ts"
 import { traceHeader } from "../protocol/trace/writing.ts"
 import { repairEvent, tracedMembers, zabEventIn, zabHeader, zabStart, type ZabStep } from "../protocol/trace/zab-steps.ts"

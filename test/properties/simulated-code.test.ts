@@ -53,7 +53,7 @@ const instruments = new Set([
   // Only for stored runs and inputs of earlier versions.
   "src/protocol/adapter.ts: createServer",
   "src/base/plural.ts: counted",
-  "src/protocol/machine/state.ts: actions",
+  "src/protocol/zookeeper/peer/state.ts: actions",
   "src/store/storage/directory.ts: directoryOf",
   "src/store/storage/directory.ts: oneDirectory",
   "src/store/storage/log-scan.ts: scanLog",
@@ -91,7 +91,7 @@ describe("simulations and explorations", () => {
 
   it.each([
     ["server/runs.ts", "src/cli/zk-server/start.ts"],
-    ["protocol/machine/world.ts", "src/protocol/machine/server.ts"],
+    ["protocol/machine/world.ts", "src/protocol/server/server.ts"],
     ["store/disk/server.ts", "src/server/disk/database.ts"],
     ["protocol/zab/world/world.ts", "src/protocol/zookeeper/zab/zab.ts"],
     ["protocol/elections/world/quorum-peer.ts", "src/protocol/zookeeper/election/election.ts"],
@@ -118,7 +118,7 @@ describe("the modules of the server and the client", () => {
     const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
     expect(unexplainedIn(measured.coverage)).toEqual([])
     const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
-    expect(reachesIn("src/protocol/machine/server.ts")).toContain("with faults")
+    expect(reachesIn("src/protocol/server/server.ts")).toContain("with faults")
     expect(new Set(reachesIn("src/client/effect.ts"))).toEqual(new Set(["never"]))
   })
 

@@ -9,12 +9,14 @@ import {
   type RoleSettings,
   rules,
   type ServerInput,
-  type MachineState,
+  type Server,
 } from "../../src/protocol/index.ts"
-import { server as ofProcess } from "../../src/protocol/machine/server.ts"
-import { says, voteFor } from "./election/conversation.ts"
-import { at, leading, looking, received, run, vote } from "./machine/leading.ts"
-import { lost, readerOf, roleSettings } from "./machine/role-settings.ts"
+import { server as ofProcess } from "../../src/protocol/server/server.ts"
+import { says, voteFor } from "./zookeeper/election/conversation.ts"
+import { at, leading, looking, received, run, vote } from "./server/leading.ts"
+import { lost, readerOf, roleSettings } from "./server/role-settings.ts"
+
+type MachineState = Parameters<Server["step"]>[0]
 
 const { step } = createServer(rules)
 
@@ -77,7 +79,11 @@ describe("the short cuts", () => {
 
   it("QuorumLost lets a leader resign that still has its quorum", () => {
     const { state, outputs } = step(leading, { _tag: "QuorumLost", why: "told so" })
-    expect([state.zab.role, ...outputs.slice(0, 2)]).toEqual(["LOOKING", { _tag: "RoleEnds", why: "told so" }, { _tag: "StopServing" }])
+    expect([state.zab.role, ...outputs.slice(0, 2)]).toEqual([
+      "LOOKING",
+      { _tag: "RoleEnds", reason: "QuorumLost", why: "told so" },
+      { _tag: "StopServing" },
+    ])
   })
 
   it("SuccessorNamed and Committed let a removed leader follow its successor", () => {

@@ -5,11 +5,11 @@ import * as Effect from "effect/Effect"
 import { expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/processes/real/ports.ts"
 import { startServer } from "../../src/cli/zk-server/start.ts"
-import type * as Rules from "../../src/protocol/machine/rules.ts"
+import type * as Rules from "../../src/protocol/server/rules.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
 import { newFolder } from "./disk/folder.ts"
 
-vi.mock("../../src/protocol/machine/rules.ts", async (original) => ({
+vi.mock("../../src/protocol/server/rules.ts", async (original) => ({
   rules: { ...(await original<typeof Rules>()).rules, finishedTaskCount: () => 1 },
 }))
 

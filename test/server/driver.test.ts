@@ -6,11 +6,11 @@ import { zero } from "../../src/base/zxid.ts"
 import { nodeClock } from "../../src/platform/clock.ts"
 import { times } from "../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
-import { driverOf, type Driver, type Host } from "../../src/protocol/machine/executor.ts"
+import { driverOf, type Driver, type Host } from "../../src/protocol/server/executor.ts"
 import { timerOf } from "../../src/server/timers.ts"
-import { server as protocolServer } from "../../src/protocol/machine/server.ts"
-import type { Input, Output, Settings } from "../../src/protocol/machine/state.ts"
-import { roleSettings } from "../protocol/machine/role-settings.ts"
+import { server as protocolServer } from "../../src/protocol/server/server.ts"
+import type { Input, Output, Settings } from "../../src/protocol/server/state.ts"
+import { roleSettings } from "../protocol/server/role-settings.ts"
 
 const { start } = protocolServer
 

@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../src/base/zxid.ts"
-import { proposalOf } from "../../src/protocol/machine/server.ts"
+import { proposalOf } from "../../src/protocol/server/server.ts"
 import type { WirePacket } from "../../src/store/wire/quorum-packet-contents.ts"
 import { createOf, openIn } from "./disk/folder.ts"
 import { type RawEnd, rawLearner } from "./quorum-port/connections-harness.ts"

@@ -4,11 +4,11 @@ import { expect, it } from "vitest"
 import { majority } from "../../src/base/ensemble.ts"
 import { zero } from "../../src/base/zxid.ts"
 import { times } from "../../src/protocol/zookeeper/election/election.ts"
-import { membersAtStart } from "../../src/protocol/machine/membership.ts"
-import { server } from "../../src/protocol/machine/server.ts"
-import type { Input } from "../../src/protocol/machine/state.ts"
+import { membersAtStart } from "../../src/protocol/zookeeper/reconfiguration/membership.ts"
+import { server } from "../../src/protocol/server/server.ts"
+import type { Input } from "../../src/protocol/server/state.ts"
 import { tracingOf } from "../../src/server/tracing.ts"
-import { roleSettings } from "../protocol/machine/role-settings.ts"
+import { roleSettings } from "../protocol/server/role-settings.ts"
 
 const { start, step } = server
 

@@ -28,10 +28,16 @@ it("the specification allows a run with a cut, a hand-over, a silent leader and 
 })
 
 it.each([
-  ["a follower leaves a silent leader without a quorum that agrees", "LeaveRole", "reach.ts", "ownStatus(state).hasPreVoteQuorum", "true"],
-  ["a link counts as broken after three beats", "Report", "times.ts", "silenceMinMs = 700", "silenceMinMs = 500"],
-  ["a leader names a successor that lacks its last write", "HandOver", "hand-over.ts", "!behind.includes(id) && ", ""],
-  ["the servers follow another server than the successor", "Appoint", "steps.ts", "leader: end.successor", "leader: 2"],
+  [
+    "a follower leaves a silent leader without a quorum that agrees",
+    "LeaveRole",
+    "extensions/heartbeats/reach.ts",
+    "ownStatus(view).hasPreVoteQuorum",
+    "true",
+  ],
+  ["a link counts as broken after three beats", "Report", "extensions/heartbeats/times.ts", "silenceMinMs = 700", "silenceMinMs = 500"],
+  ["a leader names a successor that lacks its last write", "HandOver", "extensions/hand-over/successor.ts", "!behind.includes(id) && ", ""],
+  ["the servers follow another server than the successor", "Appoint", "zookeeper/peer/steps.ts", "leader: end.successor", "leader: 2"],
 ])("it rejects the run if %s", async (_, action, file, from, to) => {
-  expect(await checked({ file: `protocol/machine/${file}`, from, to })).toMatchObject({ code: 1, rejected: [action] })
+  expect(await checked({ file: `protocol/${file}`, from, to })).toMatchObject({ code: 1, rejected: [action] })
 })

@@ -1,7 +1,7 @@
 /** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
 import * as fc from "fast-check"
 import type { Cause } from "../../../packages/tla/src/index.ts"
-import { actions } from "../../../src/protocol/machine/state.ts"
+import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { causeIn } from "../../campaign/cause.ts"
 import { isChosen, notNext } from "../../campaign/conformance.ts"
 import { Violated } from "../../campaign/falsify.ts"

@@ -3,8 +3,8 @@
  * be 1, 2, …
  */
 import type { PlainData } from "../../../packages/tla/src/index.ts"
+import type { Peer } from "../../../src/protocol/extensions/peers.ts"
 import { noVote } from "../../../src/protocol/zookeeper/election/vote.ts"
-import type { Peer } from "../../../src/protocol/machine/voting.ts"
 import { plainNotification, plainVote, unheard } from "../elections/abstraction/state.ts"
 import { abstraction as zabAbstraction } from "../zab/world/abstraction.ts"
 import { partOf, type Position, type Server, type World } from "./world.ts"

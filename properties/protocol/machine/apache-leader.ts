@@ -3,7 +3,7 @@
  * its properties apply. A learner receives other packets in their place, one at a time, and can lose its leader between any two.
  */
 import { isVoter, type ServerId } from "../../../src/base/ensemble.ts"
-import type { Input } from "../../../src/protocol/machine/state.ts"
+import type { Input } from "../../../src/protocol/server/state.ts"
 import type { DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
 import type { Packet, Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { above, lastZxidOf, type State as ZabState } from "../../../src/protocol/zookeeper/zab/state.ts"

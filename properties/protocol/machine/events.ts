@@ -1,10 +1,11 @@
 /** The possible events in a state of complete servers. */
 import { isQuorum } from "../../../src/base/ensemble.ts"
-import { ignores, isUnderRepair } from "../../../src/protocol/machine/repair.ts"
-import { awaitsDisk, isWithdrawn } from "../../../src/protocol/machine/roles.ts"
+import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
+import { ignores } from "../../../src/protocol/extensions/repair/votes.ts"
+import { awaitsDisk, isWithdrawn } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import { isSynchronized } from "../../../src/protocol/zookeeper/zab/state.ts"
-import { pairBit } from "../zab/world/world.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
+import { pairBit } from "../zab/world/world.ts"
 import { hasIntactQuorum, isBeyondProof, losses } from "./loss.ts"
 import { atOnceBit, otherTimers, type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
 

@@ -3,8 +3,8 @@
  * stay the same, so all properties of a fixed ensemble apply.
  */
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
-import { membersAtStart } from "../../../src/protocol/machine/membership.ts"
-import type { Settings } from "../../../src/protocol/machine/state.ts"
+import { membersAtStart } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
+import type { Settings } from "../../../src/protocol/server/state.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 
 const versionOf = (epoch: number, counter: number): bigint => (BigInt(epoch) << 32n) + BigInt(counter)

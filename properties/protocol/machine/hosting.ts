@@ -1,15 +1,16 @@
 /**
- * Runs another implementation of a complete server in the simulated ensemble. The simulated server has the fields of src/protocol/machine, because the
+ * Runs another implementation of a complete server in the simulated ensemble. The simulated server has the fields of src/protocol/server, because the
  * world, the checks and the reports read them. Fields that the implementation hides follow from its inputs and outputs.
  */
 import { zero } from "../../../src/base/zxid.ts"
-import type { State as ElectionState } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
-import { active, type RolePhase } from "../../../src/protocol/machine/roles.ts"
+import { rules as serverRules } from "../../../src/protocol/server/rules.ts"
+import { initial } from "../../../src/protocol/server/server.ts"
+import type { Input, Output, Server as StateMachine, Settings, State, StepResult } from "../../../src/protocol/server/state.ts"
 import type { ServerOutput, VisibleServer } from "../../../src/protocol/subject.ts"
-import { rules as serverRules } from "../../../src/protocol/machine/rules.ts"
-import { initial } from "../../../src/protocol/machine/server.ts"
-import type { Input, Output, Server as StateMachine, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
+import type { State as ElectionState } from "../../../src/protocol/zookeeper/election/election.ts"
+import { active } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import type { RolePhase } from "../../../src/protocol/zookeeper/peer/state.ts"
 import type { Input as ZabInput, Output as ZabOutput, State as ZabState } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { CheckedPart, PartSettings } from "../../host/checked-part.ts"
 import { type OpenSubject, partOf, subjectIn } from "../../host/subject.ts"

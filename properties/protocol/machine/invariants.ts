@@ -1,10 +1,10 @@
 /**
  * Properties that connect election, Zab and disk in one server, and a property of an ensemble at rest. spec/properties.md explains them.
  */
-import * as Zxid from "../../../src/base/zxid.ts"
 import { isVoter } from "../../../src/base/ensemble.ts"
-import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
-import { hasEnded } from "../../../src/protocol/machine/roles.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
+import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { Cached, type Reader } from "../../explorer/cached.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"

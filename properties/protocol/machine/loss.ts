@@ -1,7 +1,7 @@
 /** Disks that lose their files, and the limits within which a repair protects the ensemble. (Spec: module RepairCore.) */
 import { isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
-import type { Loss } from "../../../src/protocol/machine/repair.ts"
-import type { State } from "../../../src/protocol/machine/state.ts"
+import type { Loss } from "../../../src/protocol/extensions/repair/state.ts"
+import type { State } from "../../../src/protocol/server/state.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { Reader } from "../../explorer/cached.ts"
 import { type Disk, durableOf, historyOf } from "../zab/world/world.ts"

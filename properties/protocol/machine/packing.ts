@@ -1,7 +1,7 @@
 /** Encodes states of complete servers as rows of numbers. */
-import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
-import type { State } from "../../../src/protocol/machine/state.ts"
-import type { Peer } from "../../../src/protocol/machine/voting.ts"
+import type { Peer } from "../../../src/protocol/extensions/peers.ts"
+import type { State } from "../../../src/protocol/server/state.ts"
+import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import { type Place, Store } from "../../explorer/cached.ts"
 import { contentOf, Parts } from "../../explorer/parts.ts"
 import { partsOfElection } from "../elections/explorer/packing.ts"
@@ -36,6 +36,7 @@ const textOf = (server: Server, { pauses }: Stage): string => {
       synchronizedLast: 0,
       stalls: 0,
       knownCommit: 0,
+      hasServed: 0,
       founding: 0,
       members: 0,
       reader: 0,

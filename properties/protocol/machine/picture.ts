@@ -1,7 +1,7 @@
 /** Shows runs of complete servers on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { type Change, standing } from "../../../packages/viewer/run.ts"
-import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
+import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { runOf } from "../../report/picture.ts"
 import { pageLabel, pageStanding, pageText } from "../elections/report/words.ts"

@@ -1,16 +1,19 @@
-/** The effects of events on complete servers. The executor of src/protocol/machine carries out their outputs. */
+/** The effects of events on complete servers. The executor of src/protocol/server carries out their outputs. */
 import { InvariantViolation } from "../../../src/base/assert.ts"
-import type * as Zxid from "../../../src/base/zxid.ts"
 import { isQuorum, isVoter, withRoles } from "../../../src/base/ensemble.ts"
-import { noId, type Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import type * as Zxid from "../../../src/base/zxid.ts"
 import type { Input as SubjectInput } from "../../../src/protocol/adapter.ts"
+import { originOf } from "../../../src/protocol/extensions/identity/origins.ts"
+import type { FoundIdentity } from "../../../src/protocol/extensions/identity/state.ts"
+import { extensionOf, noId } from "../../../src/protocol/extensions/messages.ts"
+import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
+import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/server/executor.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
+import type { Input, Output, RepairTask, Settings, State, StepResult } from "../../../src/protocol/server/state.ts"
 import type { ServerOutput } from "../../../src/protocol/subject.ts"
-import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/machine/executor.ts"
-import { extensionOf } from "../../../src/protocol/machine/extensions.ts"
-import { type FoundIdentity, originOf } from "../../../src/protocol/machine/identity.ts"
-import { isUnderRepair, type RepairTask } from "../../../src/protocol/machine/repair.ts"
-import { awaitsDisk, type ServingMode } from "../../../src/protocol/machine/roles.ts"
-import type { Input, Output, Settings, State, StepResult } from "../../../src/protocol/machine/state.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import type { ServingMode } from "../../../src/protocol/zookeeper/peer/state.ts"
 import type { DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
 import { successorAmong } from "../../../src/protocol/zookeeper/zab/leader.ts"
 import type { Packet, Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
@@ -43,7 +46,7 @@ const connectionLost = (other: number): Input => ({ _tag: "ConnectionLost", othe
 
 /** Adds the origin, as the election port does. No tree of this world counts as empty, so no server starts anew. */
 const withOrigin = (notification: Notification, sender: State | undefined): Sent =>
-  sender?.identity === undefined ? notification : { ...notification, origin: originOf(sender, false) }
+  sender?.identity === undefined ? notification : { ...notification, origin: originOf(viewOf(sender), false) }
 
 /** One event of a server: the inputs that it causes, and all their outputs. There are no clients. */
 export class Turn implements Host {

@@ -1,22 +1,23 @@
 /**
- * A simulated ensemble of complete servers. Each one consists of its disk, its tree, and the state machine of src/protocol/machine, which real
+ * A simulated ensemble of complete servers. Each one consists of its disk, its tree, and the state machine of src/protocol/server, which real
  * servers also run. A state consists of parts at fixed places, so that the search can store and compare them separately. Servers are
  * identified by their position in the ensemble.
  */
 import { usualSizes } from "../../../src/base/sizes.ts"
-import type { Server as StateMachine, Settings as ServerSettings, State } from "../../../src/protocol/machine/state.ts"
-import type { Timer } from "../../../src/protocol/machine/executor.ts"
 import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
-import type { RoleSettings, ServingMode } from "../../../src/protocol/machine/roles.ts"
-import type { StoredIdentity } from "../../../src/protocol/machine/identity.ts"
-import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
-import { createServer } from "../../../src/protocol/machine/server.ts"
-import { type Rules as ServerRules, rules as serverRules } from "../../../src/protocol/machine/rules.ts"
+import type { RoleSettings } from "../../../src/protocol/extensions/border.ts"
+import type { StoredIdentity } from "../../../src/protocol/extensions/identity/state.ts"
+import type { Origin } from "../../../src/protocol/extensions/messages.ts"
+import type { Timer } from "../../../src/protocol/server/executor.ts"
+import { type Rules as ServerRules, rules as serverRules } from "../../../src/protocol/server/rules.ts"
+import { createServer, createZab } from "../../../src/protocol/server/server.ts"
+import type { RepairTask, Server as StateMachine, Settings as ServerSettings, State } from "../../../src/protocol/server/state.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
-import type { Notification, Origin } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { pauses } from "../../../src/protocol/machine/times.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import type { ServingMode } from "../../../src/protocol/zookeeper/peer/state.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { createZab, type Zab as ZabMachine } from "../../../src/protocol/zookeeper/zab/zab.ts"
+import type { Zab as ZabMachine } from "../../../src/protocol/zookeeper/zab/zab.ts"
 import type { Place } from "../../explorer/cached.ts"
 import type { Machine, Task } from "../zab/world/machine.ts"
 import * as Zab from "../zab/world/world.ts"
@@ -200,7 +201,7 @@ export const roleSettings = {
 /** Derives the stage from the constants. */
 export const stageOf = (setting: Setting, rules: Rules): Stage => {
   const { ensemble } = setting
-  const create = setting.hasShortCuts ? (createAdapted as typeof createServer) : createServer
+  const create = setting.hasShortCuts ? (createAdapted as unknown as typeof createServer) : createServer
   const server = rules.around(create(rules.server, rules.aroundZab(createZab(rules.server.zab) as Machine) as ZabMachine))
   const zab = Zab.stageOf({
     ...setting,

@@ -1,7 +1,8 @@
 /** The steps at which a fault can begin. A fail-over takes a few milliseconds, so a fault at a random time would rarely fall into it. */
-import { isUnderRepair } from "../../../src/protocol/machine/repair.ts"
-import { handsOver } from "../../../src/protocol/machine/roles.ts"
-import type { Action, Output, Step } from "../../../src/protocol/machine/state.ts"
+import { handsOver } from "../../../src/protocol/extensions/hand-over/state.ts"
+import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
+import type { Output, Step } from "../../../src/protocol/server/state.ts"
+import type { Action } from "../../../src/protocol/zookeeper/peer/state.ts"
 
 const named =
   (...actions: readonly Action[]) =>

@@ -1,7 +1,7 @@
 /** The configurations of a run. Texts and transactions name them by their numbers, because the specification has numbers as payloads. */
 import { type Ensemble, ensembleOf, type Member, type ServerId } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
+import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 
 /** The payload of any other transaction is the id of its leader, which is below this number. */

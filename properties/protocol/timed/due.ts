@@ -1,5 +1,5 @@
 /** The steps that servers can take now, and the next time at which one becomes possible. */
-import { awaitsDisk, isWithdrawn } from "../../../src/protocol/machine/roles.ts"
+import { awaitsDisk, isWithdrawn } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { LearnerState, State as Zab } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { accepts, connectedTo, connectingTo } from "../machine/events.ts"
 import { partOf, type Server } from "../machine/world.ts"

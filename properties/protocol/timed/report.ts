@@ -1,6 +1,6 @@
 /** Shows a run with a clock: its faults between the lines that the servers would log, and the last steps of the protocol. */
 import type { Member } from "../../../src/base/ensemble.ts"
-import { stepText } from "../../../src/protocol/machine/step-text.ts"
+import { stepText } from "../../../src/protocol/server/step-text.ts"
 import { membersOf } from "../../campaign/ensembles.ts"
 import type { Step } from "../../campaign/walk/walk.ts"
 import { membersText } from "../../report/members.ts"

@@ -1,7 +1,7 @@
 /** Facts about a state: the servers that can work together, and those that do. They come from the faults and the outputs, not from heartbeats. */
 import { type Ensemble, isQuorumOf, isVoter, meetsEveryQuorum, type Member, weightOf } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { isRetiring } from "../../../src/protocol/machine/roles.ts"
+import { isRetiring } from "../../../src/protocol/extensions/hand-over/state.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { isConnected } from "./due.ts"

@@ -1,9 +1,9 @@
 /** The effects of events in runs with a clock. */
 import { isVoter } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
-import { noId } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { awaitsDisk } from "../../../src/protocol/machine/roles.ts"
-import type { Step as MachineStep } from "../../../src/protocol/machine/state.ts"
+import { noId } from "../../../src/protocol/extensions/messages.ts"
+import type { Step as MachineStep } from "../../../src/protocol/server/state.ts"
+import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { pick } from "../../campaign/ensembles.ts"

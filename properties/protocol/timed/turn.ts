@@ -1,16 +1,18 @@
 /** One event of a server with a clock: the host of ../machine/step.ts, with timers and with the connections of the election port. */
 import { ensembleOf, type Member } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
+import { beatMs } from "../../../src/protocol/extensions/heartbeats/times.ts"
+import { originOf } from "../../../src/protocol/extensions/identity/origins.ts"
+import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
+import { type Timer, timerEnd } from "../../../src/protocol/server/executor.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
+import { proposalOf } from "../../../src/protocol/server/server.ts"
+import type { Input, Output, Settings, State, Step, StepResult } from "../../../src/protocol/server/state.ts"
 import { standing } from "../../../src/protocol/zookeeper/election/election.ts"
-import { type Heartbeat, heartbeatVersion, type Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { type Timer, timerEnd } from "../../../src/protocol/machine/executor.ts"
-import { originOf } from "../../../src/protocol/machine/identity.ts"
-import * as Membership from "../../../src/protocol/machine/membership.ts"
-import { nextMembers, turnOf } from "../../../src/protocol/machine/reconfiguration-plan.ts"
-import type { ServingMode } from "../../../src/protocol/machine/roles.ts"
-import { proposalOf } from "../../../src/protocol/machine/server.ts"
-import type { Input, Output, Settings, State, Step, StepResult } from "../../../src/protocol/machine/state.ts"
-import { beatMs } from "../../../src/protocol/machine/times.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import type { ServingMode } from "../../../src/protocol/zookeeper/peer/state.ts"
+import * as Membership from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
+import { nextMembers, turnOf } from "../../../src/protocol/zookeeper/reconfiguration/plan.ts"
 import { type Packet, protocolVersion, type Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { Place } from "../../explorer/cached.ts"
@@ -189,7 +191,7 @@ export class TimedTurn extends Turn {
     const { peer, tree } = this.server
     const sent: Sent | undefined =
       notification && peer?.identity
-        ? { ...notification, version: heartbeatVersion, origin: originOf(peer, tree.length === 0) }
+        ? { ...notification, version: heartbeatVersion, origin: originOf(viewOf(peer), tree.length === 0) }
         : notification
     this.draft.write(this.stage.layout.wire(this.at, other), sent)
   }

@@ -2,11 +2,12 @@
  * The world of properties/protocol/machine with a clock. Its servers have the settings of a process: heartbeats, timers that end at their time,
  * and the id of their ensemble. The further parts of a state are the present faults, and the timers and ports of each process.
  */
-import type { Heartbeat, Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
-import type { VersionedConfiguration } from "../../../src/protocol/machine/membership.ts"
-import type { Unfinished } from "../../../src/protocol/machine/reconfiguration-plan.ts"
-import type { RoleSettings } from "../../../src/protocol/machine/roles.ts"
-import { type Step as MachineStep, timerNames } from "../../../src/protocol/machine/state.ts"
+import type { RoleSettings } from "../../../src/protocol/extensions/border.ts"
+import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
+import type { Step as MachineStep } from "../../../src/protocol/server/state.ts"
+import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import type { VersionedConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
+import type { Unfinished } from "../../../src/protocol/zookeeper/reconfiguration/plan.ts"
 import type { Step } from "../../campaign/walk/walk.ts"
 import type { Place } from "../../explorer/cached.ts"
 import type { Bound } from "../machine/bounds.ts"
@@ -57,7 +58,21 @@ export type Surroundings = {
 }
 
 /** The timers of the state machine, and those of the process around it. */
-export const alarms = ["election", ...timerNames, "beat", "halfTick", "trial", "standalone", "nextStep"] as const
+export const alarms = [
+  "election",
+  "role",
+  "founding",
+  "calls",
+  "members",
+  "readOnly",
+  "repair",
+  "beat",
+  "halfTick",
+  "trial",
+  "standalone",
+  "nextStep",
+  "handOver",
+] as const
 
 export type Alarm = (typeof alarms)[number]
 

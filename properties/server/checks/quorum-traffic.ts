@@ -2,15 +2,15 @@
  * Checks the claims in the packets that servers send to each other. A server may acknowledge only transactions and epochs that a power loss cannot take
  * from its disk, and a leader may commit only what is durable on a majority.
  */
-import { fillerVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { packetText } from "../../../src/audit/wire/observed-connection.ts"
-import type { EpochFile } from "../../../src/store/storage/number-file.ts"
-import { txnType } from "../../../src/store/tree/txn.ts"
-import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../../../src/audit/live/clients/history.ts"
-import type { Durability } from "./durability.ts"
+import { packetText } from "../../../src/audit/wire/observed-connection.ts"
+import { fillerVersion } from "../../../src/protocol/extensions/messages.ts"
+import type { EpochFile } from "../../../src/store/storage/number-file.ts"
+import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { txnType } from "../../../src/store/tree/txn.ts"
+import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
+import type { Durability } from "./durability.ts"
 import type { Repairs } from "./repairs.ts"
 
 export type QuorumTrafficOptions = {

@@ -1,10 +1,10 @@
 /** Checks the recovery of one server from its files, with the history of the server and the states that its disk may contain. */
 import { hash } from "node:crypto"
 import * as Zxid from "../../../src/base/zxid.ts"
-import type { Loss } from "../../../src/protocol/machine/repair.ts"
+import type { Loss } from "../../../src/protocol/extensions/repair/state.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
-import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { once } from "../../protocol/plain.ts"
 
 /** All transactions of a server in order, beginning with the first one. */

@@ -1,18 +1,20 @@
 /** Executes a script: calls the database of a server in the same way as the rest of the server does. Runs in a simulated process. */
 import { assert } from "../../../src/base/assert.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
+import type { RepairTask } from "../../../src/protocol/server/state.ts"
+import type { DiskResult, DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type Database, FilesRefused, openDatabase } from "../../../src/server/disk/database.ts"
 import { diskOver, type Folders } from "../../../src/server/disk/file-steps.ts"
 import type { SetAside } from "../../../src/server/disk/setting-aside.ts"
-import type { RepairTask } from "../../../src/protocol/machine/repair.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import { logsIn, readFiles, snapshotsIn } from "../../../src/store/storage/directory.ts"
 import type { FileStep } from "../../../src/store/storage/file-step.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { reachOf } from "../../../src/store/storage/snapshot-file.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
-import type { DiskResult, DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
-import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
+import { harmSteps, keptIn, lastingSteps } from "./harm.ts"
+import { directoriesOf, filesIn } from "./images.ts"
 import {
   applyTo,
   countUpto,
@@ -28,8 +30,6 @@ import {
   stateAfter,
   type Violation,
 } from "./judging.ts"
-import { harmSteps, keptIn, lastingSteps } from "./harm.ts"
-import { directoriesOf, filesIn } from "./images.ts"
 import type { Machine } from "./machine.ts"
 import { judgeKept, judgeWarning, restores } from "./replacements.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"

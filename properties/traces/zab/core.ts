@@ -7,7 +7,7 @@
  * module RepairCore.
  */
 import { type Ensemble, ensembleOf, isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
-import type { Loss } from "../../../src/protocol/machine/repair.ts"
+import type { Loss } from "../../../src/protocol/extensions/repair/state.ts"
 import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../src/protocol/trace/event.ts"
 import type { CoreRule, RepairRule } from "../../protocol/zab/checks/core.ts"
 import { areNear, type ChangeRule, type Configurations } from "./changes.ts"

@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* A server remembers the last notification of each other server, in all   *)
 (* rounds and roles, and takes three decisions with it that Apache's       *)
-(* servers do not take (src/protocol/machine/voting.ts):                             *)
+(* servers do not take (src/protocol/extensions/quick-election/quick-election.ts):                             *)
 (*                                                                         *)
 (* HasAllVotes: it does not wait for a better vote if none can come.       *)
 (* MustWait: it holds back a vote that would let a server lead in vain.    *)

@@ -1,9 +1,9 @@
 /** Rules for several servers together. */
 import { isQuorumOf } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { idText } from "../../protocol/machine/identity.ts"
+import { idText } from "../../protocol/extensions/identity/state.ts"
 import { idRecordName } from "../../store/storage/identity-record.ts"
-import { lossText, repairsItself, shortageAction, shortageText, startAll, capitalized, toStartFirst, usedReleases } from "../advice.ts"
+import { capitalized, lossText, repairsItself, shortageAction, shortageText, startAll, toStartFirst, usedReleases } from "../advice.ts"
 import { canRecover } from "../common-state.ts"
 import { lacksLogFolder } from "../data-folders.ts"
 import { canElectWithout, emptyServers, withAllAcknowledged } from "../election.ts"

@@ -6,8 +6,9 @@
 import { type Ensemble, isQuorum, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
 import { nounFor } from "../../base/plural.ts"
 import { firstCounter } from "../../base/zxid.ts"
+import { isWithoutVote } from "../../protocol/extensions/messages.ts"
+import { skippedEpochs } from "../../protocol/extensions/repair/shortage.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import { isWithoutVote, skippedEpochs } from "../../protocol/machine/repair.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
 

@@ -3,7 +3,7 @@
  * the names of the specification, and fields have ZooKeeper's names. spec/traces/README.md
  * describes the format. `npm run check:trace` checks a trace against the specification.
  */
-import type { Loss } from "../machine/repair.ts"
+import type { Loss } from "../extensions/repair/state.ts"
 
 /** The name of the file format. An incompatible format needs another name. */
 export const traceFormat = "zoocheck/1"

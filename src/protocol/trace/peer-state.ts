@@ -5,7 +5,7 @@
  */
 import type * as Zxid from "../../base/zxid.ts"
 import type { State as ElectionState } from "../zookeeper/election/election.ts"
-import type { State } from "../machine/state.ts"
+import type { State } from "../server/state.ts"
 
 /** The data that survives a crash. */
 export type Disk = {

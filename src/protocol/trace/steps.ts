@@ -1,7 +1,7 @@
 /** Converts the steps of a server to trace events. (Format: spec/traces/README.md.) */
 import { nobody, type ServerId } from "../../base/ensemble.ts"
-import { isPossiblyNew, isUnderRepair } from "../machine/repair.ts"
-import type { ElectionMove, Recovered, Step } from "../machine/state.ts"
+import { isPossiblyNew, isUnderRepair } from "../extensions/repair/state.ts"
+import type { ElectionMove, Recovered, Step } from "../server/state.ts"
 import type { TraceEvent } from "./event.ts"
 import { failOverEvent } from "./fail-over.ts"
 import { peerStateOf } from "./peer-state.ts"

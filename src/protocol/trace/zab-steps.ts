@@ -1,10 +1,12 @@
 /** Converts the steps of Zab on one server to trace events. (Format: event.ts.) */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { format, uninitialized } from "../../base/zxid.ts"
-import { acknowledgedBy, isUnderRepair } from "../machine/repair.ts"
-import type { Recovered, Step } from "../machine/state.ts"
-import { peerOf } from "../machine/voting.ts"
-import { fillerVersion, type Packet } from "../zookeeper/zab/packet.ts"
+import { fillerVersion } from "../extensions/messages.ts"
+import { peerOf } from "../extensions/peers.ts"
+import { acknowledgedBy } from "../extensions/repair/learner.ts"
+import { isUnderRepair } from "../extensions/repair/state.ts"
+import type { Recovered, Step } from "../server/state.ts"
+import type { Packet } from "../zookeeper/zab/packet.ts"
 import type { Input, Output, State, StepResult } from "../zookeeper/zab/state.ts"
 import {
   type RepairEvent,

@@ -2,24 +2,26 @@
  * Four-letter words, such as `srvr`. A client connects to the client port and sends only these four bytes. The server answers with a text,
  * and closes the connection. (Apache: FourLetterCommands, CommandExecutor and the classes in server.command.)
  */
-import { countsOf } from "../../store/tree/reading.ts"
-import type { AdministrationSettings } from "../config/service-settings.ts"
-import { lastZxid } from "../../store/tree/apply.ts"
 import { printable, terminalSafeJson } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
-import { isUnderRepair } from "../../protocol/machine/repair.ts"
-import { refusalTexts, repairText, shortageText } from "../../protocol/machine/step-text.ts"
-import type { State } from "../../protocol/machine/state.ts"
-import { ahead } from "../../protocol/machine/voting.ts"
+import { ahead } from "../../protocol/extensions/bootstrap/bootstrap.ts"
+import { refusalTexts } from "../../protocol/extensions/identity/texts.ts"
+import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
+import { repairText, shortageText } from "../../protocol/extensions/repair/texts.ts"
+import { viewOf } from "../../protocol/server/facts.ts"
+import type { State } from "../../protocol/server/state.ts"
+import { lastZxid } from "../../store/tree/apply.ts"
+import { countsOf } from "../../store/tree/reading.ts"
+import type { AdministrationSettings } from "../config/service-settings.ts"
 import { stallText } from "../disk/file-waits.ts"
+import { mean } from "../log/metrics.ts"
 import { environment } from "./environment.ts"
+import { decimalText } from "./json.ts"
 import { loadReport } from "./load-report.ts"
 import { monitorEntries } from "./measurements.ts"
 import { okToStop } from "./ok-to-stop.ts"
 import { configurationOf, connectionLine, dumpLines, membershipText, sessionText } from "./reports.ts"
-import { diskFailure, type ServerStatus, isServing, notServing } from "./server-status.ts"
-import { decimalText } from "./json.ts"
-import { mean } from "../log/metrics.ts"
+import { diskFailure, isServing, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
 import { wrongDigestText } from "./wrong-digest.ts"
 
@@ -70,7 +72,7 @@ const standaloneWaits = (state: State): readonly string[] =>
 const reasonLines = ({ ensemble }: ServerStatus): string => {
   if (ensemble === null) return ""
   const state = ensemble.state()
-  const waits = [shortageText(state) ?? [], standaloneWaits(state)].flat().map((text) => `Waiting: ${text}\n`)
+  const waits = [shortageText(viewOf(state)) ?? [], standaloneWaits(state)].flat().map((text) => `Waiting: ${text}\n`)
   return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${waits.join("")}`
 }
 

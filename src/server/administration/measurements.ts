@@ -1,14 +1,11 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
-import { isUnderRepair } from "../../protocol/machine/repair.ts"
+import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
 import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
-import { treeBytesOf } from "../../store/tree/limits.ts"
 import { type Latency, noLatency } from "../../store/service/statistics.ts"
+import { treeBytesOf } from "../../store/tree/limits.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import { type Counters as PortCounters, newCounters } from "../client-port/connections.ts"
-import { fileDescriptors } from "./environment.ts"
-import { failureTolerance } from "./failure-tolerance.ts"
-import { type Decimal, decimal } from "./json.ts"
 import {
   type CounterName,
   counterNames,
@@ -22,9 +19,12 @@ import {
   summaryNames,
   type TrafficName,
 } from "../log/metrics.ts"
+import { budgetOf } from "../system/budget.ts"
+import { fileDescriptors } from "./environment.ts"
+import { failureTolerance } from "./failure-tolerance.ts"
+import { type Decimal, decimal } from "./json.ts"
 import { learnersOf, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
-import { budgetOf } from "../system/budget.ts"
 
 /** All metrics, in ZooKeeper's order. */
 type Measurements = {

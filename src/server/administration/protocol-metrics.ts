@@ -3,8 +3,8 @@
  * Follower, LearnerHandler.)
  */
 import { isVoter } from "../../base/ensemble.ts"
-import type { Output, State, Step } from "../../protocol/machine/state.ts"
-import { changesOf, isUsual } from "../../protocol/machine/step-text.ts"
+import type { Output, State, Step } from "../../protocol/server/state.ts"
+import { changesOf, isUsual } from "../../protocol/server/step-text.ts"
 import type { ServerStats } from "./server-stats.ts"
 import { measure } from "../log/metrics.ts"
 

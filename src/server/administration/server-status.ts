@@ -1,6 +1,6 @@
 /** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
 import type { Member, ServerId } from "../../base/ensemble.ts"
-import type { State } from "../../protocol/machine/state.ts"
+import type { State } from "../../protocol/server/state.ts"
 import type { Load } from "../../store/service/load.ts"
 import type { ServiceStatus } from "../../store/service/statistics.ts"
 import type { ReplayedTree } from "../../store/storage/replica.ts"

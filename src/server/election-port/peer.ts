@@ -8,20 +8,15 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import {
-  type Heartbeat,
-  heartbeatVersion,
-  type Notification,
-  type Origin,
-  originVersion,
-} from "../../protocol/zookeeper/election/notification.ts"
+import type { TimeSlices } from "../../platform/time-slices.ts"
+import { type Heartbeat, heartbeatVersion, type Origin, originVersion } from "../../protocol/extensions/messages.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import type { Address } from "../../store/wire/address.ts"
 import type { Refused } from "../../store/wire/decoding.ts"
-import { decodeNotification, encodeNotification, frame, takeFrame } from "../../store/wire/notification.ts"
 import { encodeHandshake } from "../../store/wire/handshake.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../store/wire/heartbeat.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../store/wire/notification.ts"
 import { originIn, withOrigin } from "../../store/wire/origin.ts"
-import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Connection, connectionOver } from "./connection.ts"
 import { dial, type Dialing } from "./dialing.ts"
 import type { Origins, Settings } from "./election-port.ts"

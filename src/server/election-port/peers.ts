@@ -8,11 +8,12 @@
  */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Heartbeat, Notification } from "../../protocol/zookeeper/election/notification.ts"
+import type { Heartbeat } from "../../protocol/extensions/messages.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { type Address, isWildcard } from "../../store/wire/address.ts"
 import type { Handshake } from "../../store/wire/handshake.ts"
 import type { Connection } from "./connection.ts"
-import { type Peer, peerOf, type PeerDependencies } from "./peer.ts"
+import { type Peer, type PeerDependencies, peerOf } from "./peer.ts"
 
 /** All peers of one server. */
 export type Peers = {

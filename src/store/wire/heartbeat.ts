@@ -4,7 +4,7 @@
  *
  *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid | 32 ensembleId
  */
-import { type Heartbeat, statusFlags } from "../../protocol/zookeeper/election/notification.ts"
+import { type Heartbeat, statusFlags } from "../../protocol/extensions/messages.ts"
 import { decoded, type Decoding, readZxid, refused, viewOf, writeZxid } from "./decoding.ts"
 import { serverStates } from "./notification.ts"
 

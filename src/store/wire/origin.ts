@@ -5,7 +5,7 @@
  *     0 id | 4 files | 5 isEmpty | 6 number of voters | 8 peerEpoch of the restored history | 12 its zxid, or 0 | 20 voters
  */
 import * as Zxid from "../../base/zxid.ts"
-import { heartbeatVersion, type Origin, originVersion } from "../../protocol/zookeeper/election/notification.ts"
+import { heartbeatVersion, type Origin, originVersion } from "../../protocol/extensions/messages.ts"
 import { readLong, readZxid, viewOf, writeLong, writeZxid } from "./decoding.ts"
 import { headerBytes, messageBytesMax } from "./notification.ts"
 

@@ -1,11 +1,11 @@
 /** Each rule finds the packet that breaks it, and accepts correct packets. */
 import { describe, expect, it } from "vitest"
-import { majority } from "../../../src/base/ensemble.ts"
-import { uninitialized } from "../../../src/base/zxid.ts"
-import { fillerVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"
 import { type WireRule, wireRules, type WireViolation } from "../../../src/audit/wire/violation.ts"
+import { majority } from "../../../src/base/ensemble.ts"
+import { uninitialized } from "../../../src/base/zxid.ts"
+import { fillerVersion } from "../../../src/protocol/extensions/messages.ts"
 import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { between, joining, joiningLate, type Line, txn, violationsIn, type Vote } from "./conversation.ts"
 

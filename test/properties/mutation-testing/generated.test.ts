@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { countByKind } from "../../../properties/mutation-testing/check-kinds.ts"
 import { mutantsOf, tryMutant } from "../../../properties/mutation-testing/generated.ts"
 
-const file = "src/protocol/machine/rules.ts"
+const file = "src/protocol/zookeeper/peer/rules.ts"
 
 it("a server that leaves its role only while its disk is busy is found", async () => {
   const source = readFileSync(file, "utf8")

@@ -3,20 +3,20 @@ import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { type MutantName, mutantNamed } from "../../../properties/mutants/registry.ts"
+import { type ServerMutantName, serverMutantNamed } from "../../../properties/mutants/server.ts"
 import { type ZabMutantName, zabMutantNamed } from "../../../properties/mutants/zab.ts"
+import * as ElectionWorld from "../../../properties/protocol/elections/world/world.ts"
+import * as ServerWorld from "../../../properties/protocol/machine/world.ts"
 import { type Machine, withCommitThread } from "../../../properties/protocol/zab/world/machine.ts"
 import { protocol } from "../../../properties/protocol/zab/world/world.ts"
-import { serverMutantNamed, type ServerMutantName } from "../../../properties/mutants/server.ts"
-import * as ServerWorld from "../../../properties/protocol/machine/world.ts"
-import { mutantNamed, type MutantName } from "../../../properties/mutants/registry.ts"
-import * as ElectionWorld from "../../../properties/protocol/elections/world/world.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import * as Election from "../../../src/protocol/zookeeper/election/election.ts"
-import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../../src/protocol/subject.ts"
 import { createServer, type Input as ServerInput, type State as AdaptedState } from "../../../src/protocol/adapter.ts"
-import type { Input, Output, Server, State as ServerState, StepResult } from "../../../src/protocol/machine/state.ts"
+import { createZab } from "../../../src/protocol/server/server.ts"
+import type { Input, Output, Server, State as ServerState, StepResult } from "../../../src/protocol/server/state.ts"
+import type { Answer, ElectionPart, FollowerPart, PartName, ServerPart, VisibleServer, ZabPart } from "../../../src/protocol/subject.ts"
+import * as Election from "../../../src/protocol/zookeeper/election/election.ts"
 import { initial, type State } from "../../../src/protocol/zookeeper/zab/state.ts"
-import { createZab } from "../../../src/protocol/zookeeper/zab/zab.ts"
 
 /** The state machine of a mutant, or the correct one. */
 const machineOf = (mutant: ZabMutantName | undefined): Machine => {
@@ -57,7 +57,7 @@ export const strictFollowerPart = (): FollowerPart<State & { readonly hasRefused
 /** The complete server, or a mutant of it. If `hides` is true, the state shows only the required fields. */
 export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart => {
   const { around, server } = mutant === undefined ? ServerWorld.protocol : serverMutantNamed(mutant).decorate(ServerWorld.protocol)
-  const machine = around(createServer(server) as Server)
+  const machine = around(createServer(server) as unknown as Server)
   // Mutants see the end of a connection as a process reports it.
   const step = (state: ServerState, input: ServerInput): StepResult =>
     machine.step(
@@ -73,7 +73,7 @@ export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart
   }
   return {
     start: (settings, recovered) => answer(machine.start(settings, recovered)),
-    step: (state, input) => answer(step("complete" in state ? (state.complete as ServerState) : (state as AdaptedState), input)),
+    step: (state, input) => answer(step("complete" in state ? (state.complete as ServerState) : (state as unknown as ServerState), input)),
     supportsObservers: true,
   }
 }

@@ -1,9 +1,11 @@
 /** The outputs of servers as the lines of a transcript. */
 import { type Moment, surroundingsOf } from "../../../properties/protocol/timed/world.ts"
-import { type SentStatus, statusFlags } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { extensionOf } from "../../../src/protocol/machine/extensions.ts"
-import type { Output, Step } from "../../../src/protocol/machine/state.ts"
-import { newRefusalTexts, shortageText, stepText } from "../../../src/protocol/machine/step-text.ts"
+import { newRefusalTexts } from "../../../src/protocol/extensions/identity/texts.ts"
+import { extensionOf, type SentStatus, statusFlags } from "../../../src/protocol/extensions/messages.ts"
+import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
+import type { Output, Step } from "../../../src/protocol/server/state.ts"
+import { stepText } from "../../../src/protocol/server/step-text.ts"
 
 /** `status` has each change of a server's heartbeats, and `heartbeats` each single one. */
 const kinds = ["log", "timers", "calls", "votes", "status", "heartbeats", "packets", "records"] as const
@@ -43,7 +45,7 @@ const lineOf = (one: Output, { state }: Step): Line | undefined => {
     case "ReadLog":
       return ["records", one._tag]
     case "AwaitIntact":
-      return ["log", shortageText(state) ?? one._tag]
+      return ["log", shortageText(viewOf(state)) ?? one._tag]
     case "AwaitStandalone":
       return ["log", `${one._tag} ${one.server}`]
     case "DropFollower":

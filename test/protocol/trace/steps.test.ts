@@ -1,11 +1,11 @@
 /** Traces contain each step of an election, also if no message or timer of the election causes it. */
 import { expect, it } from "vitest"
 import { zero } from "../../../src/base/zxid.ts"
-import { server as protocolServer } from "../../../src/protocol/machine/server.ts"
-import type { Input } from "../../../src/protocol/machine/state.ts"
+import { server as protocolServer } from "../../../src/protocol/server/server.ts"
+import type { Input } from "../../../src/protocol/server/state.ts"
 import { eventsOf } from "../../../src/protocol/trace/steps.ts"
-import { says, settingsOf, voteFor } from "../election/conversation.ts"
-import { roleSettings } from "../machine/role-settings.ts"
+import { says, settingsOf, voteFor } from "../zookeeper/election/conversation.ts"
+import { roleSettings } from "../server/role-settings.ts"
 
 const { start, step } = protocolServer
 

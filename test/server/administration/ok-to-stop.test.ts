@@ -4,10 +4,12 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { ensembleOf, isQuorum, majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { nodeClock } from "../../../src/platform/clock.ts"
-import { afterMessage, linkOf, noHeartbeats, withLink } from "../../../src/protocol/machine/heartbeats.ts"
-import { asSent } from "../../../src/protocol/machine/peer-status.ts"
-import { ownStatus } from "../../../src/protocol/machine/reach.ts"
-import type { State } from "../../../src/protocol/machine/state.ts"
+import { afterMessage, linkOf, withLink } from "../../../src/protocol/extensions/heartbeats/links.ts"
+import { ownStatus } from "../../../src/protocol/extensions/heartbeats/reach.ts"
+import { noHeartbeats } from "../../../src/protocol/extensions/heartbeats/state.ts"
+import { asSent } from "../../../src/protocol/extensions/heartbeats/status.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
+import type { State } from "../../../src/protocol/server/state.ts"
 import type { LearnerProgress } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { runAwaitedCommand } from "../../../src/server/administration/commands.ts"
 import { failureTolerance, toleranceOf } from "../../../src/server/administration/failure-tolerance.ts"
@@ -36,7 +38,7 @@ const leaderState = ({ logging, voters = [1, 2, 3], progress = {}, notIntact }: 
     const at = id in progress ? progress[id] : "SERVING"
     return id === 3 || at === undefined ? undefined : { progress: at, told: reached(id) }
   })
-  const heartbeat = { ...asSent(ownStatus(following)), isIntact: false, asks: false, silentBeats: 0, busyMs: 0 }
+  const heartbeat = { ...asSent(ownStatus(viewOf(following))), isIntact: false, asks: false, silentBeats: 0, busyMs: 0 }
   const settings = { ...leading.zab.settings, ensemble }
   const processed = hasProposed && 2 * logging.length > voters.length ? fresh : old
   const window = [{ zxid: processed, payload: null }]

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { InvariantViolation } from "../../../src/base/assert.ts"
+import { type Origin, originVersion } from "../../../src/protocol/extensions/messages.ts"
 import { defaultSettings } from "../../../src/server/election-port/election-port.ts"
-import { type Origin, originVersion } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
 import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
 import { withOrigin } from "../../../src/store/wire/origin.ts"
-import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
-import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
 import { member, note, openPort, openRawServer } from "./harness.ts"
+import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
 
 describe("the connection to a larger id", () => {
   it("is opened by the larger id, after the smaller one has connected and introduced itself", async () => {

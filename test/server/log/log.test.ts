@@ -3,7 +3,7 @@ import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import { type LogLevel, logLine, logRejections, logTo, rejectionsText } from "../../../src/server/log/log.ts"
-import { roleText } from "../../../src/protocol/machine/step-text.ts"
+import { roleText } from "../../../src/protocol/server/step-text.ts"
 import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
 import { nodeClock } from "../../../src/platform/clock.ts"
 

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { type Heartbeat, statusFlags } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { type Heartbeat, statusFlags } from "../../../src/protocol/extensions/messages.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../../src/store/wire/heartbeat.ts"
 import { encodeNotification, serverStates } from "../../../src/store/wire/notification.ts"
 import { arbitraryNotification } from "./arbitrary-messages.ts"

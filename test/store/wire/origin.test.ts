@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { heartbeatVersion, type Origin, originVersion } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { heartbeatVersion, type Origin, originVersion } from "../../../src/protocol/extensions/messages.ts"
 import { decodeNotification, encodeNotification } from "../../../src/store/wire/notification.ts"
 import { originIn, withOrigin } from "../../../src/store/wire/origin.ts"
 import { arbitraryNotification } from "./arbitrary-messages.ts"

@@ -14,7 +14,7 @@ import {
 } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { Rules as ElectionRules } from "../../../../src/protocol/zookeeper/election/rules.ts"
-import { rules as serverRules } from "../../../../src/protocol/machine/rules.ts"
+import { rules as serverRules } from "../../../../src/protocol/server/rules.ts"
 import type { Disk, PeerState } from "../../../../src/protocol/trace/peer-state.ts"
 import type { ElectionSubject } from "./subject.ts"
 

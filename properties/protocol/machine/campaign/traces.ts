@@ -2,10 +2,11 @@
  * Records the steps of Zab of each server in a run, as its inputs and outputs show them. So the traces of another implementation have the same
  * events as those of the protocol, even if it hides its state.
  */
-import { acknowledgedBy, isUnderRepair } from "../../../../src/protocol/machine/repair.ts"
-import { isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
-import type { Server as StateMachine, Step } from "../../../../src/protocol/machine/state.ts"
+import { acknowledgedBy } from "../../../../src/protocol/extensions/repair/learner.ts"
+import { isUnderRepair } from "../../../../src/protocol/extensions/repair/state.ts"
+import type { Server as StateMachine, Step } from "../../../../src/protocol/server/state.ts"
 import { repairEvent, withEstablished, zabEvent, zabHeader, zabStart } from "../../../../src/protocol/trace/zab-steps.ts"
+import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import {
   initial,
   type Input as ZabInput,

@@ -1,20 +1,19 @@
 /** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
 import * as fc from "fast-check"
-import { needsElection } from "../../../../src/protocol/machine/voting.ts"
-import { actions } from "../../../../src/protocol/machine/state.ts"
+import { needsElection } from "../../../../src/protocol/extensions/quick-election/later-epoch.ts"
+import { actions } from "../../../../src/protocol/zookeeper/peer/state.ts"
 import { notNext } from "../../../campaign/conformance.ts"
 import { membersOf } from "../../../campaign/ensembles.ts"
 import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
 import { isRepairMutant } from "../../../mutants/machine.ts"
 import { membersText } from "../../../report/members.ts"
-import { invariantNames, twins } from "../../zab/checks/invariants.ts"
 import { changeOf } from "../../zab/checks/change.ts"
 import { coreRules, CoreRun, isRule, repairRules } from "../../zab/checks/core.ts"
+import { invariantNames, twins } from "../../zab/checks/invariants.ts"
 import { causeOf } from "../../zab/checks/specification.ts"
 import { lateLogging } from "../../zab/report/words.ts"
-import type { World as ZabWorld } from "../../zab/world/world.ts"
-import { unbounded } from "../../zab/world/world.ts"
+import { unbounded, type World as ZabWorld } from "../../zab/world/world.ts"
 import type { Bound } from "../bounds.ts"
 import { runOf, serverText } from "../command.ts"
 import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events.ts"
@@ -224,7 +223,7 @@ export const serves = ({ stage, parts }: World): boolean => servesAtRest(readerO
 
 /**
  * True if all servers that do not follow the leader have promised a later epoch, and the leader may not resign for them. They can follow the
- * next leader. (src/protocol/machine/voting.ts: needsElection.)
+ * next leader. (src/protocol/extensions/quick-election/quick-election.ts: needsElection.)
  */
 const awaitsElection = (world: World): boolean => {
   const { layout, ensemble } = world.stage

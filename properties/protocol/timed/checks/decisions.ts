@@ -1,6 +1,6 @@
 /** The decisions that module PartitionsContract judges. This file only finds the steps in which a server takes them. */
 import { nobody } from "../../../../src/base/ensemble.ts"
-import type { State, Step } from "../../../../src/protocol/machine/state.ts"
+import type { State, Step } from "../../../../src/protocol/server/state.ts"
 import type { Decision } from "../contract.ts"
 import type { Course } from "../course.ts"
 import { haveAllHeartbeats } from "../situation.ts"
@@ -50,8 +50,9 @@ const rolesHaveGrounds: Property = {
     if (at < 0 || input?._tag === "Appointed" || outputsOf(step, "RoleEnds").length > 0) return true
     const appointed = moves[at]!.state
     const { zab, election } = moves[at - 1]?.state ?? before
+    const heartbeats = appointed.heartbeats && { ...appointed.heartbeats, stateSince: before.heartbeats?.stateSince ?? 0 }
     const { leader } = appointed.election.vote
-    return allows(course, leader === election.settings.self ? "Leads" : "Joins", { ...appointed, zab, election }, leader)
+    return allows(course, leader === election.settings.self ? "Leads" : "Joins", { ...appointed, zab, election, heartbeats }, leader)
   },
 }
 

@@ -1,6 +1,6 @@
 /** Progress, and the times of a fail-over. */
 import { weightOf } from "../../../../src/base/ensemble.ts"
-import { statusIn } from "../../../../src/protocol/machine/peer-status.ts"
+import { statusIn } from "../../../../src/protocol/extensions/heartbeats/status.ts"
 import { isPrefix } from "../../zab/world/world.ts"
 import type { Course, Failure } from "../course.ts"
 import { isConnected } from "../due.ts"

@@ -1,6 +1,6 @@
 /** The traffic on the election ports, as a capture of the network shows it. */
 import { isVoter } from "../../../../src/base/ensemble.ts"
-import { burstMax } from "../../../../src/protocol/machine/pacing.ts"
+import { burstMax } from "../../../../src/protocol/extensions/heartbeats/pacing.ts"
 import { isApache } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 

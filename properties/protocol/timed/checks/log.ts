@@ -1,6 +1,8 @@
 /** An operator can rely on the log: it agrees with the ports, the disks and the clock. test/properties/transcripts has its exact lines. */
-import { shortageText, stepText } from "../../../../src/protocol/machine/step-text.ts"
-import type { Step } from "../../../../src/protocol/machine/state.ts"
+import { shortageText } from "../../../../src/protocol/extensions/repair/texts.ts"
+import { viewOf } from "../../../../src/protocol/server/facts.ts"
+import type { Step } from "../../../../src/protocol/server/state.ts"
+import { stepText } from "../../../../src/protocol/server/step-text.ts"
 import { changesElection } from "../../../../src/protocol/trace/steps.ts"
 import type { Course } from "../course.ts"
 import { hasFaults, isIntact } from "../situation.ts"
@@ -16,11 +18,10 @@ const logTellsChanges: Property = {
     AcceptLearners: ({ step, at }, _, course) => logs(step, `LEADING leader=${at + 1} `, course),
     Connect: ({ step, output }, _, course) => logs(step, `ING leader=${output.leader} `, course),
     CutOff: ({ step, output }, _, course) => !output.isCutOff || logs(step, "is cut off", course),
-    RoleEnds: ({ output: { why }, at }, { before }, course) =>
+    RoleEnds: ({ output: { reason }, at }, { before }, course) =>
       allHold(course, {
         "a server blames initLimit only after this time":
-          !why.includes("within initLimit") ||
-          surroundingsOf(before).nowMs - processAt(before, at).roleSinceMs >= before.stage.role.initLimitMs,
+          reason !== "InitLimit" || surroundingsOf(before).nowMs - processAt(before, at).roleSinceMs >= before.stage.role.initLimitMs,
       }),
   },
 }
@@ -29,7 +30,7 @@ const shortageIsReal: Property = {
   ofOutput: {
     AwaitIntact: ({ step: { state } }, { after }, course) => {
       if (surroundingsOf(after).nowMs - course.calmSinceMs <= meetingMs || hasFaults(after)) return true
-      const named = /servers? ([\d, ]+) \w+ under repair/.exec(shortageText(state) ?? "")?.[1]?.split(",") ?? []
+      const named = /servers? ([\d, ]+) \w+ under repair/.exec(shortageText(viewOf(state)) ?? "")?.[1]?.split(",") ?? []
       return allHold(course, { "the warning names no intact server as under repair": !named.some((id) => isIntact(after, Number(id) - 1)) })
     },
   },

@@ -1,8 +1,10 @@
 /** The properties of lost and foreign files, and of changes of the members. */
 import { type Ensemble, ensembleOf, quorumsMeet } from "../../../../src/base/ensemble.ts"
-import { noId } from "../../../../src/protocol/zookeeper/election/notification.ts"
-import type { Output } from "../../../../src/protocol/machine/state.ts"
-import { refusalTexts, shortageText } from "../../../../src/protocol/machine/step-text.ts"
+import { refusalTexts } from "../../../../src/protocol/extensions/identity/texts.ts"
+import { noId } from "../../../../src/protocol/extensions/messages.ts"
+import { shortageText } from "../../../../src/protocol/extensions/repair/texts.ts"
+import { viewOf } from "../../../../src/protocol/server/facts.ts"
+import type { Output } from "../../../../src/protocol/server/state.ts"
 import type { DiskTask } from "../../../../src/protocol/zookeeper/zab/disk-task.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { upTo } from "../../../../src/protocol/zookeeper/zab/state.ts"
@@ -24,7 +26,7 @@ const warnsOnlyOfLoss: Property = {
     Repair: ({ output: { task } }, _, { isProved }) => task._tag !== "SaveTree" || !isProved,
     AwaitIntact: ({ at, step: { before, state } }, { after }, { calmSinceMs }) => {
       // With this poll, an observer can forget the last voter under repair. The process then logs nothing.
-      const text = shortageText(state) ?? shortageText(before!) ?? ""
+      const text = shortageText(viewOf(state)) ?? shortageText(viewOf(before!)) ?? ""
       if (!/: servers? \d.* under repair.*; start .*continue` on servers? \d/.test(text)) return false
       if (surroundingsOf(after).nowMs - calmSinceMs <= meetingMs || Is.hasFaults(after)) return true
       if (!Is.membersOf(after).positions.has(at + 1)) return true

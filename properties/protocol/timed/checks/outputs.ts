@@ -1,8 +1,8 @@
 /** The duties of the state machine towards its process: answers to its requests, and outputs in their order. */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { isWithdrawn } from "../../../../src/protocol/machine/roles.ts"
-import type { Output, Step } from "../../../../src/protocol/machine/state.ts"
+import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
+import type { Output, Step } from "../../../../src/protocol/server/state.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
 import * as Is from "../situation.ts"
@@ -37,7 +37,10 @@ const stopLosesNothing: Property = {
       )
     },
     Zab: ({ output, step: { before } }) =>
-      output.output._tag !== "Proposed" || (before?.rolePhase._tag === "Active" && (before.stop === "none" || before.stop === "requested")),
+      output.output._tag !== "Proposed" ||
+      (before?.rolePhase._tag === "Active" &&
+        before.handOver?._tag !== "Draining" &&
+        (before.stop === "none" || before.stop === "requested")),
   },
 }
 

@@ -4,10 +4,10 @@
  */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
+import { isBroken } from "../../../../src/protocol/extensions/heartbeats/links.ts"
+import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/server/state.ts"
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
-import { isBroken } from "../../../../src/protocol/machine/heartbeats.ts"
-import { awaitsDisk, isRetiring } from "../../../../src/protocol/machine/roles.ts"
-import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/machine/state.ts"
+import { awaitsDisk } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import type { LearnerProgress } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Course } from "../course.ts"
@@ -104,7 +104,7 @@ export const stranger = 99
 
 /** Inputs that belong to another role, or to no member. A process can have them in its queue when the role changes. */
 const staleInputs = (state: State): readonly Input[] => {
-  const { zab, election, rolePhase, repair, trial } = state
+  const { zab, election, rolePhase, repair, handOver } = state
   const leaving = awaitsDisk(state)
   const when = (holds: boolean, ...inputs: readonly Input[]): readonly Input[] => (holds ? inputs : [])
   const ofPort = (from: number): readonly Input[] => [
@@ -130,8 +130,9 @@ const staleInputs = (state: State): readonly Input[] => {
     ...when(repair?._tag === "UnderRepair", { _tag: "Appointed", leader: zab.settings.self }, timer("readOnly")),
     ...when(repair?._tag === "UnderRepair" && repair.clearing !== undefined, timer("repair"), { _tag: "ContinueRequested" }),
     ...when(repair === undefined, timer("repair"), { _tag: "ContinueRequested" }),
-    ...when(leads && !isRetiring(state) && trial === undefined, timer("role")),
-    ...when(trial === undefined && (zab.role !== "FOLLOWING" || leaving), { _tag: "SuccessorTried", successor: 1, why: "late" }),
+    ...when(leads && rolePhase._tag === "Active", timer("role")),
+    ...when(handOver === undefined || !leads, timer("handOver")),
+    ...when(handOver?._tag !== "Trial" && (zab.role !== "FOLLOWING" || leaving), { _tag: "SuccessorTried", successor: 1, why: "late" }),
     ...when(state.members?.borrowed === undefined && state.members?.isPausing !== true, timer("members")),
     ...when(state.members === undefined && zab.phase !== "DISCOVERY", { _tag: "Notified", notification: answer }),
     ...(["PeerConnected", "PeerDisconnected", "PeerUnreachable"] as const).map((_tag) => ({ _tag, peer: stranger })),
@@ -153,7 +154,7 @@ const stageOf = (state: State): string => {
     acceptedEpoch === epoch,
     currentEpoch === epoch,
     pending.length === 0,
-    state.trial === undefined,
+    state.handOver?._tag,
     isVoter(settings.ensemble, settings.self),
   ]
   const ends = [
@@ -184,7 +185,7 @@ let last: { readonly state: State; readonly stage: string } | undefined
 export const inEachStage = (name: string, holds: (machine: StateMachine, state: State, course: Course) => boolean): Property => ({
   ofStep: ({ before, state, action }, { after }, course) => {
     const isSame = before?.rolePhase === state.rolePhase && before.held === state.held && before.end === state.end
-    if (action === "Ignore" && isSame && before.trial === state.trial && before.stop === state.stop && before.repair === state.repair)
+    if (action === "Ignore" && isSame && before.handOver === state.handOver && before.stop === state.stop && before.repair === state.repair)
       return true
     if (last?.state !== state) last = { state, stage: stageOf(state) }
     const names = course.probed.get(last.stage) ?? []

@@ -2,7 +2,7 @@
  * The form of the properties of runs with a clock. spec/properties.md has their promises. They judge by a module of the specification,
  * or by the faults, disks and outputs of the run. A copy of a decision would share its errors.
  */
-import type { Output, State, Step } from "../../../../src/protocol/machine/state.ts"
+import type { Output, State, Step } from "../../../../src/protocol/server/state.ts"
 import type { Course } from "../course.ts"
 import type { Moment, Position, World } from "../world.ts"
 

@@ -3,15 +3,16 @@ import { isQuorumOf, isVoter, weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type * as Exported from "../../../../src/protocol/adapter.ts"
 import { createServer as createExported } from "../../../../src/protocol/adapter.ts"
+import { handsOver, isRetiring } from "../../../../src/protocol/extensions/hand-over/state.ts"
+import { statusOf } from "../../../../src/protocol/extensions/heartbeats/links.ts"
+import { extendedPing, noId, type Origin } from "../../../../src/protocol/extensions/messages.ts"
+import { otherVoters, peerOf } from "../../../../src/protocol/extensions/peers.ts"
+import { rules } from "../../../../src/protocol/server/rules.ts"
+import { createServer } from "../../../../src/protocol/server/server.ts"
+import type { Input, Output, State, StepResult } from "../../../../src/protocol/server/state.ts"
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
-import { noId, type Notification, type Origin } from "../../../../src/protocol/zookeeper/election/notification.ts"
-import { extendedPing } from "../../../../src/protocol/machine/extensions.ts"
-import { statusOf } from "../../../../src/protocol/machine/heartbeats.ts"
-import { hasEnded, senderOfClientTraffic } from "../../../../src/protocol/machine/roles.ts"
-import { rules } from "../../../../src/protocol/machine/rules.ts"
-import { createServer } from "../../../../src/protocol/machine/server.ts"
-import type { Input, Output, State, StepResult } from "../../../../src/protocol/machine/state.ts"
-import { otherVoters, peerOf } from "../../../../src/protocol/machine/voting.ts"
+import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
+import { hasEnded, senderOfClientTraffic } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Packet } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { inEachStage, introduction, learnersOf, stranger } from "./probes.ts"
 import { allHold, learnerOf, outputsOf, packetsOf, type Properties, type Property } from "./property.ts"
@@ -32,17 +33,21 @@ const proposal = ({ election }: State, from: number, fields: Partial<Notificatio
 
 const isServing = (state: State): boolean => state.zab.phase === "BROADCAST" && !hasEnded(state)
 
+/** The end of a leader's present wait. */
+const limitOf = ({ handOver }: State): Input => ({ _tag: "TimePassed", timer: handOver === undefined ? "role" : "handOver" })
+
 const limitsEndWaits = inEachStage("limits", (machine, state, course) => {
-  const { zab, trial, stop, rolePhase } = state
+  const { zab, handOver, stop, rolePhase } = state
   if (zab.role !== "LEADING" || hasEnded(state)) return true
-  const result = machine.step(state, { _tag: "TimePassed", timer: "role" })
+  const result = machine.step(state, limitOf(state))
   const next = result.state
   return allHold(course, {
     "a leader without an epoch resigns at its limit": zab.phase === "BROADCAST" || puts(result, "RoleEnds"),
     "a trial fails at its limit, and the leader stays":
-      trial === undefined || (puts(result, "HandOverRefused") && next.rolePhase === rolePhase),
+      handOver?._tag !== "Trial" || (puts(result, "HandOverRefused") && next.handOver === undefined && next.rolePhase === rolePhase),
     "a stop goes on at its limit": next.stop !== "requested",
-    "a hand-over goes on at its limit": rolePhase._tag === "Active" || next.rolePhase._tag !== rolePhase._tag,
+    "a hand-over goes on at its limit":
+      handOver?._tag === "Draining" ? next.handOver === undefined : rolePhase._tag === "Active" || next.rolePhase._tag !== rolePhase._tag,
     "a stopped leader does not vote": stop === "none" || zab.phase !== "BROADCAST" || !puts(result, "RoleEnds"),
   })
 })
@@ -142,7 +147,7 @@ const resignsForPromise = inEachStage("promise", (machine, state, course) => {
     const voted = machine.step(state, proposal(state, id, { peerEpoch: zab.epoch + history, zxid: zab.processed, version })).state
     return machine.step(voted, received(id, introduction("FOLLOWERINFO", id, zab.epoch + promise)))
   }
-  const resigns = (result: StepResult): boolean => outputsOf(result, "RoleEnds").some(({ why }) => why.includes("has promised"))
+  const resigns = (result: StepResult): boolean => outputsOf(result, "RoleEnds").some(({ reason }) => reason === "LaterEpoch")
   const [far, ahead] = [after(0, ensemble.members.length + 1), after(1, 1)]
   return allHold(course, {
     "a leader resigns for a member that has promised a later epoch": resigns(after(0, 1)) && resigns(after(0, ensemble.members.length)),
@@ -170,11 +175,7 @@ const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
     const marker = { epoch: zab.epoch, counter: 0 }
     // Two threads of Apache's learners send these acknowledgements.
     const [early, late] =
-      progress === "SYNCING" &&
-      zxid !== undefined &&
-      state.rolePhase._tag === "Active" &&
-      state.stop === "none" &&
-      state.members === undefined
+      progress === "SYNCING" && zxid !== undefined && !isRetiring(state) && state.members === undefined
         ? [acknowledged(acknowledged(state, zxid), marker), acknowledged(acknowledged(state, marker), zxid)]
         : [state, state]
     return allHold(course, {
@@ -215,7 +216,7 @@ const joinsOnlyAgreedLeader: Property = {
 const exported = createExported(rules)
 const server = createServer(rules)
 
-const tagsOf = ({ outputs }: Pick<Exported.StepResult, "outputs">): string => outputs.map(({ _tag }) => _tag).join()
+const tagsOf = ({ outputs }: Exported.StepResult | StepResult): string => outputs.map(({ _tag }) => _tag).join()
 
 const exportsAgree = inEachStage("exports", (_, state, course) => {
   // The exports differ only in the ends of roles, so a few stages are enough.
@@ -226,7 +227,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
   const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
   const [leads, [learner = zab.leader] = []] = [zab.role === "LEADING", learnersOf(state)[0]]
   const named = exported.step(state, { _tag: "SuccessorNamed", leader: stranger }).state
-  const isWaiting = rolePhase._tag === "Draining" || rolePhase._tag === "HandingOver"
+  const isWaiting = handsOver(state)
   const withSettings = (more: Partial<Exported.RoleSettings>): State => ({
     ...state,
     end: { ...state.end, settings: { ...state.end.settings, ...more } },
@@ -246,7 +247,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
     "LearnerLost is the end of the connection to a learner": agree({ _tag: "LearnerLost", learner }, leads ? lost(learner) : undefined),
     "the timer of a shutdown is that of an established leader": agree(
       { _tag: "TimePassed", timer: "shutdown" },
-      leads && isServing(state) ? { _tag: "TimePassed", timer: "role" } : undefined,
+      leads && isServing(state) ? limitOf(state) : undefined,
     ),
     "only a role has a successor": (named.end.successor === stranger) === (zab.role !== "LOOKING"),
     "the former fields describe the end of a role":

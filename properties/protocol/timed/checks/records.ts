@@ -1,6 +1,6 @@
 /** The records on a server's disk agree with its conduct: the mark of a loss, the id of its ensemble, and its members. */
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { extensionOf } from "../../../../src/protocol/machine/extensions.ts"
+import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
 import { historyOf } from "../../zab/world/world.ts"
 import { positionsOf, serverAt } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"

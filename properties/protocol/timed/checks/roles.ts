@@ -1,7 +1,7 @@
 /** The costly events within a role: a hand-over, the loss of a follower, and a snapshot. The disks and the faults of the run must justify them. */
 import { weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { extensionOf } from "../../../../src/protocol/machine/extensions.ts"
+import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
 import { historyOf, isPrefix } from "../../zab/world/world.ts"
 import { isConnected } from "../due.ts"
 import { isHealthy, isIntact } from "../situation.ts"

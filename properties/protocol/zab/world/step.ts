@@ -1,7 +1,7 @@
 /** The events of a simulated ensemble between two elections, and their effects. (Spec: Next of module Synchronization.) */
 import { isQuorum as quorum } from "../../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../../src/base/zxid.ts"
-import { executeZab, type ZabHost } from "../../../../src/protocol/machine/executor.ts"
+import { executeZab, type ZabHost } from "../../../../src/protocol/server/executor.ts"
 import type { DiskTask } from "../../../../src/protocol/zookeeper/zab/disk-task.ts"
 import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { nextZxid } from "../../../../src/protocol/zookeeper/zab/leader.ts"

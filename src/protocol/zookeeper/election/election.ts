@@ -245,8 +245,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
     // Rounds normally increase by one. A faulty voter can send any round, so the number is limited
     // to the highest round that `decodeNotification` accepts.
     const clock = Math.min(state.clock === 0 ? 1 : rules.nextRound(state.clock), Number.MAX_SAFE_INTEGER)
-    // A guest proposes nobody, but reports its history, because a leader may need to know it
-    // (needsElection in src/protocol/machine/voting.ts).
+    // A guest proposes nobody, but reports its history, because a leader may need to know it.
     const candidate = ensemble.guest === self ? nobody : self
     const own = isVoter(ensemble, self) ? { leader: candidate, zxid, peerEpoch } : noVote
     const proposal = notificationOf("LOOKING", own, clock, configuration)

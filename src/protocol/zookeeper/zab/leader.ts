@@ -5,24 +5,12 @@
  *   FOLLOWERINFO from a quorum     → write acceptedEpoch  → LEADERINFO
  *   ACKEPOCH from a quorum         → write currentEpoch   → DIFF | TRUNC | SNAP … NEWLEADER
  *   ACK of NEWLEADER from a quorum → epoch is established → UPTODATE
- *
- * A *filler* is a learner that has lost its files, and is connected when the leader chooses its
- * epoch. It counts for the first two quorums if their other members meet every quorum. It is
- * synchronized after these members, and is intact from then on. (Spec: module RepairCore.)
  */
 import { assert } from "../../../base/assert.ts"
-import {
-  type Ensemble,
-  isQuorum,
-  isVoter,
-  meetsEveryQuorum,
-  positionOf,
-  type ServerId,
-  weightOf,
-} from "../../../base/ensemble.ts"
+import { type Ensemble, isQuorum, isVoter, positionOf, type ServerId, weightOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
+import type { ZabHooks } from "./hooks.ts"
 import {
-  fillerVersion,
   type LeaderPacket,
   type LearnerPacket,
   learnerVersion,
@@ -36,14 +24,14 @@ import {
   ignored,
   isSynchronized,
   lastZxidOf,
-  type LearnerState,
-  withoutRole,
-  type Output,
   type LearnerProgress,
+  type LearnerState,
+  type Output,
   type State,
   type StepResult,
+  withoutRole,
 } from "./state.ts"
-import { lastCommitted, withoutSnapshot } from "./sync-decision.ts"
+import { lastCommitted } from "./sync-decision.ts"
 import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
 /** The zxid that represents an epoch itself. Its counter is 0, which no transaction has. */
@@ -131,27 +119,7 @@ const withLearner = (state: State, position: number, learner: LearnerState | und
   return { ...state, learners: state.learners.with(position, learner) }
 }
 
-/** True if each quorum contains the leader, or a learner with this progress that is no filler. */
-const intactMeetEveryQuorum = (
-  { settings: { ensemble, self }, learners }: State,
-  has: (progress: LearnerProgress) => boolean,
-): boolean =>
-  meetsEveryQuorum(ensemble, (id) => {
-    const learner = learners[positionOf(ensemble, id) ?? -1]
-    return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
-  })
-
-/**
- * True if a learner must wait for its synchronization: a filler may count only when no older
- * history can win an election.
- */
-const isHeldBack = (state: State, { fills }: LearnerState): boolean =>
-  fills === true && !intactMeetEveryQuorum(state, isSynchronized)
-
 const send = (to: ServerId, packet: LeaderPacket): Output => ({ _tag: "Send", to, packet })
-
-const leaderInfo = (state: State, to: ServerId, fills = false): Output =>
-  send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion: fills ? fillerVersion : protocolVersion })
 
 /** Collects the outputs for every connected learner. */
 const forEachLearner = (
@@ -175,7 +143,10 @@ const proposals = (id: ServerId, txns: readonly Txn[], committed: boolean): read
   ])
 
 /** Creates the leader's steps for a set of rules. */
-export const createLeader = (rules: Rules) => {
+export const createLeader = (rules: Rules, hooks: ZabHooks) => {
+  const leaderInfo = (state: State, to: ServerId, learner: LearnerState): Output =>
+    send(to, { _tag: "LEADERINFO", epoch: state.epoch, protocolVersion: hooks.versionFor(protocolVersion, learner) })
+
   /**
    * Selects the learners for which `has(progress)` is true. Returns true if they and the leader
    * form a quorum.
@@ -188,32 +159,19 @@ export const createLeader = (rules: Rules) => {
     })
   }
 
-  /**
-   * The same, but fillers with the progress `filled` count, too. (Spec: DoAdoptEpoch in module
-   * RepairCore.)
-   */
-  const filledQuorumOf = (
+  /** The same for the two quorums of the discovery, which wait for `packet`. */
+  const epochQuorumOf = (
     state: State,
+    packet: "FOLLOWERINFO" | "ACKEPOCH",
     has: (progress: LearnerProgress) => boolean,
-    filled: LearnerProgress,
-  ): boolean => {
-    if (!state.learners.some((learner) => learner?.fills)) return quorumOf(state, has)
-    const counts = (position: number): boolean => {
-      const learner = state.learners[position]
-      return (
-        position === ownPosition(state) ||
-        (learner !== undefined && (learner.fills ? learner.progress === filled : has(learner.progress)))
-      )
-    }
-    return rules.counts(state.settings.ensemble, counts) && intactMeetEveryQuorum(state, has)
-  }
+  ): boolean => hooks.epochQuorum(quorumOf(state, has), state, packet, has)
 
   /**
    * Chooses the new epoch once a quorum has reported its accepted epochs. (Spec: Stand in module
    * Reconfiguration.)
    */
   const chooseEpoch = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
-    if (state.epoch !== 0 || !filledQuorumOf(state, (progress) => progress !== "CONNECTED", "INFO"))
+    if (state.epoch !== 0 || !epochQuorumOf(state, "FOLLOWERINFO", (progress) => progress !== "CONNECTED"))
       return { state, outputs: [] }
     assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
@@ -228,7 +186,7 @@ export const createLeader = (rules: Rules) => {
    * Reconfiguration.)
    */
   const adopt = (state: State): { readonly state: State; readonly outputs: readonly Output[] } =>
-    state.phase !== "DISCOVERY" || state.adopting || !filledQuorumOf(state, rules.epochAcked, "REJOINED")
+    state.phase !== "DISCOVERY" || state.adopting || !epochQuorumOf(state, "ACKEPOCH", rules.epochAcked)
       ? { state, outputs: [] }
       : {
           state: { ...state, adopting: true },
@@ -245,13 +203,12 @@ export const createLeader = (rules: Rules) => {
   const synchronize = (
     state: State,
     id: ServerId,
-    { appliesLate, wantsTxns }: LearnerState,
+    learner: LearnerState,
     peer: Zxid.Zxid,
   ): { readonly learner: LearnerState; readonly outputs: readonly Output[] } => {
     assert(state.phase !== "DISCOVERY", "a leader synchronizes learners only after it has adopted its epoch")
-    const usual = rules.decide(state, peer)
-    const { header, zxid, txns } = wantsTxns === true ? withoutSnapshot(usual, state, peer) : usual
-    const repeats = appliesLate === true && state.phase !== "BROADCAST" && header === "DIFF" && txns.length > 0
+    const { header, zxid, txns } = hooks.decision(rules.decide(state, peer), state, learner, peer)
+    const repeats = learner.appliesLate === true && state.phase !== "BROADCAST" && header === "DIFF" && txns.length > 0
     return {
       learner: { progress: "SYNCING", told: Zxid.zero, ...(repeats ? { repeated: txns } : {}) },
       outputs: [
@@ -269,7 +226,10 @@ export const createLeader = (rules: Rules) => {
   const synchronizeWaiting = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => {
     const outputs: Output[] = []
     const learners = state.learners.map((learner, position): LearnerState | undefined => {
-      if ((learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") || isHeldBack(state, learner))
+      if (
+        (learner?.progress !== "ACKEPOCH" && learner?.progress !== "REJOINED") ||
+        !hooks.maySynchronize(state, learner)
+      )
         return learner
       const syncing = synchronize(state, idAt(state, position), learner, learner.told)
       // A DIFF can have more packets than a call can have arguments.
@@ -409,20 +369,19 @@ export const createLeader = (rules: Rules) => {
         const observes = !isVoter(state.settings.ensemble, from)
         if (observes !== (packet._tag === "OBSERVERINFO"))
           return violation(state, from, `${packet._tag} from ${observes ? "an observer" : "a participant"}`)
-        const fills = packet.fills === true && !observes && state.epoch === 0
-        const introduced: LearnerState = {
-          progress: "INFO",
-          told: markerOf(packet.acceptedEpoch),
-          ...(fills && { fills }),
-          ...(packet.wantsTxns && { wantsTxns: true }),
-        }
+        const introduced = hooks.introduced(
+          { progress: "INFO", told: markerOf(packet.acceptedEpoch) },
+          state,
+          from,
+          packet,
+        )
         const appliesLate = !observes && packet.protocolVersion < learnerVersion
         const heard = withLearner(state, position, appliesLate ? { ...introduced, appliesLate } : introduced)
         const chosen = chooseEpoch(heard)
         const hasPromised = state.epoch !== 0 && state.acceptedEpoch === state.epoch
         return {
           state: chosen.state,
-          outputs: hasPromised ? [leaderInfo(state, from)] : chosen.outputs,
+          outputs: hasPromised ? [leaderInfo(state, from, introduced)] : chosen.outputs,
           action: "HearFollowerInfo",
         }
       }
@@ -435,7 +394,7 @@ export const createLeader = (rules: Rules) => {
             outputs: [{ _tag: "Close", learner: from }],
             action: "RefuseLearner",
           }
-        if (state.phase !== "DISCOVERY" && !isHeldBack(state, learner)) {
+        if (state.phase !== "DISCOVERY" && hooks.maySynchronize(state, learner)) {
           const syncing = synchronize(state, from, learner, packet.lastZxid)
           return {
             state: withLearner(state, position, syncing.learner),
@@ -491,8 +450,8 @@ export const createLeader = (rules: Rules) => {
    * reported their accepted epochs. (Spec: LeaderPromised.)
    */
   const promised = (state: State): StepResult => {
-    const leaderInfos = forEachLearner(state, (id, { progress, fills }) =>
-      progress === "INFO" ? [leaderInfo(state, id, fills)] : [],
+    const leaderInfos = forEachLearner(state, (id, learner) =>
+      learner.progress === "INFO" ? [leaderInfo(state, id, learner)] : [],
     )
     const adopted = adopt(state)
     return { state: adopted.state, outputs: [...leaderInfos, ...adopted.outputs], action: "WriteAcceptedEpoch" }

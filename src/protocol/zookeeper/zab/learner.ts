@@ -10,7 +10,8 @@
 import { assert } from "../../../base/assert.ts"
 import { isVoter, type ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
-import { fillerVersion, type LeaderPacket, learnerVersion, type LearnerPacket, type Txn } from "./packet.ts"
+import type { ZabHooks } from "./hooks.ts"
+import { type LeaderPacket, type LearnerPacket, learnerVersion, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {
   type Action,
@@ -19,12 +20,12 @@ import {
   type Input,
   isEstablished,
   lastZxidOf,
-  withoutRole,
   type Mode,
   type Output,
   type State,
   type StepResult,
   upTo,
+  withoutRole,
 } from "./state.ts"
 import { appended, arrayOf, lastAfter, withoutFirst } from "./txn-list.ts"
 
@@ -42,8 +43,11 @@ export const isFollowing = (state: State, leader: ServerId): boolean =>
 export const awaitsSynchronization = (state: State): boolean =>
   state.role === "FOLLOWING" && state.phase === "DISCOVERY" && state.epoch !== 0 && state.acceptedEpoch === state.epoch
 
+/** True if this learner reports no history to its leader, so that it gets the whole tree. */
+export const wantsSnapshot = ({ barred, epoch }: State): boolean => barred !== 0 && barred === epoch
+
 /** Creates a learner's steps for a set of rules. */
-export const createLearner = (rules: Rules) => {
+export const createLearner = (rules: Rules, hooks: ZabHooks) => {
   const toLeader = (state: State, packet: LearnerPacket): Output => {
     assert(state.role === "FOLLOWING", "only a learner has a leader")
     return { _tag: "Send", to: state.leader, packet }
@@ -82,7 +86,7 @@ export const createLearner = (rules: Rules) => {
     }
   }
 
-  const follow = (state: State, { leader, info: extension }: Extract<Input, { _tag: "Follow" }>): StepResult => {
+  const follow = (state: State, { leader, info: further }: Extract<Input, { _tag: "Follow" }>): StepResult => {
     if (state.role !== "LOOKING" || leader === state.settings.self) return ignored(state)
     const following: State = { ...state, ...withoutRole(state.settings), role: "FOLLOWING", phase: "DISCOVERY", leader }
     const info: LearnerPacket = {
@@ -91,7 +95,7 @@ export const createLearner = (rules: Rules) => {
       serverId: state.settings.self,
       protocolVersion: learnerVersion,
       configVersion: Zxid.zero,
-      ...extension,
+      ...further,
     }
     return { state: following, outputs: [toLeader(following, info)], action: "Follow" }
   }
@@ -110,8 +114,7 @@ export const createLearner = (rules: Rules) => {
     if (state.phase !== "DISCOVERY" || state.epoch !== 0) return violation(state, "second LEADERINFO")
     if (!rules.mayFollowIn(epoch, state.acceptedEpoch))
       return violation(state, `LEADERINFO of epoch ${epoch}, but epoch ${state.acceptedEpoch} is already promised`)
-    // The files of a filler prove nothing, so it reports no history, and gets a snapshot.
-    const promising = protocolVersion === fillerVersion ? { ...state, epoch, barred: epoch } : { ...state, epoch }
+    const promising = hooks.wantsSnapshot(protocolVersion) ? { ...state, epoch, barred: epoch } : { ...state, epoch }
     if (epoch > state.acceptedEpoch)
       return {
         state: promising,
@@ -120,7 +123,7 @@ export const createLearner = (rules: Rules) => {
       }
     return {
       state: promising,
-      outputs: [ackEpoch(state, -1, promising.barred === epoch ? Zxid.zero : state.processed)],
+      outputs: [ackEpoch(state, -1, wantsSnapshot(promising) ? Zxid.zero : state.processed)],
       action: "HearLeaderInfo",
     }
   }
@@ -220,9 +223,9 @@ export const createLearner = (rules: Rules) => {
 
   /** Prepares for the transactions that this learner lacks. (Spec: Diff in module Recovery.) */
   const diff = (state: State): StepResult => {
-    // A learner that has refused a TRUNC reports zxid 0. It gets a DIFF only if the leader's
+    // A learner that wants a snapshot reports zxid 0. It gets a DIFF only if the leader's
     // history is empty, and then replaces its own history with an empty snapshot.
-    if (state.barred !== 0 && state.barred === state.epoch)
+    if (wantsSnapshot(state))
       return synchronization(state, "DIFF", Zxid.zero, [install(Zxid.zero, emptySnapshot)], "HearDiff")
     return synchronization(state, "DIFF", state.processed, [], "HearDiff")
   }
@@ -290,10 +293,9 @@ export const createLearner = (rules: Rules) => {
 
   /** Handles the completed write of acceptedEpoch. (Spec: LearnerPromised.) */
   const promised = (state: State): StepResult => {
-    const isFiller = state.barred !== 0 && state.barred === state.epoch
     return {
       state,
-      outputs: [isFiller ? ackEpoch(state, -1, Zxid.zero) : ackEpoch(state, state.currentEpoch)],
+      outputs: [wantsSnapshot(state) ? ackEpoch(state, -1, Zxid.zero) : ackEpoch(state, state.currentEpoch)],
       action: "WriteAcceptedEpoch",
     }
   }

@@ -29,32 +29,19 @@ export const protocolVersion = 0x10000
  */
 export const learnerVersion = 0x10001
 
-/** The protocol version in the LEADERINFO for a learner whose offer to fill the quorum is accepted. */
-export const fillerVersion = 0x10002
+/** FOLLOWERINFO or OBSERVERINFO: the learner's id and the highest epoch that it has promised. */
+export interface LearnerInfo {
+  readonly _tag: "FOLLOWERINFO" | "OBSERVERINFO"
+  readonly acceptedEpoch: number
+  readonly serverId: ServerId
+  readonly protocolVersion: number
+  /** The version of the learner's quorum configuration. Learners of zoocheck always send 0. */
+  readonly configVersion: Zxid.Zxid
+}
 
 /** Packets from a learner to its leader. */
 export type LearnerPacket =
-  /** FOLLOWERINFO or OBSERVERINFO: the learner's id and the highest epoch that it has promised. */
-  | {
-      readonly _tag: "FOLLOWERINFO" | "OBSERVERINFO"
-      readonly acceptedEpoch: number
-      readonly serverId: ServerId
-      readonly protocolVersion: number
-      /** The version of the learner's quorum configuration. Learners of zoocheck always send 0. */
-      readonly configVersion: Zxid.Zxid
-      /** The id of the learner's ensemble, or 0. Missing if the learner knows no such ids. */
-      readonly ensembleId?: number
-      /**
-       * True if the learner has lost its files, and offers to fill a quorum whose other members
-       * meet every quorum; see leader.ts.
-       */
-      readonly fills?: true
-      /**
-       * True if the learner may still have the clients of its last role. Their answers and events
-       * need each transaction, so a snapshot would cost them their connections.
-       */
-      readonly wantsTxns?: true
-    }
+  | LearnerInfo
   /**
    * Promises the epoch of LEADERINFO. The field `epoch` does not contain this epoch, but the
    * learner's currentEpoch, or -1 if the learner had already promised the epoch of LEADERINFO.

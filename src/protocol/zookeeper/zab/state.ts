@@ -4,8 +4,8 @@
  */
 import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
-import type { NewMembers, Packet, Txn } from "./packet.ts"
 import type { DiskResult, DiskTask } from "./disk-task.ts"
+import type { LearnerInfo, NewMembers, Packet, Txn } from "./packet.ts"
 import { arrayOf, type TxnList } from "./txn-list.ts"
 
 /** The settings of a server. Only a reconfiguration changes them. */
@@ -47,7 +47,7 @@ export const isSynchronized = (progress: LearnerProgress | undefined): boolean =
   progress === "SYNCED" || progress === "SERVING"
 
 /** The leader's record of one connected learner. */
-export type LearnerState = {
+export interface LearnerState {
   readonly progress: LearnerProgress
   /**
    * The last zxid that the learner reported. INFO: its accepted epoch, with counter 0. ACKEPOCH and
@@ -56,10 +56,6 @@ export type LearnerState = {
   readonly told: Zxid.Zxid
   /** True if the learner may acknowledge NEWLEADER before it has applied the transactions of a DIFF. */
   readonly appliesLate?: true
-  /** True for a filler, until the leader synchronizes it. */
-  readonly fills?: true
-  /** True if the learner has asked for transactions instead of a snapshot. */
-  readonly wantsTxns?: true
   /**
    * The transactions that the learner has received twice: in the tree, and as proposals. They are
    * committed when the epoch is established.
@@ -95,8 +91,8 @@ export type State = {
   /** The zxid of the oldest snapshot on disk. The log cannot be truncated below it. */
   readonly base: Zxid.Zxid
   /**
-   * The epoch in which this learner refused a TRUNC or fills the quorum, until it has installed a
-   * snapshot; otherwise 0. See learner.ts.
+   * The epoch in which this learner wants a snapshot, for example after it has refused a TRUNC,
+   * until it has installed one; otherwise 0. See learner.ts.
    */
   readonly barred: number
   /** The last zxid applied to the tree (lastProcessedZxid). Votes and ACKEPOCH report it. */
@@ -142,7 +138,7 @@ export type Input =
   | {
       readonly _tag: "Follow"
       readonly leader: ServerId
-      readonly info?: { readonly ensembleId: number; readonly fills?: true; readonly wantsTxns?: true } | undefined
+      readonly info?: Partial<LearnerInfo> | undefined
     }
   /**
    * A leader's connection to a learner opened, or closed. A new connection replaces the learner's

@@ -97,13 +97,3 @@ export const decide: Decide = (history, peer) => {
   if (first !== undefined && Zxid.compare(first, peer) <= 0 && Zxid.compare(peer, last) <= 0) return walk(history, peer)
   return snap(history)
 }
-
-/**
- * Replaces a snapshot by a truncation across epochs, if the window reaches back far enough. This is
- * the usual case of a deposed leader. Its last epoch was established, so its log begins with the
- * same transactions as the history of each later leader. (Spec: DecisionFor.)
- */
-export const withoutSnapshot = (decision: Decision, { window }: LeaderHistory, peer: Zxid.Zxid): Decision => {
-  const shared = decision.header === "SNAP" && !Zxid.isMarker(peer) ? upTo(window, peer) : []
-  return shared.length === 0 ? decision : { header: "TRUNC", zxid: lastZxidOf(shared), txns: above(window, peer) }
-}

@@ -11,12 +11,13 @@
  *      └──────────────────────────────────────────────────────────────────────────┘
  *        LeaveOffice, LeaveLeader: every logged transaction is applied to the tree
  */
+import { noZabHooks } from "./hooks.ts"
 import { createLeader } from "./leader.ts"
 import { createLearner, isFollowing } from "./learner.ts"
 import type { LeaderPacket, LearnerPacket, Packet } from "./packet.ts"
 import { type Rules, rules as protocol } from "./rules.ts"
+import { type Action, ignored, type Input, type State, type StepResult, withoutRole } from "./state.ts"
 import { withOlder } from "./sync-decision.ts"
-import { type Action, ignored, type Input, withoutRole, type State, type StepResult } from "./state.ts"
 
 const fromLearner: ReadonlySet<Packet["_tag"]> = new Set<LearnerPacket["_tag"]>([
   "FOLLOWERINFO",
@@ -51,9 +52,9 @@ export type Zab = (state: State, input: Input) => StepResult
  * Creates the reducer for a set of rules. (Spec: all its steps together are FailOver in module
  * Sessions.)
  */
-export const createZab = (rules: Rules): Zab => {
-  const leader = createLeader(rules)
-  const learner = createLearner(rules)
+export const createZab = (rules: Rules, hooks = noZabHooks): Zab => {
+  const leader = createLeader(rules, hooks)
+  const learner = createLearner(rules, hooks)
 
   /**
    * Ends the role. Every logged transaction is applied to the tree, committed or not, as after a

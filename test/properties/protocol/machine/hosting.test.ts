@@ -1,4 +1,4 @@
-// The state machine of src/protocol/machine runs as a subject in the simulated ensemble.
+// The state machine of src/protocol/server runs as a subject in the simulated ensemble.
 import { describe, expect, it } from "vitest"
 import { openSubject } from "../../../../properties/host/subject.ts"
 import { settingOf } from "../../../../properties/protocol/machine/bounds.ts"

@@ -5,11 +5,10 @@ import { type Bound, settingOf } from "../../../../properties/protocol/machine/b
 import type { Event } from "../../../../properties/protocol/machine/events.ts"
 import { after } from "../../../../properties/protocol/machine/running.ts"
 import { first, protocol, stageOf } from "../../../../properties/protocol/machine/world.ts"
+import { rules } from "../../../../src/protocol/server/rules.ts"
+import { createServer, createZab } from "../../../../src/protocol/server/server.ts"
+import type { Recovered, Server, Settings, Step } from "../../../../src/protocol/server/state.ts"
 import { tracingOf, zabTracingOf } from "../../../../src/server/tracing.ts"
-import { rules } from "../../../../src/protocol/machine/rules.ts"
-import { createServer } from "../../../../src/protocol/machine/server.ts"
-import type { Recovered, Server, Settings, Step } from "../../../../src/protocol/machine/state.ts"
-import { createZab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
 import type { Loose } from "../../../traces/traces.ts"
 
 /** The lines of both traces of a server. */

@@ -6,7 +6,7 @@ import type { Bound } from "../../../../properties/protocol/machine/bounds.ts"
 import { machineWalk } from "../../../../properties/protocol/machine/campaign/walk.ts"
 import type { Event } from "../../../../properties/protocol/machine/events.ts"
 import { partOf, type World } from "../../../../properties/protocol/machine/world.ts"
-import { awaitsDisk } from "../../../../src/protocol/machine/roles.ts"
+import { awaitsDisk } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 
 const usual: RunOptions = { mutant: undefined, only: undefined, validate: 0 }
 

@@ -9,7 +9,7 @@ import { protocol, stageOf } from "../../../../properties/protocol/machine/world
 import { usualSizes } from "../../../../src/base/sizes.ts"
 import { loadServerConfig } from "../../../../src/server/config/load.ts"
 import { stateMachineSettings } from "../../../../src/server/part-settings.ts"
-import { membersAtStart } from "../../../../src/protocol/machine/membership.ts"
+import { membersAtStart } from "../../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import { nodeLayer } from "../../../../src/server/system/services.ts"
 
 it("has the role and the election of a process in every bound, and no short cuts", async () => {

@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
 import { allScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
 import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
-import type { State } from "../../../../src/protocol/machine/state.ts"
+import type { State } from "../../../../src/protocol/server/state.ts"
 
 /** The first violation of servers whose states are changed after each step. */
 const violationWith = async (only: string, changed: (state: State) => State): Promise<string | undefined> => {

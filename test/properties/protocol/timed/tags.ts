@@ -1,6 +1,6 @@
 /** The kinds of inputs, timers and outputs of the state machine. tags.test.ts asks the compiler for their members. */
-import type { Timer } from "../../../../src/protocol/machine/executor.ts"
-import type { Input, Output } from "../../../../src/protocol/machine/state.ts"
+import type { Timer } from "../../../../src/protocol/server/executor.ts"
+import type { Input, Output } from "../../../../src/protocol/server/state.ts"
 
 type OutputOf<Tag> = Extract<Output, { _tag: Tag }>
 

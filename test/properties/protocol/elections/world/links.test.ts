@@ -6,7 +6,7 @@ import { extended, repeated } from "../../../../../properties/protocol/elections
 import { majority, nobody } from "../../../../../src/base/ensemble.ts"
 import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../../../../base/spec-text.ts"
-import { notifications } from "../../../../protocol/election/arbitrary-notifications.ts"
+import { notifications } from "../../../../protocol/zookeeper/election/arbitrary-notifications.ts"
 
 const definitions = `
 AllExtended(cases) == [i \\in DOMAIN cases |-> Extended(cases[i][1], cases[i][2], cases[i][3], cases[i][4])]

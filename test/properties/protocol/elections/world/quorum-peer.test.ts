@@ -11,8 +11,8 @@ import {
   type State,
   type StepResult,
 } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
-import { anyNotifications, longs } from "../../../../protocol/election/arbitrary-notifications.ts"
-import { says, sent, settingsOf, timer, voteFor, zxid } from "../../../../protocol/election/conversation.ts"
+import { anyNotifications, longs } from "../../../../protocol/zookeeper/election/arbitrary-notifications.ts"
+import { says, sent, settingsOf, timer, voteFor, zxid } from "../../../../protocol/zookeeper/election/conversation.ts"
 
 const disk: Disk = { currentEpoch: 1, acceptedEpoch: 2, lastZxid: zxid("0x100000007") }
 const history = { zxid: "0x100000007", peerEpoch: 1 }

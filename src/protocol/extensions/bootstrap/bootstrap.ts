@@ -1,0 +1,177 @@
+/**
+ * Bootstrap: prevents the loss of data when a standalone server becomes an ensemble. Before a server
+ * first leads or follows, it asks all voters from which it has not received a notification since
+ * its start. While one of them runs in standalone mode with newer data than the proposed leader,
+ * the server waits. If no server has a transaction yet, it also waits briefly for members that are
+ * about to start.
+ *
+ * Apache's servers do not ask. Two new ones are a majority of three, and can elect a leader among
+ * themselves. The old server must then discard its data to follow that leader.
+ *
+ * This extension guards data. (Spec: module Bootstrap.)
+ */
+import type { ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import type { State as Election } from "../../zookeeper/election/election.ts"
+import { setTimer, type SetTimer } from "../../zookeeper/peer/state.ts"
+import type { Recovered } from "../../zookeeper/zab/state.ts"
+import type { PeerView, SafetyStep, ViewOf } from "../border.ts"
+import { otherVoters, peerOf, type Peers } from "../peers.ts"
+
+/** The time for which a new ensemble waits for members that are about to start. */
+export const startingMs = 3000
+
+/**
+ * The time limit for the answers of other servers, and the pause before a standalone server is
+ * asked again.
+ */
+const askEveryMs = 1000
+
+/**
+ * The time limit for the answers if the proposed leader has data. It is shorter than `askEveryMs`,
+ * because a voter whose machine is down delays every start of the ensemble by this time.
+ */
+const askBrieflyMs = 500
+
+/**
+ * The time that servers without data need to elect a leader. During this time, the quorum port of a
+ * new server keeps incoming connections open. An Apache server in the same ensemble does not wait
+ * for missing members, so it may connect to its leader before that server leads. If the connection
+ * were closed, the Apache server would search in vain for another leader until initLimit is over.
+ */
+export const bootstrapMs = startingMs + 2 * askEveryMs
+
+/** The checks of a server that has not had an established leader since its start. */
+export type Bootstrap = {
+  /**
+   * False once this server has led or followed in an established epoch: later elections need not
+   * wait for members that are down.
+   */
+  readonly isActive: boolean
+  /**
+   * The wait for members that are about to start. It begins when a quorum first agrees on a leader
+   * without data.
+   */
+  readonly starting: "later" | "now" | "over"
+  /** True if the timer of the election has ended, but the checks have not. */
+  readonly isDue: boolean
+  /**
+   * Standalone members with newer data, by id, with their last zxids. A member stays here even if
+   * it never restarts, because only an operator can decide to continue without its data.
+   */
+  readonly newer: Readonly<Record<ServerId, Zxid.Zxid>>
+}
+
+export type Own = {
+  /** The checks before the first role. */
+  readonly founding: Bootstrap
+}
+
+/** The answer to `AskStandalone`: the last zxids of the servers that run in standalone mode, by id. */
+export type Input = { readonly _tag: "StandaloneFound"; readonly zxids: Bootstrap["newer"] }
+
+export type Output =
+  /**
+   * Asks these servers within a time limit, in ms, if they run in standalone mode. The next input
+   * about them is `StandaloneFound`.
+   */
+  | { readonly _tag: "AskStandalone"; readonly servers: readonly ServerId[]; readonly withinMs: number }
+  /**
+   * The election waits for a standalone server with newer data. This output is repeated, and must
+   * be logged.
+   */
+  | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid.Zxid }
+  /** The wait for members that are about to start. */
+  | SetTimer<"founding">
+
+type State = PeerView & Own
+type Step = ViewOf<Own, never> & SafetyStep<Own, Output>
+
+/** True for a server that has never led or followed in an established epoch. */
+export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolean => currentEpoch === 0
+
+/** The checks of a server that has just started. */
+export const bootstrapOf = (isActive: boolean): Bootstrap => ({ isActive, starting: "later", isDue: false, newer: {} })
+
+/** The voters from which no notification has arrived since this server started. */
+const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
+  otherVoters(election).filter((id) => peerOf(peers, id).last === undefined)
+
+/**
+ * The standalone members that have newer data than the proposed leader, which may have received the
+ * data meanwhile, for example with a copy of their files. A member also counts after its restart,
+ * because it can fail before another server has its data. Its own vote then shows its last zxid. A
+ * zxid of a later epoch shows that a quorum has its data.
+ */
+export const ahead = ({ founding, election, peers }: State): readonly Output[] =>
+  otherVoters(election).flatMap((server): Output[] => {
+    const answer = founding.newer[server]
+    const { last, history } = peerOf(peers, server)
+    const zxid = last === undefined ? answer : history?.zxid
+    const isAhead = zxid !== undefined && zxid.epoch === answer?.epoch && Zxid.compare(zxid, election.vote.zxid) > 0
+    return isAhead ? [{ _tag: "AwaitStandalone", server, zxid }] : []
+  })
+
+/** True if a standalone member may have newer data than the proposed leader. */
+export const mustAsk = (state: State): boolean =>
+  state.founding.isActive && (unheard(state.peers, state.election).length > 0 || ahead(state).length > 0)
+
+/** True if a quorum agrees on a leader, but the checks are not complete. */
+export const isDeciding = (state: State): boolean =>
+  state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
+
+/** True if `isDeciding` returns true, and the proposed leader has no transaction. */
+const isBootstrapping = (state: State): boolean => {
+  const { vote } = state.election
+  return isDeciding(state) && vote.peerEpoch === 0 && Zxid.equal(vote.zxid, Zxid.zero)
+}
+
+const change = (step: Step, changed: Partial<Bootstrap>): void =>
+  step.set({ founding: { ...step.state.founding, ...changed } })
+
+/** Handles the start of the election's timer. */
+export const electionTimerSet = (step: Step): void => {
+  const { isActive, isDue, starting } = step.state.founding
+  if (isActive && isDue) change(step, { isDue: false })
+  if (starting !== "later" || !isBootstrapping(step.state)) return
+  change(step, { starting: "now" })
+  step.emit(setTimer("founding", startingMs))
+}
+
+/** Ends the wait for members that are about to start. Returns true if the election has waited for it. */
+export const startingEnded = (step: Step): boolean => {
+  change(step, { starting: "over" })
+  return step.state.founding.isDue
+}
+
+/**
+ * Lets the election wait, and returns true, if a standalone member has newer data than the proposed
+ * leader. `zxids` are the latest answers of such members.
+ */
+export const awaitsStandalone = (step: Step, zxids: Bootstrap["newer"] = {}): boolean => {
+  const { state } = step
+  const founding = { ...state.founding, isDue: false, newer: { ...state.founding.newer, ...zxids } }
+  const awaited = ahead({ ...state, founding })
+  if (awaited.length === 0) return false
+  step.set({ founding })
+  for (const output of awaited) step.emit(output)
+  step.setElectionTimer(askEveryMs)
+  return true
+}
+
+/** Asks the voters that may run in standalone mode. */
+export const askUnheard = (step: Step, withinMs = askBrieflyMs): void =>
+  step.emit({ _tag: "AskStandalone", servers: unheard(step.state.peers, step.state.election), withinMs })
+
+/** Handles the end of the election's timer while `isDeciding` returns true. */
+export const decisionDue = (step: Step): void => {
+  change(step, { isDue: true })
+  const hasNoData = isBootstrapping(step.state)
+  if (hasNoData && step.state.founding.starting === "now") return
+  if (!awaitsStandalone(step)) askUnheard(step, hasNoData ? askEveryMs : askBrieflyMs)
+}
+
+/** Ends the checks for the life of this process. */
+export const established = (step: Step): void => {
+  if (step.state.founding.isActive) change(step, { isActive: false })
+}

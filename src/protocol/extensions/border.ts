@@ -1,0 +1,173 @@
+/**
+ * The border of an extension: all that it can read and do. It reads the peer, its own fields of the
+ * state, and the facts that it names. It writes only its own fields. No extension imports another
+ * one; src/protocol/server answers the facts, and carries out the commands.
+ */
+import type { ServerId } from "../../base/ensemble.ts"
+import type { Draft } from "../zookeeper/peer/draft.ts"
+import type { RoleSettings as PeerSettings, SetTimer, State as PeerState } from "../zookeeper/peer/state.ts"
+import type { Origin } from "./messages.ts"
+import type { Peer, Peers } from "./peers.ts"
+
+/** The time limits of roles, in ms. */
+export type RoleSettings = PeerSettings & {
+  /** The length of a tick (default: 2000). */
+  readonly tickMs?: number
+  /**
+   * The longest time for which an established leader waits for an acknowledgement or a commit
+   * (default: `initLimitMs`).
+   */
+  readonly syncLimitMs?: number
+  /** The longest time for which a stopped leader waits for its followers (default: `initLimitMs`). */
+  readonly shutdownMs?: number
+  /** The most bytes that a leader keeps in memory while its own disk hangs (default: 256 MiB). */
+  readonly unloggedBytesMax?: number
+  /** True if the server looks for standalone members before its first role. */
+  readonly asksStandalone: boolean
+}
+
+/** The limits of a role, with their defaults. */
+export const limitsOf = ({
+  initLimitMs,
+  tickMs = 2000,
+  syncLimitMs = initLimitMs,
+  shutdownMs = initLimitMs,
+}: RoleSettings) => ({
+  tickMs,
+  syncLimitMs,
+  shutdownMs,
+})
+
+/** The part of the state that every extension can read. */
+export type PeerView = PeerState & {
+  readonly end: { readonly settings: RoleSettings }
+  /** The other servers, as this server knows them. */
+  readonly peers: Peers
+}
+
+/** All that one extension can learn from another one. */
+export type Facts = {
+  // repair
+  /** `unproven`: this server may be new. `lost`: it is under repair. */
+  files(): "intact" | "unproven" | "lost"
+  /** True if the files are damaged, or logs are missing. */
+  hasCertainLoss(): boolean
+  /** False while this server keeps clients away in an established epoch. */
+  mayServe(): boolean
+  // identity
+  /** The id of the ensemble, or `noId`; undefined if this server knows no such ids. */
+  ensembleId(): number | undefined
+  /** True if a server with this id is known to be of this ensemble, or this server cannot tell. */
+  isOwnEnsemble(id: number | undefined): boolean
+  /** The origin of this server, or of a connected one; undefined if it sends none. */
+  originOf(server: ServerId): Origin | undefined
+  /** True if this server has nodes that may exist nowhere else. */
+  hasBackup(): boolean
+  // bootstrap
+  /** True if a standalone member may have newer data than the proposed leader. */
+  mustAskStandalone(): boolean
+  // holds
+  /** True if this server may have the clients of an earlier role. */
+  hasServed(): boolean
+  // heartbeats
+  /** True if this server sends heartbeats. */
+  beats(): boolean
+  /** True if another server is known to do so. */
+  sendsHeartbeats(server: ServerId): boolean
+  /** True if the link to a server has failed for longer than its limit. */
+  isBroken(server: ServerId): boolean
+  /** True if the links to a quorum are known to work. */
+  reachesQuorum(): boolean
+  /** True if another voter can be elected by intact servers alone. */
+  hearsReadyCandidate(): boolean
+  /** True if the last heartbeat of a server says that it is not under repair, hung or stopping. */
+  reportsIntact(server: ServerId): boolean
+  /** True for a server under repair that fills no quorum. It joins only an established epoch. */
+  awaitsEpoch(server: ServerId): boolean
+  // hand-over
+  isStopping(): boolean
+  /** The followers for which a leader waits before it hands over. */
+  awaitedFollowers(): readonly ServerId[]
+  // quick-election
+  /** True while this server sends no notifications. */
+  abstains(): boolean
+  // stalls
+  /** The time for which this leader has waited in vain for a follower, or for a commit, in ms. */
+  stalledMs(awaited: ServerId | "commits"): number
+}
+
+/** The input of an extension's decisions: the state with its `Own` fields, and the `Known` facts. */
+export type ViewOf<Own, Known extends keyof Facts> = Pick<Facts, Known> & { readonly state: PeerView & Own }
+
+/** The means of every extension. `state` shows each change at once. */
+export type Changes<Own, Output> = {
+  set(changed: Partial<Own>): void
+  emit(output: Output): void
+}
+
+/** The decisions of the fail-over that traces record beside the actions. They change no vote. */
+export type Decision = "Report" | "LeaveRole" | "HandOver" | "HearHandOver" | "Greet"
+
+/**
+ * The commands that Zab tolerates at any moment. In its specification, a role or a connection can
+ * always end, and any server can try to lead (model `zab-any-leader`). Votes and timers only select
+ * that server.
+ */
+export type Commands = {
+  /** Ends the role of this server. `reason` is a name for programs, and `why` a text for the log. */
+  endRole(reason: string, why: string): void
+  /** Begins an election round. The server must have no role. */
+  newRound(): void
+  /** Ends the election without a quorum of votes. */
+  appoint(leader: ServerId): void
+  /** Appoints this leader after the end of the present role. */
+  nameSuccessor(successor: ServerId): void
+  /** Lets a leader propose nothing more, and resign in a moment. */
+  resignSoon(why: string): void
+  /** Takes back `resignSoon`. */
+  stay(): void
+  /** Sends the present vote to a server that the election itself does not answer. */
+  greet(to: ServerId): void
+  setElectionTimer(afterMs: number): void
+  /** Lets the repetitions of the vote begin again with the shortest interval. */
+  resetVoteInterval(): void
+  /** Sends a message that Zab does not read. */
+  tell(to: ServerId, message: "HandOver" | "Trial" | "TrialFailed", server: ServerId): void
+  /** Changes those notes about another server on which only timers and calls depend. */
+  note(server: ServerId, change: Partial<Pick<Peer, "isAnswered" | "calledIn" | "isCallDue">>): void
+  /** Keeps a decision with the present state, for the trace. */
+  record(decision: Decision): void
+}
+
+/** The outputs that reach neither the disk nor the tree, and contain no vote and no packet of Zab. */
+type Harmless =
+  | SetTimer<"calls" | "handOver">
+  | {
+      readonly _tag:
+        | "Call"
+        | "Heartbeat"
+        | "CutOff"
+        | "DropFollower"
+        | "TrySuccessor"
+        | "HandOverRefused"
+        | "StopReading"
+        | "ReadyToStop"
+    }
+
+/** Fields that replace none of the peer. */
+type Apart = object & { readonly [Field in keyof PeerView]?: never }
+
+/**
+ * A step, for an extension that concerns only time. A bug in it can delay an election or end a
+ * role, but it cannot lose a write.
+ */
+export type TimingStep<Own extends Apart, Output extends Harmless> = Changes<Own, Output> & Commands
+
+/** A step, for an extension that guards data. With `peer`, it can also send packets and use the disk. */
+export type SafetyStep<Own extends Apart, Output> = Changes<Own, Output> & Commands & { readonly peer: Draft }
+
+/**
+ * Connects to the election port of another server, because this server's vote may have been lost
+ * with the last connection.
+ */
+export type Call = { readonly _tag: "Call"; readonly peer: ServerId }

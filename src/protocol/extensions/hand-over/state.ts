@@ -1,0 +1,82 @@
+/** The state of a stop or a hand-over, its inputs and its outputs. */
+import type { ServerId } from "../../../base/ensemble.ts"
+import { acceptsWrites } from "../../zookeeper/peer/roles.ts"
+import type { SetTimer } from "../../zookeeper/peer/state.ts"
+import type { PeerView, TimingStep, ViewOf } from "../border.ts"
+
+/**
+ * The way to the end of the process.
+ *
+ * - `requested`: a participant is being synchronized. This can take long and shows no progress, so
+ *   the leader still accepts writes.
+ * - `closing`: the server reads no more requests, and a leader hands over.
+ * - `ready`: the process can end.
+ */
+export type Stop = "none" | "requested" | "closing" | "ready"
+
+/**
+ * The phases of a leader before it names its successor. The timer `handOver` limits each of them.
+ *
+ *   an operator's request:  Trial ──────────► Draining ──► the peer's phase HandingOver
+ *   a stop:                 Synchronizing ──► Draining ──► the peer's phase HandingOver
+ */
+export type HandOver =
+  /** The leader and its learners try to connect to the successor. */
+  | {
+      readonly _tag: "Trial"
+      readonly successor: ServerId
+      readonly asked: readonly ServerId[]
+      readonly passed: readonly ServerId[]
+    }
+  /** The leader finishes the synchronization of a participant. */
+  | { readonly _tag: "Synchronizing" }
+  /** The leader proposes nothing more, and waits for its followers, or only for `wanted`. */
+  | { readonly _tag: "Draining"; readonly wanted?: ServerId }
+
+export type Own = {
+  readonly stop: Stop
+  readonly handOver: HandOver | undefined
+  /** The learners that this leader has synchronized after its last proposal. */
+  readonly synchronizedLast: readonly ServerId[]
+}
+
+export type Input =
+  /** The process must stop. It can end when the server answers with `ReadyToStop`. */
+  | { readonly _tag: "StopRequested" }
+  /** An operator asks this leader to hand over, to the server `to` or to any. */
+  | { readonly _tag: "HandOverRequested"; readonly to: ServerId | undefined }
+  /** The answer to `TrySuccessor`. `why` is the reason for a failure. */
+  | { readonly _tag: "SuccessorTried"; readonly successor: ServerId; readonly why: string | undefined }
+
+export type Output =
+  /**
+   * The process is about to end, so the service must read no more requests, and answer those that
+   * it has.
+   */
+  | { readonly _tag: "StopReading" }
+  /**
+   * Connects and logs in to the quorum port of another server, and closes the connection.
+   * `SuccessorTried` follows, unless the role ends.
+   */
+  | { readonly _tag: "TrySuccessor"; readonly successor: ServerId }
+  /** The answer to `HandOverRequested`, unless the hand-over begins. `why` is for the operator. */
+  | { readonly _tag: "HandOverRefused"; readonly why: string }
+  /** The process can end. This is the answer to `StopRequested`. */
+  | { readonly _tag: "ReadyToStop" }
+  | SetTimer<"handOver">
+
+export type State = PeerView & Own
+export type View = ViewOf<Own, "beats" | "sendsHeartbeats" | "isBroken" | "reportsIntact" | "stalledMs">
+export type Step = View & TimingStep<Own, Output>
+
+/** True while a leader waits for its followers, and proposes nothing. */
+export const drains = (state: State): boolean => state.handOver?._tag === "Draining" && acceptsWrites(state)
+
+/** True while a leader passes its role on. */
+export const handsOver = (state: State): boolean => drains(state) || state.rolePhase._tag === "HandingOver"
+
+/** True if a server stops or hands over. */
+export const isRetiring = (state: State): boolean => state.stop !== "none" || handsOver(state)
+
+/** True if a leader must not propose transactions any more. */
+export const pausesWrites = (state: State): boolean => drains(state) || state.stop === "ready"

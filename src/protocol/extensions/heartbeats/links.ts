@@ -1,0 +1,125 @@
+/**
+ * Tells which links to other servers work in both directions. (Spec: Linked in module Partitions.)
+ *
+ * A server *watches* a link if it expects a heartbeat on it at each of its beats: a follower
+ * watches the link to its leader, and all other servers ask for an answer on all links. Each
+ * heartbeat says for how many beats its sender has heard nothing from the receiver. So both ends of
+ * a link learn that one direction has failed.
+ *
+ * Silence is counted in beats, so a pause of this process counts as one. The limit grows with the
+ * delays that the link has shown, and with the longest step that the other process expects.
+ */
+import type { ServerId } from "../../../base/ensemble.ts"
+import { type Heartbeat, heartbeatVersion } from "../messages.ts"
+import { otherVoters } from "../peers.ts"
+import type { Heartbeats, Link, State } from "./state.ts"
+import { type PeerStatus, statusIn } from "./status.ts"
+import { beatMs, outageBeats, silenceMinMs, usualBeats } from "./times.ts"
+
+/**
+ * The limit grows by this multiple of a delay, because TCP doubles its pause after each lost
+ * packet.
+ */
+const delayFactor = 3
+
+/** The share of the added time that remains after each beat. Half of it is gone after half a minute. */
+const decay = 0.995
+
+const unused: Link = { silentBeats: 0, last: undefined, isFresh: false, lateBeats: 0, unwatchedBeats: 0, addedMs: 0 }
+
+/** The link to a server. */
+export const linkOf = (heartbeats: Heartbeats | undefined, id: ServerId): Link => heartbeats?.links[id] ?? unused
+
+/** Replaces a link. */
+export const withLink = (heartbeats: Heartbeats, id: ServerId, link: Link): Heartbeats => ({
+  ...heartbeats,
+  links: { ...heartbeats.links, [id]: link },
+})
+
+/**
+ * True if a server has announced heartbeats, false if it has not, and undefined if nothing has
+ * arrived from it. The notifications of a server that is no member yet are not remembered, so its
+ * heartbeats count instead.
+ */
+export const hasAnnounced = ({ peers, heartbeats }: State, id: ServerId): boolean | undefined => {
+  const last = peers[id]?.last
+  return last === undefined ? linkOf(heartbeats, id).last && true : last.version === heartbeatVersion
+}
+
+/**
+ * True if no voter is known to lack heartbeats. Such a voter would support any candidate, and could
+ * not say that it has lost its leader. So the rules that need every voter's status are off while
+ * there is one.
+ */
+export const haveAllHeartbeats = (state: State): boolean =>
+  state.heartbeats !== undefined && otherVoters(state.election).every((id) => hasAnnounced(state, id) !== false)
+
+const reportedBeatsOf = ({ last, reportedBeats = 0 }: Link): number => last?.silentBeats ?? reportedBeats
+
+/** The number of beats for which a link has failed in one of its directions. */
+export const missedBeats = (link: Link): number => Math.max(link.silentBeats, reportedBeatsOf(link))
+
+/**
+ * True if a link has failed for longer than its limit. The link to a server without heartbeats
+ * never counts as broken.
+ */
+export const isBroken = (state: State, id: ServerId): boolean => {
+  const link = linkOf(state.heartbeats, id)
+  return (
+    missedBeats(link) * beatMs > silenceMinMs + link.addedMs + (link.last?.busyMs ?? 0) &&
+    hasAnnounced(state, id) !== false
+  )
+}
+
+/**
+ * The status of a server, if the link is known to work now. The heartbeats that have waited during
+ * a pause of this process do not count, because their sender has judged without this server.
+ */
+export const statusOf = (state: State, id: ServerId): PeerStatus | undefined => {
+  const { last, isFresh } = linkOf(state.heartbeats, id)
+  return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id)
+    ? statusIn(last)
+    : undefined
+}
+
+/** The id of the ensemble in the last heartbeat of a server. */
+export const ensembleIdOf = ({ heartbeats }: State, id: ServerId): number | undefined =>
+  linkOf(heartbeats, id).last?.ensembleId
+
+/** The status in the last heartbeats of this server. */
+export const toldStatus = ({ heartbeats }: State): PeerStatus | undefined =>
+  heartbeats?.told && statusIn(heartbeats.told)
+
+/** A link after a beat. */
+export const afterBeat = (link: Link, isWatched: boolean): Link => {
+  const next = { ...link, silentBeats: link.silentBeats + Number(isWatched), isFresh: link.isFresh && isWatched }
+  return {
+    ...next,
+    lateBeats: link.lateBeats + Number(isWatched && missedBeats(next) > usualBeats),
+    unwatchedBeats: link.unwatchedBeats + Number(!isWatched && link.lateBeats > 0),
+    addedMs: link.addedMs * decay,
+  }
+}
+
+/**
+ * A link after any message has arrived on it. A silence that ends on the same connection was a
+ * delay, so it raises the limit.
+ */
+export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
+  const heard: Link = { ...link, silentBeats: 0, ...(heartbeat && { last: heartbeat, isFresh: true }) }
+  if (missedBeats(heard) > usualBeats) return heard
+  // The other end counts its silence only while it watches the link, so its report can be too low.
+  const isOutage = Math.max(missedBeats(link), link.lateBeats) + link.unwatchedBeats >= outageBeats
+  const delayMs = link.last === undefined || isOutage ? 0 : link.lateBeats * beatMs
+  return { ...heard, lateBeats: 0, unwatchedBeats: 0, addedMs: Math.max(link.addedMs, delayFactor * delayMs) }
+}
+
+/**
+ * A link after its connection has ended. The next one may lead to another process, so only the
+ * length of the silence is kept, also if only the other end has noticed it.
+ */
+export const afterDisconnection = (link: Link): Link => ({
+  ...unused,
+  silentBeats: link.silentBeats,
+  reportedBeats: reportedBeatsOf(link),
+})

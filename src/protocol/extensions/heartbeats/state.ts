@@ -1,0 +1,88 @@
+/** The state of heartbeats, their inputs and their outputs. */
+import type { ServerId } from "../../../base/ensemble.ts"
+import type { Call, PeerView, TimingStep, ViewOf } from "../border.ts"
+import type { Heartbeat, SentStatus } from "../messages.ts"
+import type { Pacing } from "./pacing.ts"
+
+/** The link to another server. */
+export type Link = {
+  /** The number of beats for which this server has waited in vain for any message. */
+  readonly silentBeats: number
+  /** The last heartbeat on the present connection. */
+  readonly last: Heartbeat | undefined
+  /**
+   * The silence that the other end has reported on an earlier connection. It counts until the next
+   * heartbeat, because other messages prove only one direction.
+   */
+  readonly reportedBeats?: number
+  /** False if `last` is older than a beat in which this server has not watched the link. */
+  readonly isFresh: boolean
+  /**
+   * The beats of this server since the link has become late. A pause of this process is no delay of
+   * the link, although the other end reports one.
+   */
+  readonly lateBeats: number
+  /** The beats since then in which this server has not watched the link. They can make a silence an outage. */
+  readonly unwatchedBeats: number
+  /** The time that former delays add to the limit, in ms. */
+  readonly addedMs: number
+}
+
+/** The part of a server's state that belongs to heartbeats. */
+export type Heartbeats = {
+  readonly links: Readonly<Record<ServerId, Link>>
+  /** The number of beats since the start. */
+  readonly beats: number
+  /** The longest step that this server expects of its own process, in ms. */
+  readonly busyMs: number
+  /** The status in the last heartbeats of this server. */
+  readonly told: SentStatus | undefined
+  /** The beat at which the present role, or the search for a leader, has begun. */
+  readonly stateSince: number
+  /** The beats for which this server has waited for its disk after the end of its role. */
+  readonly diskBeats?: number
+  /** True while this server serves in a role, and is leaderless. */
+  readonly isCutOff: boolean
+}
+
+/** The state before the first beat. */
+export const noHeartbeats: Heartbeats = {
+  links: {},
+  beats: 0,
+  busyMs: 0,
+  told: undefined,
+  stateSince: 0,
+  diskBeats: 0,
+  isCutOff: false,
+}
+
+export type Own = {
+  /** Missing until the first `Beat`. Without beats, this extension does nothing. */
+  readonly heartbeats?: Heartbeats | undefined
+  /** The messages of the election port since the last `Beat`. Missing until the first one. */
+  readonly pacing?: Pacing | undefined
+}
+
+export type Input =
+  /** `beatMs` have passed. `busyMs` is the longest step that the process expects. */
+  | { readonly _tag: "Beat"; readonly busyMs: number }
+  | { readonly _tag: "HeartbeatReceived"; readonly from: ServerId; readonly heartbeat: Heartbeat }
+
+export type Output =
+  /**
+   * While `isCutOff` is true, this server serves in a role, but heartbeats show that it has no
+   * working leader. The service decides when clients move. `Serve` ends this, too.
+   */
+  | { readonly _tag: "CutOff"; readonly isCutOff: boolean }
+  /** Sends a heartbeat on the election port, if that is possible at once. */
+  | { readonly _tag: "Heartbeat"; readonly to: ServerId; readonly heartbeat: Heartbeat }
+  | Call
+
+export type State = PeerView & Own
+
+export type View = ViewOf<
+  Own,
+  "files" | "mayServe" | "ensembleId" | "isOwnEnsemble" | "mustAskStandalone" | "hasServed" | "isStopping" | "abstains"
+>
+
+export type Step = View & TimingStep<Own, Output>

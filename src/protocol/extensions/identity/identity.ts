@@ -1,0 +1,189 @@
+/**
+ * Identity: keeps the servers of different ensembles apart. A volume that is mixed up, or an address
+ * that is reused, must not let foreign data win an election. origins.ts has the decisions, and this
+ * file the steps.
+ *
+ * - A leader draws the *id* of its ensemble when all voters follow it, and none has an id. It
+ *   stores the id, and then sends it to its learners. A later leader without the id takes it from a
+ *   learner. So an ensemble never gets a second id while one of its voters has the first.
+ * - A server ignores notifications, heartbeats and learners with another id. A server without an id
+ *   is accepted, and accepts everybody.
+ * - Each voter of an ensemble with an id has recorded its leader's voters. So complete files
+ *   without that record are a *copy* from elsewhere, and their server is repaired.
+ * - A server whose tree has always been empty has nothing to defend. It *starts anew* for a member
+ *   with other data, such as a backup. It also does so for an empty member with another id, if
+ *   its own ensemble has no quorum.
+ *
+ * Equal or missing ids do not show that two servers have one history. Each synchronization checks
+ * that with a fingerprint; see src/store/storage/fingerprint.ts.
+ *
+ * Apache's servers accept any data, and the history with the highest zxid wins.
+ *
+ * This extension guards data. (Spec: module Identity.)
+ */
+import { type ServerId, votersOf } from "../../../base/ensemble.ts"
+import { taskFinished, taskGiven } from "../../zookeeper/peer/draft.ts"
+import { awaitsDisk, leads } from "../../zookeeper/peer/roles.ts"
+import { type ReceivedVote, sendPacket } from "../../zookeeper/peer/state.ts"
+import { leaveWhenDiskIsIdle } from "../../zookeeper/peer/steps.ts"
+import { isFollowing } from "../../zookeeper/zab/learner.ts"
+import type { Packet } from "../../zookeeper/zab/packet.ts"
+import { isEstablished } from "../../zookeeper/zab/state.ts"
+import { extendedPing, type Heartbeat, noId, type Origin } from "../messages.ts"
+import { isRemembered } from "../peers.ts"
+import {
+  asRecorded,
+  filesOf,
+  idToTake,
+  isCopy,
+  isForeign,
+  isOutsider,
+  learnersWithIds,
+  refusalOf,
+  voterToYieldTo,
+} from "./origins.ts"
+import { type Identity, idText, type Refusal, type Step, type StoredIdentity } from "./state.ts"
+
+const change = (step: Step, changed: Partial<Identity>): void => {
+  const { identity } = step.state
+  if (identity !== undefined) step.set({ identity: { ...identity, ...changed } })
+}
+
+/** Writes the facts that differ from those on the disk. */
+const store = (step: Step, changed: Partial<StoredIdentity>): void => {
+  const { identity } = step.state
+  if (identity === undefined) return
+  const { id = identity.id, voters = identity.voters } = changed
+  if (id === identity.id && voters.join() === identity.voters.join()) return
+  change(step, { id, voters, isUnrecorded: false, isStored: identity.isStored && id === identity.id })
+  // All voters have their records by now, whatever their last notifications said.
+  if (id !== identity.id) change(step, { origins: asRecorded(identity.origins) })
+  taskGiven(step.peer)
+  step.emit({ _tag: "Repair", task: { _tag: "StoreIdentity", id, voters } })
+}
+
+/**
+ * Treats a server as absent. Its earlier messages may have come from the real member, which is
+ * gone, so they are forgotten.
+ */
+const refuse = (step: Step, from: ServerId, refusal: Refusal): void => {
+  const { identity } = step.state
+  if (identity === undefined || !isRemembered(step.state, from)) return
+  change(step, { refused: { ...identity.refused, [from]: refusal } })
+  step.forget(from, "messages")
+}
+
+/**
+ * Notes the origin in a notification. `isEmpty` describes the tree of this server. Returns true if
+ * the origin shows that the files of this server are a copy, so that it needs a repair.
+ */
+export const hearOrigin = (
+  step: Step,
+  { from, notification }: ReceivedVote,
+  origin: Origin | undefined,
+  isEmpty: boolean,
+): boolean => {
+  const { identity, zab } = step.state
+  if (identity === undefined || identity.startsAnew) return false
+  const known = isRemembered(step.state, from) && {
+    origins: { ...identity.origins, [from]: origin },
+    configurations: { ...identity.configurations, [from]: notification.configuration },
+    refused: { ...identity.refused, [from]: undefined },
+  }
+  change(step, { isEmpty, ...known })
+  if (!isCopy(zab.settings.self, filesOf(step), origin)) return false
+  // A copy is a backup with epoch files, so it is repaired like a restored one.
+  change(step, { isUnrecorded: false, mayBeRestored: true })
+  return true
+}
+
+/** Returns true if a notification counts. (Spec: Accepts in module Identity.) */
+export const acceptsNotification = (
+  step: Step,
+  { from, notification }: ReceivedVote,
+  origin: Origin | undefined,
+): boolean => {
+  const { identity } = step.state
+  if (identity === undefined) return true
+  if (identity.startsAnew) return false
+  const refusal = refusalOf(step, notification, origin)
+  if (refusal !== undefined) refuse(step, from, refusal)
+  const other = voterToYieldTo(step, from, notification)
+  if (other !== undefined) {
+    change(step, { startsAnew: true })
+    step.emit({
+      _tag: "StartAnew",
+      why: `server ${other} has other data, and the tree of this server has always been empty`,
+    })
+  }
+  const isIgnored = refusal !== undefined || isOutsider(step.state, from)
+  // The known history is that of the sender's former files, and a leader would resign for it.
+  if (isIgnored) step.forget(from, "history")
+  // The answer tells the sender why it is ignored. Only a server with a role answers, so two
+  // servers never answer each other endlessly.
+  if (isIgnored && notification.state === "LOOKING" && step.state.election.state !== "LOOKING") step.greet(from)
+  return !isIgnored && !isOutsider(step.state, notification.leader)
+}
+
+/**
+ * Returns true if a heartbeat counts. Its sender may have got an id after its last notification, so
+ * the id is checked again.
+ */
+export const acceptsHeartbeat = (step: Step, from: ServerId, { ensembleId = noId }: Heartbeat): boolean => {
+  if (isForeign(step.state, ensembleId)) refuse(step, from, { _tag: "OtherEnsemble", id: ensembleId })
+  return step.state.identity?.refused[from] === undefined
+}
+
+/**
+ * Takes the id and the voters from a packet of the quorum port. Returns true if Zab must get the
+ * packet.
+ */
+export const acceptsPacket = (step: Step, from: ServerId, packet: Packet): boolean => {
+  const { identity, zab, reader } = step.state
+  if (identity === undefined) return true
+  if (identity.startsAnew) return false
+  if ("acceptedEpoch" in packet && zab.role === "LEADING") {
+    const { ensembleId = noId } = packet
+    if (isForeign(step.state, ensembleId)) {
+      const violation = `the learner has the data of ensemble ${idText(ensembleId)}, and this is ensemble ${idText(identity.id)}`
+      step.peer.outputs.push({ _tag: "Zab", output: { _tag: "Violation", from, violation } })
+      return false
+    }
+    change(step, { learners: { ...identity.learners, [from]: packet.ensembleId } })
+  } else if (packet._tag === "NEWLEADER" && isFollowing(zab, from))
+    store(step, { voters: votersOf((reader?.inText(packet.config) ?? zab.settings).ensemble) })
+  return true
+}
+
+/**
+ * Stores the id that a leader has sent. The learner has the data of this leader, so an earlier id
+ * does not describe its files any more. (Spec: Learn.)
+ */
+export const idReceived = (step: Step, id: number): void => {
+  if (step.state.zab.role === "FOLLOWING" && isEstablished(step.state.zab)) store(step, { id })
+}
+
+/**
+ * Lets an established leader store its voters and an id, and send the stored id to the learners
+ * that lack it. (Spec: Tell.)
+ */
+export const spreadId = (step: Step): void => {
+  const { identity: before, zab } = step.state
+  if (before === undefined || !leads(step.state)) return
+  const id = before.id === noId ? idToTake(step.state, before) : before.id
+  store(step, { id, voters: votersOf(zab.settings.ensemble) })
+  if (id === noId || step.state.identity?.isStored !== true) return
+  for (const [to, known] of learnersWithIds(step.state)) {
+    if (known === id) continue
+    change(step, { learners: { ...step.state.identity.learners, [to]: id } })
+    step.peer.outputs.push(sendPacket(to, extendedPing("EnsembleId", id)))
+  }
+}
+
+/** Handles the end of the task `StoreIdentity`. (Spec: Store.) */
+export const identityStored = (step: Step, id: number): void => {
+  if (step.state.identity?.id === id) change(step, { isStored: true })
+  taskFinished(step.peer)
+  spreadId(step)
+  if (awaitsDisk(step.state)) leaveWhenDiskIsIdle(step.peer)
+}

@@ -1,0 +1,151 @@
+/** Compares the origins of servers: decides whom a server ignores, which id it takes, and when it starts anew. */
+import { isQuorumOf, type Member, type ServerId, votersOf } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import type { Notification } from "../../zookeeper/election/notification.ts"
+import { noId, type Origin } from "../messages.ts"
+import { otherVoters, peerOf } from "../peers.ts"
+import type { Identity, Refusal, State, StoredIdentity, View } from "./state.ts"
+
+/** The history of a server whose files may be a restored backup; undefined for all other servers. */
+const restoredHistory = (view: View): Origin["restored"] => {
+  const { identity, zab } = view.state
+  return view.files() !== "intact" && identity?.mayBeRestored === true && !Zxid.equal(zab.processed, Zxid.zero)
+    ? { peerEpoch: zab.currentEpoch, zxid: zab.processed }
+    : undefined
+}
+
+/** The state of this server's files. */
+export const filesOf = (view: View): Origin["files"] =>
+  view.files() === "intact" && view.state.identity?.isUnrecorded === true ? "unrecorded" : view.files()
+
+/** True if the files of a voter are a copy, as a member with this id and these voters can tell. */
+export const isCopy = (
+  voter: ServerId,
+  files: Origin["files"] | undefined,
+  member: StoredIdentity | undefined,
+): boolean => files === "unrecorded" && member !== undefined && member.id !== noId && member.voters.includes(voter)
+
+/** The same origins, but with records in all complete files. */
+export const asRecorded = (origins: Identity["origins"]): Identity["origins"] =>
+  Object.fromEntries(
+    Object.entries(origins).map(([id, one]) => [id, one?.files === "unrecorded" ? { ...one, files: "intact" } : one]),
+  )
+
+/** The origin in the notifications of this server. */
+export const originOf = (view: View, isEmpty: boolean): Origin => ({
+  id: view.state.identity?.id ?? noId,
+  isEmpty,
+  files: filesOf(view),
+  restored: restoredHistory(view),
+  voters: view.state.identity?.voters ?? [],
+})
+
+/** The origin of a connected server; undefined if it sends none. */
+export const originOfPeer = ({ identity, peers }: State, id: ServerId): Origin | undefined =>
+  peerOf(peers, id).connection === "open" ? identity?.origins[id] : undefined
+
+/** True if this server and the one with this id belong to different ensembles. */
+export const isForeign = ({ identity }: Pick<State, "identity">, id = noId): boolean =>
+  identity !== undefined && identity.id !== noId && id !== noId && id !== identity.id
+
+/** True if a server is known to be of this ensemble, or this server cannot tell. */
+export const isOwn = ({ identity }: State, id = noId): boolean =>
+  identity === undefined || identity.id === noId || id === identity.id
+
+/** True for a server with nodes that may exist nowhere else. */
+export const hasBackup = (view: View): boolean =>
+  view.state.identity?.isEmpty === false && restoredHistory(view) !== undefined
+
+/** The reason to ignore a notification; undefined if it counts. */
+export const refusalOf = (
+  view: View,
+  { state: role }: Notification,
+  origin: Origin | undefined,
+): Refusal | undefined => {
+  if (origin === undefined) return undefined
+  if (isForeign(view.state, origin.id)) return { _tag: "OtherEnsemble", id: origin.id }
+  return role === "LEADING" && origin.isEmpty && hasBackup(view) ? { _tag: "EmptyLeader" } : undefined
+}
+
+/**
+ * True if a connected server must neither vote nor get a vote. Servers without an id pass the votes
+ * for such a server on, so the candidate of a vote must be checked as well as its sender.
+ */
+export const isOutsider = (state: State, id: ServerId): boolean =>
+  peerOf(state.peers, id).connection === "open" &&
+  (state.identity?.refused[id]?._tag === "OtherEnsemble" || isCopy(id, originOfPeer(state, id)?.files, state.identity))
+
+/**
+ * The voter for whose data this server must give up its empty tree; undefined if there is none.
+ * That voter must know the members by the same addresses, or it has merely got the address of one.
+ * No other voter may have data that this server's ensemble has committed: all are known to have
+ * none, or a quorum of them is intact with other data. (Spec: StartAnew.)
+ */
+export const voterToYieldTo = (view: View, from: ServerId, notification: Notification): ServerId | undefined => {
+  const { state } = view
+  const { identity, zab, election, reader } = state
+  // A tree is also empty if its files are damaged, or its volume is not mounted. Only an operator
+  // may give these up.
+  if (view.hasCertainLoss()) return undefined
+  const lastOf = (id: ServerId): Notification | undefined => (id === from ? notification : peerOf(state.peers, id).last)
+  const isKnownAsEmpty = (id: ServerId): boolean =>
+    originOfPeer(state, id)?.isEmpty === true && (lastOf(id)?.peerEpoch ?? 0) >= 0
+  const hasPast = identity?.id !== noId || zab.currentEpoch > 0 || !Zxid.equal(zab.processed, Zxid.zero)
+  if (identity?.isEmpty !== true || !hasPast) return undefined
+  const { ensemble, self, configuration } = election.settings
+  const isOwnAndIntact = (id: ServerId): boolean => {
+    const origin = id === self ? originOf(view, true) : originOfPeer(state, id)
+    return origin?.files === "intact" && !isForeign(state, origin.id)
+  }
+  // Among empty ensembles, one with a quorum stays, so that its clients keep their sessions.
+  const lacksQuorum = zab.role === "LOOKING" && !isQuorumOf(ensemble, isOwnAndIntact)
+  const hasOtherData = (id: ServerId): boolean => {
+    const origin = originOfPeer(state, id)
+    if (origin === undefined) return false
+    if (origin.isEmpty) return lacksQuorum && origin.files === "intact" && isForeign(state, origin.id)
+    // In this server's own ensemble, its later epoch would contain the nodes of a server with a
+    // role. Its tree is empty, so that server belongs to another ensemble.
+    const { last } = peerOf(state.peers, id)
+    const isOvertaken =
+      !isOwn(state, origin.id) && last !== undefined && last.state !== "LOOKING" && last.peerEpoch < zab.currentEpoch
+    return (
+      origin.restored !== undefined || isForeign(state, origin.id) || isCopy(id, origin.files, identity) || isOvertaken
+    )
+  }
+  const voters = otherVoters(election)
+  const isIntactElsewhere = (id: ServerId): boolean => originOfPeer(state, id)?.files === "intact" && hasOtherData(id)
+  if (!voters.every((id) => hasOtherData(id) || isKnownAsEmpty(id)) && !isQuorumOf(ensemble, isIntactElsewhere))
+    return undefined
+  // An earlier notification can be outdated, so it counts only if this server cannot serve anyway.
+  return voters.find(
+    (id) =>
+      (id === from || lacksQuorum) &&
+      hasOtherData(id) &&
+      reader?.haveSameAddresses?.(identity.configurations[id] ?? "", configuration) === true,
+  )
+}
+
+/** The learners that this leader has synchronized, and that know ids. */
+export const learnersWithIds = ({ identity, zab }: State): readonly (readonly [learner: ServerId, id: number])[] =>
+  zab.settings.ensemble.members.flatMap(({ id: learner }, position) => {
+    const id = identity?.learners[learner]
+    return id !== undefined && zab.learners[position]?.progress === "SERVING" ? [[learner, id] as const] : []
+  })
+
+/**
+ * The id for a leader that has none; `noId` if it must wait. A quorum is not enough for a new id:
+ * the absent voter may be the only one that knows an earlier one, and would be refused for ever.
+ * (Spec: Draw, Adopt.)
+ */
+export const idToTake = (state: State, { newId }: Identity): number => {
+  const learners = new Map(learnersWithIds(state))
+  const known = [...learners.values()].find((id) => id !== noId)
+  const { ensemble, self } = state.zab.settings
+  const hasVoters = votersOf(ensemble).every((id) => id === self || learners.has(id))
+  const follows = ({ id }: Member): boolean =>
+    id === self || state.zab.learners[ensemble.positions.get(id) ?? -1]?.progress === "SERVING"
+  // After a reconfiguration, an observer can be the former leader that has drawn an id.
+  const hasOthers =
+    state.members === undefined || (state.next ?? state.election.settings).ensemble.members.every(follows)
+  return known ?? (hasVoters && hasOthers ? newId : noId)
+}

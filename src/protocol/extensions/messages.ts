@@ -1,0 +1,142 @@
+/**
+ * Everything that the extensions add to ZooKeeper's messages between servers. docs/extensions.md
+ * has the encodings, and the reaction of Apache's servers.
+ */
+import type { ServerId } from "../../base/ensemble.ts"
+import * as Zxid from "../../base/zxid.ts"
+import type { Notification, ServerState, Vote } from "../zookeeper/election/notification.ts"
+
+// The election port
+
+/**
+ * The version with which a server announces two things: it reads heartbeats, and as a leader it
+ * records the moves of sessions. It is far from Apache's,
+ * whose servers accept any version from 2 on.
+ */
+export const heartbeatVersion = 0x7a63_0001
+
+/** The version of a notification with an origin, from a server that reads no heartbeats. */
+export const originVersion = 0x7a63_0000
+
+/**
+ * Stands for the id of an ensemble while a server knows none. All other unsigned numbers of 32 bits
+ * are ids.
+ */
+export const noId = 0
+
+/**
+ * The facts about its data that a server of zoocheck adds to each notification.
+ */
+export type Origin = {
+  /** The id of the sender's ensemble. */
+  readonly id: number
+  /**
+   * `unrecorded`: the files are complete, but no server that knows ids has written them.
+   * `unproven`: the sender may be new. `lost`: it is under repair.
+   */
+  readonly files: "intact" | "unrecorded" | "unproven" | "lost"
+  /** True if the tree has never had a node of a client. */
+  readonly isEmpty: boolean
+  /** The history in files that may be a restored backup. The vote of such a server does not show it. */
+  readonly restored: Pick<Vote, "peerEpoch" | "zxid"> | undefined
+  /** The voters of the sender's last leader. */
+  readonly voters: readonly ServerId[]
+}
+
+/**
+ * The other message of the election port. Only servers of zoocheck exchange it.
+ */
+export type Heartbeat = SentStatus & {
+  /** True if the receiver must answer with its own heartbeat. */
+  readonly asks: boolean
+  /** The number of beats for which the sender has waited in vain for the receiver. */
+  readonly silentBeats: number
+  /** The longest step that the sender expects of its own process, in ms. */
+  readonly busyMs: number
+  /** The id of the sender's ensemble. Earlier versions send none. */
+  readonly ensembleId?: number | undefined
+}
+
+/** The boolean fields of a status, in the order of their bits in a heartbeat. */
+export const statusFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
+
+/**
+ * The sender's situation in a heartbeat. `PeerStatus` in heartbeats/status.ts
+ * explains the fields.
+ */
+export type SentStatus = Pick<Vote, "zxid" | "peerEpoch"> &
+  Readonly<Record<(typeof statusFlags)[number], boolean>> & {
+    readonly state: ServerState
+    /** The established epoch in which the server has its role; otherwise 0. */
+    readonly epoch: number
+  }
+
+/** True for the notification of a server under repair, or of an Apache server without a database. */
+export const isWithoutVote = ({ state, zxid }: Notification): boolean =>
+  state === "LOOKING" && Zxid.equal(zxid, Zxid.uninitialized)
+
+// The quorum port
+
+declare module "../zookeeper/zab/packet.ts" {
+  interface LearnerInfo {
+    /** The id of the learner's ensemble, or 0. Missing if the learner knows no such ids. */
+    readonly ensembleId?: number
+    /**
+     * True if the learner has lost its files, and offers to fill a quorum whose other members
+     * meet every quorum; see repair/fillers.ts.
+     */
+    readonly fills?: true
+    /**
+     * True if the learner may still have the clients of its last role. Their answers and events
+     * need each transaction, so a snapshot would cost them their connections.
+     */
+    readonly wantsTxns?: true
+  }
+}
+
+/** The protocol version in the LEADERINFO for a learner whose offer to fill the quorum is accepted. */
+export const fillerVersion = 0x10002
+
+/**
+ * The messages that travel as a PING. The zxid has a negative epoch, which names the message, and a
+ * number as its counter. No transaction has such an epoch, and Apache's learners echo the zxid of a
+ * PING without reading it.
+ */
+const epochs = {
+  /** The number of a confirmation. */
+  Confirmation: -2,
+  /** The id of the successor. */
+  HandOver: -3,
+  /**
+   * The id of a possible successor. A learner echoes it after it has logged in there. Earlier
+   * versions echo it at once, so they keep no leader from handing over.
+   */
+  Trial: -4,
+  TrialFailed: -5,
+  /** The service asks a learner for the sessions that it has heard. The number is 0. */
+  Poll: -6,
+  /** The id of the ensemble. */
+  EnsembleId: -16,
+  /**
+   * The fingerprint of the leader's history at the zxid from which the next packet, a DIFF or a
+   * TRUNC, continues; see src/store/storage/fingerprint.ts. Earlier versions ignore both parts.
+   */
+  HistoryHeader: -17,
+  HistoryDigest: -18,
+} as const
+
+export type Extension = { readonly _tag: keyof typeof epochs; readonly value: number }
+
+const names = new Map<number, Extension["_tag"]>(
+  Object.entries(epochs).map(([name, epoch]) => [epoch, name as Extension["_tag"]]),
+)
+
+/** Encodes a message. */
+export const extendedPing = (name: Extension["_tag"], value: number) =>
+  ({ _tag: "PING", zxid: { epoch: epochs[name], counter: value } }) as const
+
+/** Decodes the zxid of a PING. Returns undefined for ZooKeeper's own PINGs. */
+export const extensionOf = ({ epoch, counter }: Zxid.Zxid): Extension | undefined => {
+  const name = names.get(epoch)
+  return name && { _tag: name, value: counter }
+}

@@ -1,0 +1,58 @@
+/**
+ * Keeps a server that reaches too few voters from winning every election.
+ *
+ * Take five servers, of which the one with the best vote reaches only one other. That one passes
+ * the vote on, so a quorum elects the server. But the server never learns this, and its followers
+ * cannot connect. They give up, and elect it again, although they are healthy and connected.
+ * (Apache's servers do so until the network is repaired.)
+ *
+ * The server notices it when a voter that has voted for it begins a later round. It then abstains:
+ * it sends no notification, as if it were down, until it hears from a quorum. With three voters
+ * this never happens, because one vote besides its own is a quorum. Nor does it happen while
+ * heartbeats come from a quorum. (Spec: module Links, which can lose any notification.)
+ */
+import { isQuorum } from "../../../base/ensemble.ts"
+import type { Input as ElectionInput, State as Election } from "../../zookeeper/election/election.ts"
+import { limitsOf } from "../border.ts"
+import type { Step } from "./quick-election.ts"
+
+/**
+ * The longest abstention. It exceeds initLimit, after which the other voters return from their vain
+ * attempt. Without a limit, two servers that both abstain could never find each other.
+ */
+const abstentionMs = (initLimitMs: number): number => 1.5 * initLimitMs
+
+/** True if a server proposes itself, and has heard from too few voters in this round. */
+const isOutOfReach = ({ state, vote, received, settings: { ensemble, self } }: Election): boolean =>
+  state === "LOOKING" && vote.leader === self && !isQuorum(ensemble, (position) => received[position] !== undefined)
+
+/**
+ * True if a step of the election ends a round in which other voters have supported this server in
+ * vain.
+ */
+const wasElectedInVain = (before: Election, after: Election, wasAbstaining: boolean): boolean => {
+  const { ensemble, self } = before.settings
+  const isSupported = before.received.some(
+    (vote, position) => vote?.leader === self && ensemble.members[position]?.id !== self,
+  )
+  return after.clock > before.clock && isOutOfReach(before) && (isSupported || wasAbstaining)
+}
+
+/** Ends an abstention. The worse votes of the others make this server send its own again. */
+export const end = (step: Step): void => {
+  if (step.state.abstainsMs > 0) step.set({ abstainsMs: 0 })
+}
+
+/** Begins or ends an abstention after a step of the election. */
+export const review = (step: Step, before: Election, { _tag }: ElectionInput): void => {
+  const { election, abstainsMs } = step.state
+  if (!isOutOfReach(election)) return end(step)
+  if (_tag === "Received" && wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum())
+    step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
+}
+
+/** Counts half a tick of an abstention. At its end, the server sends its vote at once. */
+export const halfTick = (step: Step): void => {
+  step.set({ abstainsMs: Math.max(0, step.state.abstainsMs - limitsOf(step.state.end.settings).tickMs / 2) })
+  if (step.state.abstainsMs === 0) step.setElectionTimer(0)
+}

@@ -1,0 +1,39 @@
+/** Lets a server without a leader open its lost connections again, without waiting for its next vote. */
+import type { ServerId } from "../../../base/ensemble.ts"
+import { setTimer } from "../../zookeeper/peer/state.ts"
+import { peerOf } from "../peers.ts"
+import { hasAllVotes, type Step } from "./quick-election.ts"
+
+/**
+ * The pause before a server without a leader tries again to reach another server. After a
+ * long network failure, the protocol sends the next notification only after up to a minute.
+ */
+const callAgainMs = 2000
+
+/**
+ * Handles the end of the connection to another server. This server's vote may have been lost with
+ * it, so it connects again, once in each round.
+ */
+export const disconnected = (step: Step, peer: ServerId): void => {
+  const { election, peers } = step.state
+  if (election.state !== "LOOKING" || peerOf(peers, peer).calledIn === election.clock) return
+  step.note(peer, { calledIn: election.clock })
+  step.emit({ _tag: "Call", peer })
+}
+
+/** Handles a failed attempt to reach another server. */
+export const unreachable = (step: Step, peer: ServerId): void => {
+  const { election, peers } = step.state
+  if (!Object.values(peers).some(({ isCallDue }) => isCallDue)) step.emit(setTimer("calls", callAgainMs))
+  step.note(peer, { isCallDue: true })
+  if (peerOf(peers, peer).connection === "gone" && hasAllVotes(peers, election)) step.setElectionTimer(0)
+}
+
+/** Tries again to reach other servers, unless there is a leader by now. */
+export const due = (step: Step): void => {
+  for (const [id, { isCallDue }] of Object.entries(step.state.peers)) {
+    if (!isCallDue) continue
+    step.note(Number(id), { isCallDue: false })
+    if (step.state.election.state === "LOOKING") step.emit({ _tag: "Call", peer: Number(id) })
+  }
+}

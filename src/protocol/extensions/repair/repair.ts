@@ -1,0 +1,153 @@
+/**
+ * Repair: keeps a server that may have lost files out of all quorums, until it has everything that
+ * it may have promised or acknowledged. This file has the steps without a leader, and learner.ts
+ * those with one.
+ *
+ *   loss: possible ──► PossiblyNew ────────── first promise ─────────────► intact
+ *                       │    ▲                                               ▲
+ *       another member  │    │ nobody is missing,                            │
+ *       has a history   ▼    │ or the operator continues                     │
+ *   loss: certain ───► UnderRepair ── a fresh transaction is committed ──────┘
+ *
+ * A server under repair votes with zxid -1, which all servers ignore, also Apache's. It follows
+ * only a leader whose epoch is established, and acknowledges no proposal. The leader's data is not
+ * enough for its return: it may have promised a later epoch to a candidate that still counts this
+ * promise. So it waits for the commit of a *fresh* transaction, which was proposed after it has
+ * connected. A quorum of other servers then has a newer history than such a candidate, and the
+ * candidate gets none of their promises.
+ *
+ * If the intact servers are no quorum, but meet every quorum, they have every committed write. A
+ * server under repair then *fills* their quorum: it votes for the best of them, and returns with
+ * that leader's new epoch. (Spec: ReturnAsFiller. fillers.ts has the leader's part.)
+ *
+ * Apache's servers vote with the files that they find, so an empty disk can lose committed writes.
+ *
+ * This extension guards data. (Spec: LoseDisk and Return in module RepairCore.)
+ */
+import type { ServerId } from "../../../base/ensemble.ts"
+import { taskFinished, taskGiven } from "../../zookeeper/peer/draft.ts"
+import { awaitsDisk } from "../../zookeeper/peer/roles.ts"
+import { setTimer } from "../../zookeeper/peer/state.ts"
+import {
+  addZabOutputs,
+  elect,
+  endReadOnly,
+  leaveWhenDiskIsIdle,
+  startReadOnlyTimer,
+} from "../../zookeeper/peer/steps.ts"
+import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
+import { isEstablished, type State as Zab } from "../../zookeeper/zab/state.ts"
+import { nextLeader } from "../peers.ts"
+import { clearLoss, finishRepair } from "./learner.ts"
+import { epochToContinue, heardFrom, polled, possiblyNew, shortageOf } from "./shortage.ts"
+import { isUnderRepair, type Step, underRepair } from "./state.ts"
+
+/**
+ * The interval at which a server under repair asks the others for their leader. They answer,
+ * but do not announce it, so the server must poll.
+ */
+const pollMs = 500
+
+/**
+ * The number of polls after which a shortage counts. A single outdated notification is forgotten by
+ * then.
+ */
+const settledPolls = 3
+
+/**
+ * Takes back the vote of a server that has seemed to be new. It may have a role already: Apache's
+ * servers repeat their last notifications on a new connection, and these can be the votes that have
+ * founded the ensemble.
+ */
+export const begin = (step: Step): void => {
+  endReadOnly(step.peer)
+  step.set({ repair: underRepair("possible") })
+  const { role } = step.state.zab
+  if (role === "LOOKING") step.newRound()
+  if (role === "LEADING") step.endRole("UnderRepair", "resigned: another member has a history that this server lacks")
+}
+
+/** Notes a notification of a member. */
+export const heard = (step: Step, from: ServerId): void => {
+  const { repair } = step.state
+  if (isUnderRepair(repair)) step.set({ repair: heardFrom(repair, from) })
+}
+
+/** Starts the polls. */
+export const roundStarted = (step: Step): void => {
+  if (isUnderRepair(step.state.repair)) step.emit(setTimer("repair", pollMs))
+}
+
+/** Notes the last commit of a role. A repair begins again with the next leader. */
+export const roleLeft = (step: Step, before: Zab): void => {
+  const { repair } = step.state
+  if (isEstablished(before))
+    step.set({ knownCommit: { zxid: before.processed, epoch: before.epoch, leader: before.leader } })
+  if (isUnderRepair(repair)) step.set({ repair: underRepair(repair.loss) })
+}
+
+/** Lets a server vote although no quorum of intact servers exists. */
+const stopWaiting = (step: Step): void => {
+  step.set({ repair: possiblyNew(shortageOf(step)) })
+  step.newRound()
+  startReadOnlyTimer(step.peer)
+}
+
+/** Asks the others for their leader again, unless there is nobody left to wait for. */
+export const poll = (step: Step): void => {
+  const { repair: before, election } = step.state
+  if (!isUnderRepair(before) || election.state !== "LOOKING" || before.clearing !== undefined) return
+  const shortage = shortageOf(step)
+  const repair = polled(before, shortage)
+  if (repair.hopelessPolls >= settledPolls) return stopWaiting(step)
+  step.set({ repair })
+  // The leader may be among the members of a later reconfiguration, so an operator must not give
+  // up data before this server has asked them.
+  const postponed = step.state.members?.postponed
+  const knowsLaterMembers = postponed !== undefined && !isInitial(postponed)
+  if (repair.shortPolls > settledPolls && !knowsLaterMembers) step.emit({ _tag: "AwaitIntact" })
+  const { self } = election.settings
+  // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
+  if (repair.fills === true && nextLeader(election) !== undefined) return step.emit(setTimer("repair", pollMs))
+  // Do not vote if the intact servers can elect a leader: that could split their votes.
+  const fills = (shortage?.fillers.includes(self) ?? false) && !step.hearsReadyCandidate()
+  if (fills !== (repair.fills ?? false)) {
+    step.set({ repair: { ...repair, fills } })
+    return step.newRound()
+  }
+  // A server whose own weight is a quorum cannot send its vote again within a round, so it begins a
+  // new one.
+  if (election.waiting) return step.newRound()
+  elect(step.peer, { _tag: "TimerEnded" })
+  step.emit(setTimer("repair", pollMs))
+}
+
+/**
+ * Gives up the missing servers. The server votes after it has promised an epoch that they cannot
+ * have used.
+ */
+export const continueRequested = (step: Step): void => {
+  const { repair, zab } = step.state
+  const shortage = shortageOf(step)
+  if (!isUnderRepair(repair) || repair.clearing !== undefined || shortage?.fillers.length !== 0) return
+  step.set({ repair: { ...repair, clearing: "operator" } })
+  taskGiven(step.peer)
+  // In this order, a crash leaves either a server under repair, or one that has skipped the epochs.
+  addZabOutputs(
+    step.peer,
+    [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: epochToContinue(zab, shortage) } }],
+    false,
+  )
+  clearLoss(step)
+}
+
+/** Handles the end of the task `ClearLoss`. */
+export const lossCleared = (step: Step): void => {
+  const { repair } = step.state
+  taskFinished(step.peer)
+  if (isUnderRepair(repair)) {
+    if (repair.clearing === "operator") stopWaiting(step)
+    else finishRepair(step, repair)
+  }
+  if (awaitsDisk(step.state)) leaveWhenDiskIsIdle(step.peer)
+}

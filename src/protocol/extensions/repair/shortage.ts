@@ -1,0 +1,181 @@
+/** Decides what servers under repair do while the intact servers are no quorum. */
+import {
+  type Ensemble,
+  isQuorumOf,
+  isVoter,
+  majority,
+  meetsEveryQuorum,
+  nobody,
+  type ServerId,
+  votersOf,
+} from "../../../base/ensemble.ts"
+import { compareHistories, type History } from "../../../base/history.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import type { Notification, Vote } from "../../zookeeper/election/notification.ts"
+import { mayLead } from "../../zookeeper/election/vote.ts"
+import type { State as Zab } from "../../zookeeper/zab/state.ts"
+import { isWithoutVote, noId, type Origin } from "../messages.ts"
+import { otherVoters, peerOf } from "../peers.ts"
+import { isUnderRepair, type PossiblyNew, type State, type UnderRepair, type View } from "./state.ts"
+import { certainEpoch } from "./votes.ts"
+
+/** The reason why the servers that look for a leader cannot elect one. */
+export type Shortage = {
+  /**
+   * The voters that take no part: they are down, out of reach, with a former leader, or of another
+   * ensemble.
+   */
+  readonly missing: readonly ServerId[]
+  /** The voters under repair, including this one. */
+  readonly lost: readonly ServerId[]
+  /** True if only an operator may give up the lost files. */
+  readonly hasCertainLoss: boolean
+  /**
+   * The best vote among the intact servers that are present. Writes after it would be lost without
+   * the missing servers.
+   */
+  readonly best: Vote | undefined
+  /** The newest history among `best` and the restored backups. */
+  readonly newest: History | undefined
+  /** The servers under repair that fill the quorum, because no write is at risk; empty if one is. */
+  readonly fillers: readonly ServerId[]
+}
+
+/** The last notifications of the other voters that are connected. */
+const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId, Notification> => {
+  const present = new Map<ServerId, Notification>()
+  for (const id of otherVoters(election)) {
+    const { last, connection } = peerOf(peers, id)
+    // A server under repair polls all the time. After its return, its last notification can stay
+    // one without a vote. So such a notification counts only while it is repeated.
+    const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
+    if (last !== undefined && connection === "open" && !(isWithoutVote(last) && isOutdated)) present.set(id, last)
+  }
+  return present
+}
+
+/**
+ * The fewest of the lost servers that are a quorum with the intact ones; empty unless these meet
+ * every quorum that can have committed or promised something. After a change of the members by
+ * restarts, those are also the quorums of the voters that an intact server has known before.
+ */
+export const fillersAmong = (
+  ensemble: Ensemble,
+  intact: ReadonlyMap<ServerId, Pick<Origin, "voters">>,
+  lost: readonly ServerId[],
+): readonly ServerId[] => {
+  const present = votersOf(ensemble).join()
+  const former = [...intact.values()].flatMap(({ voters }) =>
+    voters.length === 0 || voters.join() === present ? [] : majority(voters),
+  )
+  if (![ensemble, ...former].every((one) => meetsEveryQuorum(one, (id) => intact.has(id)))) return []
+  const last = lost.findIndex((_, at) =>
+    isQuorumOf(ensemble, (id) => intact.has(id) || lost.slice(0, at + 1).includes(id)),
+  )
+  return lost.slice(0, last + 1)
+}
+
+/**
+ * The fillers among the servers that send origins. With `reconfigEnabled` there are none: the
+ * missing servers may have removed an intact one.
+ */
+const fillersFor = (view: View, voting: readonly ServerId[], lost: readonly ServerId[]): readonly ServerId[] => {
+  const { members, election } = view.state
+  if (view.ensembleId() === undefined || members !== undefined) return []
+  const { ensemble } = election.settings
+  const intact = new Map(
+    voting.flatMap((id) => {
+      const origin = view.originOf(id)
+      return origin?.files === "intact" || origin?.files === "unrecorded" ? [[id, origin] as const] : []
+    }),
+  )
+  // Empty servers start anew for a backup, so its server must not fill their quorum.
+  if (view.hasBackup() && [...intact.values()].every(({ isEmpty }) => isEmpty)) return []
+  return fillersAmong(
+    ensemble,
+    intact,
+    lost.filter((id) => view.originOf(id) !== undefined),
+  )
+}
+
+/**
+ * True if all servers have the same restored history. A script that knows only ZooKeeper's files
+ * leaves the records of later logs behind, so each loss looks certain.
+ */
+export const areAllRestored = (lasts: readonly (Zxid.Zxid | undefined)[]): boolean =>
+  lasts.every((last) => last !== undefined && Zxid.equal(last, lasts[0] ?? last))
+
+/** The shortage of intact voters; undefined if they are a quorum, or if no server is under repair. */
+export const shortageOf = (view: View): Shortage | undefined => {
+  const { state } = view
+  const { repair, election } = state
+  if (election.state !== "LOOKING") return undefined
+  const { ensemble, self } = election.settings
+  const present = presentVoters(state)
+  if ([...present.values()].some((last) => last.state === "LEADING")) return undefined
+  const looking = [...present].filter(([, last]) => last.state === "LOOKING")
+  const votes = new Map<ServerId, Vote>(
+    looking.filter(([id, last]) => !isWithoutVote(last) && view.originOf(id)?.files !== "lost"),
+  )
+  const lost = looking.filter(([id]) => !votes.has(id)).map(([id]) => id)
+  if (isVoter(ensemble, self) && isUnderRepair(repair)) lost.push(self)
+  else if (isVoter(ensemble, self)) votes.set(self, election.vote)
+  if (lost.length === 0 || isQuorumOf(ensemble, (id) => votes.has(id))) return undefined
+  lost.sort((one, other) => one - other)
+  const best = [...votes.values()]
+    .filter(({ leader }) => leader !== nobody)
+    .toSorted(compareHistories)
+    .at(-1)
+  const restoredOf = (id: ServerId): History | undefined => view.originOf(id)?.restored
+  const backups = lost.flatMap((id) => (mayLead(ensemble, id) ? (restoredOf(id) ?? []) : []))
+  const isRestore = areAllRestored([...votes.keys(), ...lost].map((id) => restoredOf(id)?.zxid))
+  const isCertain = ([id, last]: readonly [ServerId, Notification]): boolean =>
+    last.peerEpoch === certainEpoch || (lost.includes(id) && !isWithoutVote(last))
+  // A server without an id cannot tell which of two ensembles is its own, so it then waits for an
+  // operator.
+  const ids = new Set([...votes.keys()].map((id) => view.originOf(id)?.id ?? noId).filter((id) => id !== noId))
+  return {
+    missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
+    lost,
+    hasCertainLoss:
+      ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
+    best,
+    newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compareHistories).at(-1),
+    fillers: ids.size > 1 ? [] : fillersFor(view, [...votes.keys()], lost),
+  }
+}
+
+/** Notes a notification of another server. */
+export const heardFrom = (repair: UnderRepair, id: ServerId): UnderRepair => ({
+  ...repair,
+  silentPolls: { ...repair.silentPolls, [id]: 0 },
+})
+
+/** Counts a poll. */
+export const polled = (repair: UnderRepair, shortage: Shortage | undefined): UnderRepair => ({
+  ...repair,
+  silentPolls: Object.fromEntries(Object.entries(repair.silentPolls).map(([id, polls]) => [id, polls + 1])),
+  shortPolls: shortage === undefined || shortage.fillers.length > 0 ? 0 : repair.shortPolls + 1,
+  // Damaged files can be the last copy of a write, and missing logs a volume that is not mounted.
+  // So only an operator gives them up.
+  hopelessPolls:
+    shortage?.missing.length === 0 && shortage.fillers.length === 0 && !shortage.hasCertainLoss
+      ? repair.hopelessPolls + 1
+      : 0,
+})
+
+/** The state of a server that stops waiting for a quorum of intact servers. */
+export const possiblyNew = (shortage: Shortage | undefined): PossiblyNew => ({
+  _tag: "Unproven",
+  atLeast: shortage?.newest ?? { peerEpoch: 0, zxid: Zxid.zero },
+})
+
+/**
+ * The number of epochs that an ensemble skips when it continues without a server, which may have
+ * used some of them.
+ */
+export const skippedEpochs = 1000
+
+/** The epoch that a server promises before it continues without the missing servers. */
+export const epochToContinue = ({ acceptedEpoch, settings }: Zab, { best }: Shortage): number =>
+  Math.min(Math.max(acceptedEpoch, best?.peerEpoch ?? 0) + skippedEpochs, settings.lastEpoch - 1)

@@ -1,0 +1,59 @@
+/** The lines of the log about a repair. */
+import type { ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import { peerOf } from "../peers.ts"
+import { shortageOf } from "./shortage.ts"
+import { isUnderRepair, type State, type View } from "./state.ts"
+
+/** Names servers, such as "servers 1, 2". */
+export const serversText = (ids: readonly ServerId[]): string =>
+  `server${ids.length === 1 ? "" : "s"} ${ids.join(", ")}`
+
+/** The state of a server under repair, as a clause. */
+export const repairText =
+  "this server is new or has lost files, and counts for no quorum until it has the data of an established leader"
+
+/**
+ * Explains why the intact servers are no quorum, and what an operator can do; undefined if the
+ * servers need no operator.
+ */
+export const shortageText = (view: View): string | undefined => {
+  const shortage = shortageOf(view)
+  if (shortage?.fillers.length !== 0) return undefined
+  const { missing, lost, best } = shortage
+  const running = missing.filter((id) => peerOf(view.state.peers, id).connection === "open")
+  const absent = missing.filter((id) => !running.includes(id))
+  const clause = (ids: readonly ServerId[], one: string, several: string): readonly string[] =>
+    ids.length === 0 ? [] : [`${serversText(ids)} ${ids.length === 1 ? one : several}`]
+  const who = [
+    ...clause(lost, "is under repair", "are under repair"),
+    ...clause(absent, "is missing", "are missing"),
+    ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
+  ].join(", and ")
+  const atRisk =
+    best === undefined
+      ? "all writes"
+      : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
+  const remedy = [
+    ...(missing.length === 0 ? ["start the servers again with their complete files"] : []),
+    ...(absent.length === 0 ? [] : [`start ${serversText(absent)}`]),
+    ...(running.length === 0
+      ? []
+      : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
+  ].join(" and ")
+  const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
+  return `too few intact servers exist for a quorum: ${who}; without ${without}, ${atRisk} may be lost; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
+}
+
+/** The lines about a change of the repair. */
+export const repairLines = (before: State | undefined, { repair }: State): readonly string[] => {
+  if (isUnderRepair(before?.repair) && isUnderRepair(repair) && repair.fills === true && before.repair.fills !== true)
+    return ["votes for the best intact server, because the intact servers have every committed write"]
+  if (isUnderRepair(before?.repair) === isUnderRepair(repair)) return []
+  if (isUnderRepair(repair)) return [repairText]
+  return [
+    repair === undefined
+      ? "has the leader's data, and counts for quorums"
+      : "votes, although the intact servers are no quorum",
+  ]
+}

@@ -1,0 +1,69 @@
+/** The part in an election of a server that may have lost files. */
+import type { ServerId } from "../../../base/ensemble.ts"
+import { compareHistories, type History } from "../../../base/history.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import type { Input as ElectionInput, State as Election } from "../../zookeeper/election/election.ts"
+import type { Notification } from "../../zookeeper/election/notification.ts"
+import { isPossiblyNew, isUnderRepair, type Repair, type State, type UnderRepair, type View } from "./state.ts"
+
+/** The peerEpoch with which a server tells the others that its loss is certain. */
+export const certainEpoch = -1
+
+/** The history in the vote of a filler. Every vote of an intact server is better. */
+export const fillerHistory: History = { zxid: Zxid.zero, peerEpoch: certainEpoch }
+
+/**
+ * The history in the server's own vote. With peerEpoch 0, servers that may be new recognize each
+ * other, also with restored data.
+ */
+export const votedHistory = (repair: Repair | undefined, own: History): History => {
+  if (isUnderRepair(repair) && repair.fills === true) return fillerHistory
+  if (isUnderRepair(repair))
+    return { zxid: Zxid.uninitialized, peerEpoch: repair.loss === "certain" ? certainEpoch : 0 }
+  return repair === undefined || repair.atLeast !== undefined ? own : { zxid: own.zxid, peerEpoch: 0 }
+}
+
+/**
+ * True if a member's notification shows that this server's missing history may be a loss: the
+ * ensemble has had a leader before.
+ */
+export const revealsLoss = (repair: Repair | undefined, { peerEpoch }: Notification): boolean =>
+  isPossiblyNew(repair) && repair.atLeast === undefined && (peerEpoch > 0 || peerEpoch === certainEpoch)
+
+/**
+ * True if an empty server that may be new must wait for the backup of a member under repair,
+ * instead of founding an ensemble without it.
+ */
+export const revealsBackup = (view: View, from: ServerId): boolean => {
+  const { state } = view
+  const origin = view.originOf(from)
+  const isNew =
+    isPossiblyNew(state.repair) &&
+    state.repair.atLeast === undefined &&
+    view.originOf(state.zab.settings.self)?.isEmpty === true
+  return isNew && origin?.files === "lost" && origin.restored !== undefined && !origin.isEmpty
+}
+
+/**
+ * True if a server under repair must not pass this input to its election, mostly because it could
+ * then lead.
+ */
+export const ignores = (
+  { clearing, fills }: UnderRepair,
+  { waiting, vote, settings: { self } }: Election,
+  input: ElectionInput,
+): boolean => {
+  if (input._tag === "Appointed") return input.leader === self
+  if (input._tag === "TimerEnded") return waiting && (fills !== true || vote.leader === self)
+  if (input._tag !== "Received") return false
+  // The others may still follow the process that has lost the disk. Their votes must not make this
+  // one lead.
+  return clearing === "operator" || (input.notification.state !== "LOOKING" && input.notification.leader === self)
+}
+
+/** True if a quorum is about to elect a server that lacks a history which this server has heard of. */
+export const wouldLoseHistory = ({ repair, election }: State): boolean =>
+  isPossiblyNew(repair) &&
+  repair.atLeast !== undefined &&
+  election.waiting &&
+  compareHistories(election.vote, repair.atLeast) < 0

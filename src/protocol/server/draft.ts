@@ -1,0 +1,93 @@
+/** A step of a complete server while it is taken. Each extension sees only the part that its type names. */
+import type { ServerId } from "../../base/ensemble.ts"
+import type { Commands, Decision } from "../extensions/border.ts"
+import * as Heartbeats from "../extensions/heartbeats/heartbeats.ts"
+import { extendedPing, type Extension } from "../extensions/messages.ts"
+import { isRemembered, type Peer, withPeer } from "../extensions/peers.ts"
+import type { RepairRules } from "../extensions/repair/state.ts"
+import { standing } from "../zookeeper/election/election.ts"
+import type { Draft as PeerDraft, Parts as PeerParts } from "../zookeeper/peer/draft.ts"
+import { active } from "../zookeeper/peer/roles.ts"
+import { type Action, electionTimer, type ReceivedVote, sendPacket } from "../zookeeper/peer/state.ts"
+import * as Steps from "../zookeeper/peer/steps.ts"
+import { View } from "./facts.ts"
+import type { ElectionMove, Output, State } from "./state.ts"
+
+export type Parts = PeerParts & { readonly repairRules: RepairRules }
+
+/** Collects the result of a step, and carries out the commands. `Commands` explains each of them. */
+export class Draft extends View implements PeerDraft, Commands {
+  readonly parts: Parts
+  readonly outputs: Output[] = []
+  action: Action = "Ignore"
+  moves: ElectionMove[] | undefined = undefined
+
+  constructor(parts: Parts, state: State) {
+    super(state)
+    this.parts = parts
+  }
+
+  get peer(): PeerDraft {
+    return this
+  }
+  set(changed: Partial<State>): void {
+    this.state = { ...this.state, ...changed }
+  }
+  emit(output: Output): void {
+    this.outputs.push(output)
+  }
+
+  endRole(reason: string, why: string): void {
+    Steps.endRole(this, reason, why)
+  }
+  newRound(): void {
+    Steps.startRound(this)
+  }
+  appoint(leader: ServerId): void {
+    Steps.elect(this, { _tag: "Appointed", leader })
+  }
+  nameSuccessor(successor: ServerId): void {
+    Steps.nameSuccessor(this, successor)
+  }
+  resignSoon(why: string): void {
+    Steps.awaitLastPackets(this, why)
+  }
+  stay(): void {
+    if (this.state.rolePhase._tag === "HandingOver") this.set({ rolePhase: active })
+  }
+  greet(to: ServerId): void {
+    const output = { _tag: "Send", to, notification: standing(this.state.election) } as const
+    if (Heartbeats.maySendVote(this, to, output.notification)) this.emit({ _tag: "Election", output })
+    this.record("Greet", [output])
+  }
+  setElectionTimer(afterMs: number): void {
+    this.emit(electionTimer(afterMs))
+  }
+  resetVoteInterval(): void {
+    const { election } = this.state
+    this.set({ election: { ...election, notificationIntervalMs: election.settings.minNotificationIntervalMs } })
+  }
+  tell(to: ServerId, message: Extension["_tag"], server: ServerId): void {
+    const ping = extendedPing(message, server)
+    this.emit(sendPacket(to, this.state.zab.role === "LEADING" ? ping : { ...ping, body: undefined }))
+  }
+  note(server: ServerId, change: Partial<Peer>): void {
+    this.set({ peers: withPeer(this.state.peers, server, change) })
+  }
+  record(action: Action | Decision, outputs: ElectionMove["outputs"] = [], received?: ReceivedVote): void {
+    this.moves ??= []
+    this.moves.push({ action, state: this.state, received, outputs })
+  }
+
+  /** Notes something about another server, unless it is a stranger. */
+  remember(server: ServerId, change: Partial<Peer>): void {
+    if (isRemembered(this.state, server)) this.note(server, change)
+  }
+  /** Forgets the reported history of another server, or all its messages. */
+  forget(server: ServerId, part: "history" | "messages"): void {
+    this.remember(server, { history: undefined })
+    if (part === "history") return
+    this.remember(server, { last: undefined, isWaiting: false, hasSentHeartbeat: undefined })
+    Heartbeats.connectionEnded(this, server)
+  }
+}

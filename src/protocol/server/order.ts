@@ -1,0 +1,387 @@
+/**
+ * Calls the extensions, in a fixed order. This is the only place where they meet: `take` has the
+ * calls before and after the peer gets an input, `hooks` and `zabHooks` those in the middle of its
+ * step, and `complete` those at the end of each step.
+ */
+import { assert } from "../../base/assert.ts"
+import { nobody, type ServerId } from "../../base/ensemble.ts"
+import * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
+import * as HandOver from "../extensions/hand-over/hand-over.ts"
+import { handsOver, pausesWrites } from "../extensions/hand-over/state.ts"
+import * as Successor from "../extensions/hand-over/successor.ts"
+import * as Trial from "../extensions/hand-over/trial.ts"
+import * as Candidates from "../extensions/heartbeats/candidates.ts"
+import * as Heartbeats from "../extensions/heartbeats/heartbeats.ts"
+import * as Holds from "../extensions/holds/holds.ts"
+import * as Identity from "../extensions/identity/identity.ts"
+import * as Leases from "../extensions/leases/leases.ts"
+import { type Extension, extensionOf } from "../extensions/messages.ts"
+import { isRemembered, nextLeader, peerOf, type Peers, withNotification, withoutLearners } from "../extensions/peers.ts"
+import * as Abstention from "../extensions/quick-election/abstention.ts"
+import * as Calls from "../extensions/quick-election/calls.ts"
+import * as LaterEpoch from "../extensions/quick-election/later-epoch.ts"
+import * as QuickElection from "../extensions/quick-election/quick-election.ts"
+import * as Fillers from "../extensions/repair/fillers.ts"
+import * as RepairLearner from "../extensions/repair/learner.ts"
+import * as Repair from "../extensions/repair/repair.ts"
+import { isUnderRepair } from "../extensions/repair/state.ts"
+import * as RepairVotes from "../extensions/repair/votes.ts"
+import * as Stalls from "../extensions/stalls/stalls.ts"
+import type { State as Election } from "../zookeeper/election/election.ts"
+import type { Notification } from "../zookeeper/election/notification.ts"
+import type { Hooks } from "../zookeeper/peer/draft.ts"
+import * as Peer from "../zookeeper/peer/peer.ts"
+import * as Ports from "../zookeeper/peer/ports.ts"
+import { awaitsDisk } from "../zookeeper/peer/roles.ts"
+import { elect, startElectionTimer } from "../zookeeper/peer/steps.ts"
+import type { ZabHooks } from "../zookeeper/zab/hooks.ts"
+import type { Packet } from "../zookeeper/zab/packet.ts"
+import type { Rules as ZabRules } from "../zookeeper/zab/rules.ts"
+import { Draft } from "./draft.ts"
+import type { Input, State, TimerName } from "./state.ts"
+
+// Inputs
+
+/** Handles an input. */
+export const take = (step: Draft, input: Input): void => {
+  const { state } = step
+  switch (input._tag) {
+    case "Received":
+      return received(step, input.from, input.packet)
+    case "Propose":
+      return pausesWrites(state) ? undefined : Peer.take(step, input)
+    case "CurrentEpochWritten":
+      Peer.take(step, input)
+      return RepairLearner.returnAsFiller(step)
+    case "LearnerConnected":
+      if (awaitsDisk(state)) return
+      step.remember(input.learner, { isLearner: true })
+      Stalls.forget(step, input.learner)
+      return Peer.take(step, input)
+    case "ConnectionLost":
+      if (state.zab.role === "LEADING" && !input.isReplaced && !awaitsDisk(state))
+        step.remember(input.other, { isLearner: false })
+      return Peer.take(step, input)
+    case "Notified":
+      return notified(step, input)
+    case "TimerEnded":
+      return electionTimerEnded(step)
+    case "TimePassed":
+      return timePassed(step, input.timer)
+    case "HalfTick":
+      return halfTick(step, input.unloggedBytes ?? 0)
+    case "PeerConnected":
+      return step.remember(input.peer, { connection: "open" })
+    case "PeerDisconnected":
+      if (!isRemembered(state, input.peer)) return
+      step.note(input.peer, { connection: "lost", hasSentHeartbeat: undefined })
+      Calls.disconnected(step, input.peer)
+      Heartbeats.connectionEnded(step, input.peer)
+      return input.peer === nextLeader(state.election) ? releaseVotes(step) : undefined
+    case "PeerUnreachable":
+      if (!isRemembered(state, input.peer)) return
+      if (peerOf(state.peers, input.peer).connection === "lost") step.note(input.peer, { connection: "gone" })
+      return Calls.unreachable(step, input.peer)
+    case "Beat":
+      Heartbeats.beat(step, input.busyMs, () => review(step))
+      return Heartbeats.isSlowBeat(step.state) && awaitsBootstrap(step) ? Bootstrap.askUnheard(step) : undefined
+    case "HeartbeatReceived":
+      if (!Identity.acceptsHeartbeat(step, input.from, input.heartbeat) || !step.beats()) return
+      if (
+        peerOf(state.peers, input.from).last === undefined &&
+        peerOf(state.peers, input.from).hasSentHeartbeat !== true
+      )
+        step.remember(input.from, { hasSentHeartbeat: true })
+      return Heartbeats.heartbeatReceived(step, input.from, input.heartbeat, () => review(step))
+    case "StandaloneFound":
+      return standaloneFound(step, input)
+    case "IdentityStored":
+      return Identity.identityStored(step, input.id)
+    case "LossCleared":
+      return Repair.lossCleared(step)
+    case "ContinueRequested":
+      return Repair.continueRequested(step)
+    case "ConfirmationRequested":
+      return Leases.confirm(step)
+    case "StopRequested":
+      return HandOver.stopRequested(step)
+    case "HandOverRequested":
+      return Trial.handOverRequested(step, input.to)
+    case "SuccessorTried":
+      return Trial.successorTried(step, input.successor, input.why)
+    default:
+      return Peer.take(step, input)
+  }
+}
+
+const received = (step: Draft, from: ServerId, packet: Packet): void => {
+  Heartbeats.messageReceived(step, from)
+  if (!Ports.readsPacketsOf(step.state, from) || !Identity.acceptsPacket(step, from, packet)) return
+  const extension = packet._tag === "PING" ? extensionOf(packet.zxid) : undefined
+  if (extension !== undefined && !hearExtension(step, from, extension)) return
+  // The repair would take the zxid of an extension for the leader's last proposal.
+  if (Ports.received(step, from, packet) && extension === undefined)
+    RepairLearner.continueRepair(step, packet, step.parts.repairRules)
+}
+
+/** Handles one of zoocheck's own messages. Returns true if Zab must echo it like any PING. */
+const hearExtension = (step: Draft, from: ServerId, { _tag, value }: Extension): boolean => {
+  switch (_tag) {
+    case "Confirmation":
+      return Leases.hear(step, from, value)
+    case "Poll":
+      return true
+    case "HandOver":
+      HandOver.followSuccessor(step, value)
+      return false
+    case "Trial":
+    case "TrialFailed":
+      Trial.trialReceived(step, from, value, _tag === "Trial")
+      return false
+    case "EnsembleId":
+      Identity.idReceived(step, value)
+      return false
+    case "HistoryHeader":
+    case "HistoryDigest":
+      return false
+  }
+}
+
+const halfTick = (step: Draft, unloggedBytes: number): void => {
+  if (step.abstains()) return Abstention.halfTick(step)
+  // The polls of a server under repair begin its rounds.
+  if (isUnderRepair(step.state.repair) && step.state.zab.role === "LOOKING") return
+  // A reconfiguration can have changed the voters, so a leader stores them again.
+  Identity.spreadId(step)
+  Peer.take(step, { _tag: "HalfTick" })
+  Leases.sendPings(step)
+  Stalls.halfTick(step, unloggedBytes)
+}
+
+const timePassed = (step: Draft, timer: TimerName): void => {
+  switch (timer) {
+    case "founding":
+      return Bootstrap.startingEnded(step) ? electionTimerEnded(step) : undefined
+    case "calls":
+      return Calls.due(step)
+    case "repair":
+      return Repair.poll(step)
+    case "handOver":
+      return HandOver.timerEnded(step)
+    default:
+      // The tree may be empty, or lack changes that clients have seen, so it must not be read.
+      if (timer === "readOnly" && isUnderRepair(step.state.repair)) return
+      if (timer === "role") HandOver.roleTimerEnded(step)
+      return Peer.take(step, { _tag: "TimePassed", timer })
+  }
+}
+
+// The election
+
+const beginRepair = (step: Draft): void => {
+  // An abstention would hide the repair from the others.
+  Abstention.end(step)
+  Repair.begin(step)
+}
+
+const notified = (
+  step: Draft,
+  { notification: vote, origin, isEmpty = false }: Extract<Input, { _tag: "Notified" }>,
+): void => {
+  if (Identity.hearOrigin(step, vote, origin, isEmpty)) beginRepair(step)
+  if (!Identity.acceptsNotification(step, vote, origin)) return
+  Heartbeats.messageReceived(step, vote.from)
+  Heartbeats.greetObserver(step, vote.from, vote.notification)
+  offerVote(step, vote.from, vote.notification)
+}
+
+/**
+ * Lets a vote for an unelectable candidate wait. Its round counts at once, because the sender
+ * ignores the votes of earlier rounds.
+ */
+const setAside = (step: Draft, from: ServerId, notification: Notification): void => {
+  step.note(from, { isWaiting: true })
+  if (notification.electionEpoch > step.state.election.clock)
+    elect(step, { _tag: "Received", from, notification: { ...notification, leader: nobody } })
+}
+
+/** Passes a vote to the peer, unless it must wait. */
+const offerVote = (step: Draft, from: ServerId, notification: Notification): void => {
+  Ports.hearConfiguration(step, from, notification)
+  if (step.state.repair !== undefined && isRemembered(step.state, from)) {
+    if (RepairVotes.revealsLoss(step.state.repair, notification) || RepairVotes.revealsBackup(step, from))
+      beginRepair(step)
+    Repair.heard(step, from)
+  }
+  const { peers, election } = step.state
+  if (isRemembered(step.state, from)) {
+    step.set({ peers: withNotification(peers, from, notification) })
+    if (Candidates.isForUnelectable(step, notification)) return setAside(step, from, notification)
+    if (QuickElection.mustWait(peers, election, from, notification)) {
+      step.note(from, { isWaiting: true })
+      // The proposed leader gets the usual time to accept the vote.
+      return startElectionTimer(step, election.settings.finalizeWaitMs)
+    }
+  }
+  // The sender can have been removed while its vote waited.
+  else if (peerOf(peers, from).isWaiting) step.note(from, { isWaiting: false })
+  Ports.hearVote(step, from, notification)
+  QuickElection.voteHeard(step)
+}
+
+/** The votes that wait, with their senders. */
+const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
+  // Each heartbeat asks, and mostly none waits. `Object.entries` is slow for numeric keys.
+  Object.values(peers).some(({ isWaiting }) => isWaiting)
+    ? Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
+        isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
+      )
+    : []
+
+/**
+ * The votes of the present round that have arrived while this server still had its role. Their
+ * senders repeat them only after a timeout.
+ */
+const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonly [ServerId, Notification])[] =>
+  Object.entries(peers).flatMap(([id, { last, connection }]) =>
+    connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock
+      ? [[Number(id), last] as const]
+      : [],
+  )
+
+/** Passes the waiting votes to the election. */
+const releaseVotes = (step: Draft): void => {
+  for (const [from, notification] of waitingVotes(step.state.peers)) offerVote(step, from, notification)
+}
+
+/** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
+const electionTimerEnded = (step: Draft): void => {
+  // Polls repeat the vote of a server under repair, and the intact servers make the checks before
+  // the first role. So here the timer only ends the wait for a better vote.
+  if (isUnderRepair(step.state.repair))
+    return step.state.election.waiting ? elect(step, { _tag: "TimerEnded" }) : undefined
+  if (RepairVotes.wouldLoseHistory(step.state)) return beginRepair(step)
+  return Bootstrap.isDeciding(step.state) ? Bootstrap.decisionDue(step) : elect(step, { _tag: "TimerEnded" })
+}
+
+const awaitsBootstrap = (step: Draft): boolean => Candidates.awaitsBootstrap(step, Bootstrap.startingMs)
+
+/** Continues the first election with the zxids of the standalone members. */
+const standaloneFound = (step: Draft, { zxids }: Bootstrap.Input): void => {
+  const lacksVotes = awaitsBootstrap(step)
+  // A notification has arrived in the meantime, and the timer of the election runs again. Its end
+  // repeats the checks.
+  if (!step.state.founding.isDue && !lacksVotes) return
+  if (Bootstrap.awaitsStandalone(step, zxids)) return
+  return lacksVotes ? step.appoint(step.state.election.settings.self) : elect(step, { _tag: "TimerEnded" })
+}
+
+// The middle of a step
+
+/** The part of the extensions in the steps of the peer. */
+export const hooks: Hooks<Draft> = {
+  votedHistory: ({ state }, own) => RepairVotes.votedHistory(state.repair, own),
+  admitsElectionInput: ({ state: { repair, election } }, input) =>
+    !isUnderRepair(repair) || !RepairVotes.ignores(repair, election, input),
+  maySendVote: (step, to, notification) => !step.abstains() && Heartbeats.maySendVote(step, to, notification),
+  electionDelay: (step, usualMs, ignored) => {
+    const afterMs = QuickElection.electionDelay(step, usualMs, ignored)
+    if (afterMs !== undefined) Bootstrap.electionTimerSet(step)
+    return afterMs
+  },
+  // The offer and the wish are encoded with the id, so they need one.
+  learnerInfo: (step) =>
+    step.state.identity && {
+      ensembleId: step.state.identity.id,
+      ...RepairLearner.learnerInfo(step.state),
+      ...Holds.learnerInfo(step),
+    },
+  admitsPacket: (step, from, packet) => {
+    if (!("acceptedEpoch" in packet)) return RepairLearner.admitsPacket(step, from, packet)
+    if (!LaterEpoch.isLater(step, from, packet.acceptedEpoch)) return true
+    const resigns = LaterEpoch.resignsFor(step, from, packet.acceptedEpoch)
+    // Each report of a history counts only once, because the files of the server can be replaced
+    // afterwards.
+    if (peerOf(step.state.peers, from).history !== undefined) step.note(from, { history: undefined })
+    return !resigns
+  },
+  mayOutput: (step, output) => step.state.repair === undefined || RepairLearner.mayOutput(step, output),
+  mayServe: (step) => step.mayServe(),
+
+  electionChanged: Abstention.review,
+  moved: (step, action, outputs, vote) => step.record(action, outputs, vote),
+  roundStarted: Repair.roundStarted,
+  roleTaken: (step) => {
+    const { election, repair, peers } = step.state
+    assert(election.state !== "LEADING" || !isUnderRepair(repair), "a server under repair does not lead")
+    step.set({ peers: withoutLearners(peers) })
+    Heartbeats.roleTaken(step)
+  },
+  zabStepped: (step, before, action) => {
+    Successor.zabStepped(step, before, action)
+    if (action === "HearNewLeaderAck") Stalls.watchNewFollowers(step)
+  },
+  established: Bootstrap.established,
+  roleLeft: (step, before) => {
+    step.set({ peers: withoutLearners(step.state.peers) })
+    Repair.roleLeft(step, before)
+    Leases.roleLeft(step)
+    Holds.roleLeft(step, before)
+    Stalls.roleLeft(step)
+  },
+  nextLeaderMayChange: (step, before) => {
+    if (nextLeader(before) !== nextLeader(step.state.election)) releaseVotes(step)
+  },
+  lookingAgain: (step) => {
+    if (step.beats())
+      for (const [from, vote] of earlyVotes(step.state.peers, step.state.election)) offerVote(step, from, vote)
+  },
+}
+
+/** The part of the extensions in the steps of Zab. */
+export const zabHooks = (rules: ZabRules): ZabHooks => ({
+  introduced: (usual, leader, from, info) => Holds.introduced(Fillers.introduced(usual, leader, from, info), info),
+  epochQuorum: Fillers.epochQuorum(rules),
+  versionFor: Fillers.versionFor,
+  maySynchronize: Fillers.maySynchronize,
+  decision: (usual, leader, { wantsTxns }, peer) => (wantsTxns ? Holds.withoutSnapshot(usual, leader, peer) : usual),
+  wantsSnapshot: Fillers.wantsSnapshot,
+})
+
+// The end of a step
+
+/** Draws the conclusions from the heartbeats. Returns true if a new status was sent to all partners. */
+const review = (step: Draft): boolean => {
+  Heartbeats.conclude(step)
+  for (const [from, vote] of waitingVotes(step.state.peers)) {
+    const { peers, election } = step.state
+    if (
+      peerOf(peers, from).isWaiting &&
+      !Candidates.isForUnelectable(step, vote) &&
+      !QuickElection.mustWait(peers, election, from, vote)
+    )
+      offerVote(step, from, vote)
+  }
+  return Heartbeats.report(step)
+}
+
+/** True if a step can have changed what the heartbeats say. The steps of a write do not. */
+const concernsHeartbeats = (before: State, after: State): boolean =>
+  after.heartbeats !== undefined &&
+  (after.election !== before.election ||
+    after.peers !== before.peers ||
+    after.repair !== before.repair ||
+    after.stop !== before.stop ||
+    handsOver(after) !== handsOver(before) ||
+    after.heartbeats !== before.heartbeats)
+
+/** Completes a step that has begun in the state `before`. */
+export const complete = (step: Draft, before: State): void => {
+  if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Identity.spreadId(step)
+  if (step.state.zab.settings !== before.zab.settings) Leases.recount(step)
+  if (step.state.next !== before.next) Heartbeats.greetNewPartners(step, before)
+  HandOver.proceed(step)
+  Peer.complete(step)
+  if (concernsHeartbeats(before, step.state)) review(step)
+  if (before.abstainsMs > 0 && step.state.abstainsMs === 0) Heartbeats.greetAfterAbstention(step)
+}

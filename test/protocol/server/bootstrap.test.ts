@@ -1,0 +1,112 @@
+/** Before its first role, a server waits for missing members, and for standalone members with newer data. */
+import { describe, expect, it } from "vitest"
+import { zero, type Zxid } from "../../../src/base/zxid.ts"
+import { startingMs } from "../../../src/protocol/extensions/bootstrap/bootstrap.ts"
+import { server as protocolServer } from "../../../src/protocol/server/server.ts"
+import type { Input, Output, State, StepResult } from "../../../src/protocol/server/state.ts"
+import { says, settingsOf, voteFor } from "../zookeeper/election/conversation.ts"
+import { roleSettings } from "./role-settings.ts"
+
+const { start, step } = protocolServer
+
+const five: Zxid = { epoch: 0, counter: 5 }
+
+/** Server 2 of three. Server 3 agrees with it that server 3 leads, and server 1 is missing. */
+const deciding = (lastZxid = zero): StepResult => {
+  const election = settingsOf(2)
+  const common = { ensemble: election.ensemble, self: 2, configuration: "" }
+  const { state } = start(
+    {
+      election,
+      zab: { ...common, windowSize: 5, lastCounter: 9, lastEpoch: 9 },
+      role: { ...roleSettings, asksStandalone: true },
+    },
+    { currentEpoch: 0, acceptedEpoch: 0, lastZxid, base: zero, window: [] },
+  )
+  return step(state, {
+    _tag: "Notified",
+    notification: { _tag: "Received", from: 3, notification: says("LOOKING", { ...voteFor(3), zxid: lastZxid }, 1) },
+  })
+}
+
+const timerEnded: Input = { _tag: "TimerEnded" }
+const startingEnded: Input = { _tag: "TimePassed", timer: "founding" }
+const found = (zxids: Readonly<Record<number, Zxid>>): Input => ({ _tag: "StandaloneFound", zxids })
+
+const take = (first: State, ...inputs: readonly Input[]): { readonly state: State; readonly outputs: readonly Output[] } =>
+  inputs.reduce<StepResult>((result, input) => step(result.state, input), { state: first, outputs: [], action: "Ignore" })
+
+const ask = (withinMs: number): Output => ({ _tag: "AskStandalone", servers: [1], withinMs })
+const awaitOne = (zxid: Zxid): Output => ({ _tag: "AwaitStandalone", server: 1, zxid })
+const again: Output = { _tag: "Election", output: { _tag: "SetTimer", afterMs: 1000 } }
+
+describe("a server that agrees on its first leader", () => {
+  it("waits for members that are about to start if there is no data, and then asks those that are missing", () => {
+    const { state, outputs } = deciding()
+    expect(outputs).toContainEqual({ _tag: "SetTimer", timer: "founding", afterMs: startingMs, randomMs: 0 })
+    const due = take(state, timerEnded)
+    expect(due).toMatchObject({ outputs: [], state: { election: { state: "LOOKING" } } })
+    expect(take(due.state, startingEnded).outputs).toEqual([ask(1000)])
+    expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
+  })
+
+  it("also asks if the wait ends before the election's timer", () => {
+    const { state } = deciding()
+    expect(take(state, startingEnded).outputs).toEqual([])
+    expect(take(state, startingEnded, timerEnded).outputs).toEqual([ask(1000)])
+  })
+
+  it("asks at once, and only briefly, if the leader has data", () => {
+    expect(take(deciding(five).state, timerEnded).outputs).toEqual([ask(500)])
+  })
+
+  it("waits for a standalone member as long as that member has newer data than the leader", () => {
+    const { state } = deciding(five)
+    const newer = { epoch: 0, counter: 6 }
+    const waits = take(state, timerEnded, found({ 1: newer }))
+    expect(waits.outputs).toEqual([awaitOne(newer), again])
+    expect(take(waits.state, timerEnded).outputs).toEqual([awaitOne(newer), again])
+    expect(take(state, timerEnded, found({ 1: five })).state.election.state).toBe("FOLLOWING")
+  })
+
+  describe("and has heard the vote of a former standalone member that is no longer proposed", () => {
+    const answer = { epoch: 0, counter: 6 }
+    const hears = (from: number, zxid: Zxid, round: number): Input => ({
+      _tag: "Notified",
+      notification: { _tag: "Received", from, notification: says("LOOKING", { ...voteFor(from), zxid }, round) },
+    })
+    const heard = (zxid: Zxid): State => take(deciding(five).state, timerEnded, found({ 1: answer }), hears(1, zxid, 1), timerEnded).state
+    /** Server 1 is elected, and fails. In round 2, the others agree on server 3 again. */
+    const after = (zxid: Zxid): ReturnType<typeof take> =>
+      take(heard(zxid), { _tag: "ConnectionLost", other: 1, why: "closed", isReplaced: false }, hears(3, five, 2), timerEnded)
+
+    it("still waits, because that member has failed before any other one had its data", () => {
+      const last = { epoch: 0, counter: 8 }
+      expect(after(last).outputs).toEqual([awaitOne(last), again])
+    })
+
+    it("does not wait if that member no longer has newer data", () => {
+      expect(heard(five).election).toMatchObject({ state: "FOLLOWING", vote: { leader: 3 } })
+    })
+
+    it("does not wait for transactions of a later epoch, which no quorum needs to have", () => {
+      expect(after({ epoch: 1, counter: 1 }).state.election).toMatchObject({ state: "FOLLOWING", vote: { leader: 3 } })
+    })
+  })
+
+  it("ignores an answer if a notification has arrived in the meantime", () => {
+    const asked = take(deciding(five).state, timerEnded)
+    const heard = take(asked.state, {
+      _tag: "Notified",
+      notification: { _tag: "Received", from: 3, notification: says("LOOKING", { ...voteFor(3), zxid: five }, 1) },
+    })
+    expect(take(heard.state, found({}))).toMatchObject({ outputs: [], state: { election: { state: "LOOKING" } } })
+  })
+
+  it("does not wait once it has heard from all members", () => {
+    const { state } = deciding()
+    const notification = says("LOOKING", voteFor(3), 1)
+    const all = take(state, { _tag: "Notified", notification: { _tag: "Received", from: 1, notification } })
+    expect(take(all.state, timerEnded).state.election.state).toBe("FOLLOWING")
+  })
+})

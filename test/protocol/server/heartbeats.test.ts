@@ -1,0 +1,107 @@
+/** The time after which a follower gives up a silent leader. Server 1 of three follows server 3. */
+import { expect, it } from "vitest"
+import { afterBeat, afterMessage, linkOf } from "../../../src/protocol/extensions/heartbeats/links.ts"
+import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
+import type { Input, State } from "../../../src/protocol/server/state.ts"
+import { says, voteFor } from "../zookeeper/election/conversation.ts"
+import { heartbeat, leading, logged, looking, propose, type Run, run, tags, vote as voteOf } from "./leading.ts"
+
+const beat: Input = { _tag: "Beat", busyMs: 0 }
+const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
+
+const following = (version: number): State => {
+  const vote = (from: number): Input => {
+    const notification = { ...says(from === 3 ? "LEADING" : "FOLLOWING", voteFor(3), 1), version }
+    return { _tag: "Notified", notification: { _tag: "Received", from, notification } }
+  }
+  return run(looking, beat, vote(2), vote(3)).state
+}
+
+const ofLeader = (fields: Partial<Heartbeat> = {}): Input => heartbeat(3, { state: "LEADING", ...fields })
+const agrees = heartbeat(2, { doubts: true, isFree: true })
+
+/** The number of beats without the leader until the role ends; undefined if it lasts for 50. */
+const beatsUntilEnd = (first: State, ofOther: Input): number | undefined => {
+  let state = first
+  for (let count = 1; count <= 50; count += 1) {
+    const next = run(state, beat, ofOther)
+    if (tags(next).includes("RoleEnds")) return count
+    state = next.state
+  }
+  return undefined
+}
+
+const healthy = run(following(heartbeatVersion), ofLeader()).state
+
+it("a follower leaves after four beats if another one has lost the leader, too", () => {
+  expect(beatsUntilEnd(healthy, agrees)).toBe(4)
+})
+
+it("it stays if only its own link is broken", () => {
+  expect(beatsUntilEnd(healthy, heartbeat(2, {}))).toBeUndefined()
+})
+
+it("it leaves for a later epoch, but not for that of its leader, which has not heard it yet", () => {
+  const joining = run(healthy, ofLeader({ epoch: 5, silentBeats: 20 })).state
+  expect(tags(run(joining, heartbeat(2, { epoch: 5 })))).not.toContain("RoleEnds")
+  expect(tags(run(joining, heartbeat(2, { epoch: 6 })))).toContain("RoleEnds")
+})
+
+it("it sends no heartbeats to servers that have not announced them, and does not miss theirs", () => {
+  expect(tags(run(following(2), ...beats(20)))).not.toContain("Heartbeat")
+  expect(beatsUntilEnd(following(2), agrees)).toBeUndefined()
+})
+
+it("a leader answers the heartbeats of a learner that is no member, although it has not remembered its notifications", () => {
+  const { state } = run(leading, beat, { _tag: "LearnerConnected", learner: 9, role: "observer" })
+  expect(run(state, heartbeat(9, { asks: true })).outputs).toContainEqual(expect.objectContaining({ _tag: "Heartbeat", to: 9 }))
+})
+
+it("it waits longer for a leader that expects long steps", () => {
+  expect(beatsUntilEnd(run(healthy, ofLeader({ busyMs: 2000 })).state, agrees)).toBe(14)
+})
+
+it("it waits longer after a delay of the link, but not after an outage or its own pause", () => {
+  expect(beatsUntilEnd(run(healthy, ...beats(5), ofLeader()).state, agrees)).toBe(12)
+  expect(beatsUntilEnd(run(healthy, ...beats(25), ofLeader()).state, agrees)).toBe(4)
+  expect(beatsUntilEnd(run(healthy, ofLeader({ silentBeats: 10 }), ofLeader()).state, agrees)).toBe(4)
+})
+
+it("an outage does not raise the limit of a link that was watched only at its beginning", () => {
+  const addedMsAfter = (unwatched: number): number => {
+    const watching = Array.from({ length: 4 + unwatched }, (_, index) => index < 4)
+    return afterMessage(watching.reduce(afterBeat, linkOf(healthy.heartbeats, healthy.zab.leader))).addedMs
+  }
+  expect(addedMsAfter(5)).toBeGreaterThan(0)
+  expect(addedMsAfter(40)).toBe(0)
+})
+
+it("an outage does not raise the limit if the other end has stopped counting its silence", () => {
+  const outage = beats(34).flatMap((one) => [ofLeader({ silentBeats: 4 }), one])
+  const { state } = run(healthy, ...outage, ofLeader())
+  expect(linkOf(state.heartbeats, healthy.zab.leader).addedMs).toBe(0)
+})
+
+it("a server that is elected by outdated votes resigns when another one serves an epoch that it has not promised", () => {
+  const { state } = run(looking, beat, voteOf(2, 1), voteOf(3, 1))
+  expect(tags(run(state, heartbeat(2, { epoch: 2 })))).not.toContain("RoleEnds")
+  expect(tags(run(state, heartbeat(2, { epoch: 3 })))).toContain("RoleEnds")
+})
+
+const lastSent = ({ outputs }: Run) => outputs.findLast((output) => output._tag === "Heartbeat")?.heartbeat
+
+it("a server stays electable however long a healthy follower waits for a dead leader", () => {
+  const waits = Array.from({ length: 30 }, () => [beat, agrees]).flat()
+  expect(lastSent(run(looking, beat, ofLeader({ isFree: true }), ...waits))).toMatchObject({ state: "LOOKING", isFit: true })
+})
+
+it("a server whose role has ended is not intact while its disk hangs", () => {
+  const notification = { ...says("FOLLOWING", voteFor(1), 1), version: heartbeatVersion }
+  const announces: Input = { _tag: "Notified", notification: { _tag: "Received", from: 3, notification } }
+  const { state } = run(leading, beat, announces, propose, { _tag: "ConnectionLost", other: 2, why: "closed", isReplaced: false })
+  const asks = heartbeat(3, { asks: true })
+  expect(lastSent(run(state, ...beats(7), asks))).toMatchObject({ state: "LEADING", isIntact: true })
+  const hung = run(state, ...beats(8), asks)
+  expect(lastSent(hung)).toMatchObject({ state: "LEADING", isIntact: false })
+  expect(lastSent(run(hung.state, logged({ epoch: 3, counter: 1 })))).toMatchObject({ state: "LOOKING", isIntact: true })
+})
