@@ -128,6 +128,8 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
   const open = new Map<bigint, StopAnswer | undefined>()
   let asked = 0n
   let lastCompared = Zxid.zero
+  /** False while all digests have matched. Then a transaction needs no look at the connection. */
+  let hasDiffered = false
   /** The connections whose ends have different trees, at both ends. A report ends with its connection, because the data can be replaced then. */
   const differing = new WeakSet<Peer>()
   const record = (connection: Peer, isWrong: boolean): void => void (isWrong ? differing.add(connection) : differing.delete(connection))
@@ -185,9 +187,11 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
     differs,
     compared: (zxid, result) => {
       lastCompared = zxid
+      const isWrong = result === "differs"
+      hasDiffered ||= isWrong
+      if (!hasDiffered) return
       const now = state()
       const connection = connectionWith(now.zab.leader)
-      const isWrong = result === "differs"
       if (connection === undefined || differing.has(connection) === isWrong) return
       // The digests of earlier epochs come from other leaders.
       if (zxid.epoch !== now.zab.epoch || !servesInRole(now)) return

@@ -547,7 +547,7 @@ export const openDatabase = async ({
     deliver: (txn, isCommitted) => {
       const bytes = bytesOf(txn)
       const wrong = applyChecked(state, applied, bytes, 0, bytes.length)
-      assert(wrong === undefined, `a delivered transaction must be applicable: ${wrong ?? ""}`)
+      if (wrong !== undefined) assert(false, `a delivered transaction must be applicable: ${wrong}`)
       if (isCommitted) keeper.committed(txn.zxid)
       snapshots.applied(isCommitted, bytes.length)
       return applied

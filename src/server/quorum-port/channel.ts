@@ -271,7 +271,7 @@ export const channelOver = ({
     remote: remoteOf(socket),
     traffic,
     send: (packet) => {
-      assert(isSentBy(speaker, packet._tag), `a ${speaker} cannot send ${packet._tag}`)
+      if (!isSentBy(speaker, packet._tag)) assert(false, `a ${speaker} cannot send ${packet._tag}`)
       if (closed) return
       const bytes = bytesOf(packet, sizes.packetBlockBytes)
       queue.put(bytes)
@@ -282,6 +282,8 @@ export const channelOver = ({
       if (packet._tag === "TRUNC") synchronizationBytes += treeBytes()
       if (packet._tag === "INFORM") isToObserver = true
       if (packet._tag === "NEWLEADER") isSynchronizing = false
+      // Computing the limit takes longer than sending a small packet.
+      if (queue.length() <= sizes.caughtUpBytes) return
       const bytesMax = queueBytesMax() + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
       if (queue.length() > bytesMax) end("slow", `more than ${bytesMax} bytes wait to be sent`)
     },

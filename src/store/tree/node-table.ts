@@ -66,7 +66,7 @@ export const allocateRow = (table: NodeTable): number => {
     return reused
   }
   const row = table.used
-  assert(row < rowsMax * Row.width, `a tree has ${rowsMax} nodes at most`)
+  if (row >= rowsMax * Row.width) assert(false, `a tree has ${rowsMax} nodes at most`)
   if (row === table.rows.length) growRows(table, table.sizes.copiedNumbersMax)
   table.used = row + Row.width
   return row
