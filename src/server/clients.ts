@@ -4,9 +4,9 @@ import type * as Scope from "effect/Scope"
 import type { AccessSettings } from "../store/prepare/access.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { type Audit, auditLine } from "../store/service/auditing.ts"
-import type { ServiceDependencies, Settings } from "../store/service/dependencies.ts"
-import { probesPerTimeout } from "../store/service/leases.ts"
-import { type Service, serviceOf } from "../store/service/service.ts"
+import type { Settings } from "../store/service/dependencies.ts"
+import { type ExtendedDependencies, type ExtendedService, extendedServiceOf } from "../store/service/extensions/extended-service.ts"
+import { probesPerTimeout } from "../store/service/extensions/leases/probing.ts"
 import { findText } from "../store/tree/reading.ts"
 import * as Row from "../store/tree/row.ts"
 import { dataView, type Tree } from "../store/tree/tree.ts"
@@ -119,9 +119,9 @@ type ServiceOptions = {
   readonly settings: Settings
   /** The value of the key `leaderServes`. If it is false, the server accepts no clients while it leads. */
   readonly leaderServes: boolean
-  readonly dependencies: Omit<ServiceDependencies, "wallClockMs" | "elapsedMs">
-  /** Replaces `serviceOf` while the service is traced. */
-  readonly create?: typeof serviceOf | undefined
+  readonly dependencies: Omit<ExtendedDependencies, "wallClockMs" | "elapsedMs">
+  /** Replaces `extendedServiceOf` while the service is traced. */
+  readonly create?: typeof extendedServiceOf | undefined
 }
 
 /**
@@ -160,8 +160,8 @@ export const openService = Effect.fnUntraced(function* ({
   settings,
   leaderServes,
   dependencies,
-  create = serviceOf,
-}: ServiceOptions): Effect.fn.Return<Service, never, SystemClock | Machine | Sizes | Scope.Scope> {
+  create = extendedServiceOf,
+}: ServiceOptions): Effect.fn.Return<ExtendedService, never, SystemClock | Machine | Sizes | Scope.Scope> {
   const clock = yield* SystemClock
   const sizes = yield* readSizes
   const clocks = clocksOf(clock)
@@ -190,7 +190,7 @@ const answersWithinMs = 1000
 const answersEveryMs = 5
 
 /** Waits until the service has answered the requests that it has read, or until no answer can come. */
-export const answerAccepted = Effect.fnUntraced(function* (service: Service, mayAnswer: () => boolean) {
+export const answerAccepted = Effect.fnUntraced(function* (service: ExtendedService, mayAnswer: () => boolean) {
   for (let leftMs = answersWithinMs; leftMs > 0 && mayAnswer() && service.owesAnswers(); leftMs -= answersEveryMs)
     yield* Effect.sleep(answersEveryMs)
 })

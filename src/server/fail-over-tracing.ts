@@ -8,10 +8,16 @@ import { traceFormat } from "../protocol/trace/event.ts"
 import { readConnectRequest } from "../store/request/connect.ts"
 import { errorCode } from "../store/request/error-code.ts"
 import { opCode } from "../store/request/request.ts"
-import type { ClientTransport, FailOver, ServiceDependencies } from "../store/service/dependencies.ts"
-import { isProbe, probeSession } from "../store/service/leases.ts"
+import type { ClientTransport } from "../store/service/dependencies.ts"
+import {
+  type FailOver,
+  type ExtendedDependencies,
+  type ExtendedService,
+  extendedServiceOf,
+} from "../store/service/extensions/extended-service.ts"
+import { isProbe, probeSession } from "../store/service/extensions/leases/probing.ts"
 import { isMove, writes } from "../store/service/ordering.ts"
-import { type Client, type Service, serviceOf } from "../store/service/service.ts"
+import type { Client } from "../store/service/service.ts"
 import { sessionOf, zxidOf } from "../store/tree/apply.ts"
 import { emptyLayout, type Layout, locate } from "../store/tree/txn-layout.ts"
 import { txnType } from "../store/tree/txn.ts"
@@ -106,7 +112,7 @@ const recorderOf = (write: TraceFile["write"], elapsedMs: () => number, isHoldin
 const recordReport = ({ record }: Recorder, sessions: readonly SessionTimeout[]): void =>
   record({ action: "Report", sessions: sessions.map(({ sessionId }) => nameOf(sessionId)) })
 
-const tracedDependencies = (recorder: Recorder, dependencies: ServiceDependencies, failOver: FailOver): ServiceDependencies => {
+const tracedDependencies = (recorder: Recorder, dependencies: ExtendedDependencies, failOver: FailOver): ExtendedDependencies => {
   const { record, connections } = recorder
   const beginProbe = (isCheck: boolean): void => record({ action: "BeginProbe", probe: ++recorder.probes, isCheck })
   const forward = (session: string, xid: number): void => {
@@ -160,7 +166,7 @@ const tracedDependencies = (recorder: Recorder, dependencies: ServiceDependencie
 /** The requests whose responses can overtake others. */
 const unordered: ReadonlySet<number> = new Set([opCode.ping, opCode.auth, opCode.sasl])
 
-const tracedClient = (recorder: Recorder, service: Service, transport: ClientTransport): Client | undefined => {
+const tracedClient = (recorder: Recorder, service: ExtendedService, transport: ClientTransport): Client | undefined => {
   const { record, during, connections } = recorder
   let greeting: { readonly resumedAfter?: number } | undefined
   let traced: Traced | undefined
@@ -242,7 +248,12 @@ const kindOf = (txn: Layout): Extract<FailOverStep, { action: "Apply" }>["kind"]
   return body.type === txnType.error && body.err === errorCode.sessionMoved ? "refusal" : "write"
 }
 
-const tracedService = (recorder: Recorder, service: Service, { tree }: ServiceDependencies, failOver: FailOver): Service => {
+const tracedService = (
+  recorder: Recorder,
+  service: ExtendedService,
+  { tree }: ExtendedDependencies,
+  failOver: FailOver,
+): ExtendedService => {
   const { record, during, connections, created } = recorder
   /** Wraps a function of the service. `note` records its input. */
   const traced =
@@ -264,7 +275,7 @@ const tracedService = (recorder: Recorder, service: Service, { tree }: ServiceDe
   const renewIfGlobal = (learner: number, session: SessionTimeout): void => {
     if (tree().sessions.has(session.sessionId) || created.has(session.sessionId)) renew(learner, session)
   }
-  const revalidate: Service["revalidate"] = (learner, session, answer) => {
+  const revalidate: ExtendedService["revalidate"] = (learner, session, answer) => {
     if (!isProbe(session.sessionId)) {
       renewIfGlobal(learner, session)
       return service.revalidate(learner, session, answer)
@@ -319,14 +330,14 @@ const tracedService = (recorder: Recorder, service: Service, { tree }: ServiceDe
   }
 }
 
-/** Begins the trace of a process, and returns the replacement of `serviceOf`. With `keepConnections=false`, there is nothing to trace. */
-export const beginFailOverTrace = (trace: TraceFile, self: number): Effect.Effect<typeof serviceOf, TraceFileError> => {
+/** Begins the trace of a process, and returns the replacement of `extendedServiceOf`. With `keepConnections=false`, there is nothing to trace. */
+export const beginFailOverTrace = (trace: TraceFile, self: number): Effect.Effect<typeof extendedServiceOf, TraceFileError> => {
   const start = [{ action: "Start", from: 0, to: 0 }] as const
-  const create: typeof serviceOf = (settings, dependencies, sizes) => {
+  const create: typeof extendedServiceOf = (settings, dependencies, sizes) => {
     const { failOver, elapsedMs } = dependencies
-    if (failOver === undefined) return serviceOf(settings, dependencies, sizes)
+    if (failOver === undefined) return extendedServiceOf(settings, dependencies, sizes)
     const recorder = recorderOf(trace.write, elapsedMs, () => service.isHolding())
-    const service: Service = serviceOf(settings, tracedDependencies(recorder, dependencies, failOver), sizes)
+    const service: ExtendedService = extendedServiceOf(settings, tracedDependencies(recorder, dependencies, failOver), sizes)
     return tracedService(recorder, service, dependencies, failOver)
   }
   return Effect.as(trace.begin({ trace: traceFormat, protocol: "failover", observed: [self] }, { first: start, again: start }), create)

@@ -1,7 +1,7 @@
 /** Passes each output of the state machine to the parts of a member that carry it out. */
 import { standing } from "../protocol/zookeeper/election/election.ts"
 import type { Host } from "../protocol/server/executor.ts"
-import type { Service } from "../store/service/service.ts"
+import type { ExtendedService } from "../store/service/extensions/extended-service.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { Inbox } from "./inbox.ts"
@@ -16,7 +16,7 @@ export type Parts = Required<Pick<Host, "awaitIntact" | "handOverRefused" | "sta
   readonly inbox: Inbox
   readonly database: Database
   readonly reconfiguration: Reconfiguration
-  readonly service: Service
+  readonly service: ExtendedService
   readonly peerPorts: PeerPorts
   readonly timers: Timers
 }

@@ -7,7 +7,7 @@ import { isNew } from "../protocol/extensions/bootstrap/bootstrap.ts"
 import { hasAnnounced } from "../protocol/extensions/heartbeats/links.ts"
 import { isForeign, originOf } from "../protocol/extensions/identity/origins.ts"
 import { viewOf } from "../protocol/server/facts.ts"
-import type { Service } from "../store/service/service.ts"
+import type { ExtendedService } from "../store/service/extensions/extended-service.ts"
 import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
@@ -33,7 +33,7 @@ export type PeerPortsOptions = {
   readonly inbox: Inbox
   readonly database: Database
   readonly reconfiguration: Reconfiguration
-  readonly service: Service
+  readonly service: ExtendedService
   readonly stats: ServerStats
   readonly log: Log
   readonly eventLog: EventLog

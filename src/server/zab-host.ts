@@ -11,8 +11,8 @@ import type { Host, ZabHost } from "../protocol/server/executor.ts"
 import { extendedPing, extensionOf } from "../protocol/extensions/messages.ts"
 import { senderOfClientTraffic } from "../protocol/zookeeper/peer/roles.ts"
 import type { Input, Output, State } from "../protocol/server/state.ts"
-import type { Service } from "../store/service/service.ts"
-import type { FailOver, ServiceDependencies } from "../store/service/dependencies.ts"
+import type { ExtendedService, FailOver } from "../store/service/extensions/extended-service.ts"
+import type { ServiceDependencies } from "../store/service/dependencies.ts"
 import { type Applied, lastZxid } from "../store/tree/apply.ts"
 import { withoutDigest } from "../store/tree/txn-layout.ts"
 import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
@@ -32,7 +32,7 @@ import { type Services, Machine, readSizes, SystemClock } from "./system/service
 
 /** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
 export type ClientTraffic = Pick<
-  Service,
+  ExtendedService,
   | "forwarded"
   | "learnerLeft"
   | "touched"

@@ -13,6 +13,7 @@ import type { Connection } from "./connection.ts"
 import type { SaslAnswer } from "./dependencies.ts"
 import { continueReading } from "./flow.ts"
 import { beginBareReply, closeConnection, send, type ServiceContext } from "./service-context.ts"
+import { entryPoint } from "./time.ts"
 import { sendWithheldEvents } from "./watching.ts"
 import { treeBytesOf } from "../tree/limits.ts"
 
@@ -109,13 +110,14 @@ export const authenticateSasl = (
   const answer = token === undefined ? "it sends an invalid SASL request" : connection.sasl.answer(token)
   if (typeof answer !== "function") return answerSasl(context, connection, xid, answer)
   // Later requests wait, because their permissions depend on the answer.
-  connection.awaitsLogin = true
+  connection.pauses.add("login")
   connection.transport.pause()
-  answer((later) => {
-    if (connection.phase === "closed") return
-    connection.awaitsLogin = false
-    context.gate.setTime(context.dependencies.elapsedMs())
-    answerSasl(context, connection, xid, later)
-    continueReading(context, connection)
-  })
+  answer(
+    entryPoint(context, (later) => {
+      if (connection.phase === "closed") return
+      connection.pauses.delete("login")
+      answerSasl(context, connection, xid, later)
+      continueReading(context, connection)
+    }),
+  )
 }

@@ -9,10 +9,8 @@ import { heapExceeds } from "../tree/limits.ts"
 import * as Jute from "../wire/jute.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { awaitsCommit, type Connection } from "./connection.ts"
-import { whenCurrent } from "./confirming.ts"
-import { afterCommit, afterEnd } from "./granting.ts"
-import { checkSession, heard, requireLease } from "./leases.ts"
-import { recordMove } from "./ordering.ts"
+import { heard } from "./expiring.ts"
+import type { MoveAnswer } from "./guard.ts"
 import { isPassword, passwordOf } from "./password.ts"
 import { requestSession } from "./requests.ts"
 import { continueReading } from "./flow.ts"
@@ -77,7 +75,7 @@ const startSession = (context: ServiceContext, connection: Connection): void => 
   context.bySession.set(connection.session, connection)
   const { timeoutMs } = connection.stats
   if (context.mode !== "read-only" && !settings.localSessions) {
-    requireLease(context, connection)
+    context.guard.attach(connection, false)
     return requestSession(context, connection.session, timeoutMs)
   }
   connection.isLocal = true
@@ -86,18 +84,9 @@ const startSession = (context: ServiceContext, connection: Connection): void => 
 }
 
 /**
- * The result of a session's move. Its transactions up to `proposed` belong to its earlier
- * connections.
- */
-export type MoveAnswer = (isValid: boolean, proposed: Zxid) => void
-
-/**
  * Moves a session to `owner`, which is this server or one of its learners. This fails if the
  * session is not open, or if two clients share its id, because each of them would close the other's
  * connection. Only earlier versions of zoocheck gave the same id to two clients.
- *
- * If servers keep their connections during elections, the answer waits until the move is committed;
- * see holding.ts. A refusal makes the client give up its session, so it waits until it is certain.
  */
 export const takeOverSession = (
   context: ServiceContext,
@@ -105,26 +94,19 @@ export const takeOverSession = (
   owner: Owner,
   answer: MoveAnswer,
 ): void => {
-  const { sessions, dependencies, grants } = context
+  const { sessions, dependencies, guard, proposed } = context
   const hasMoved = sessions.tracker().owner(sessionId) !== owner
   const isValid =
     !dependencies.tree().shared.has(sessionId) &&
     sessions.revalidate(sessionId, owner, timeoutMs, dependencies.elapsedMs())
-  if (!context.recordsMoves) return answer(isValid, context.proposed)
-  const state = sessions.tracker().stateOf(sessionId)
-  // No proposal concerns an unknown session, such as a local one that has ended. So its answer need
-  // not wait for a commit, but a later leader may have created it.
-  if (state === "unknown") return whenCurrent(context, owner, () => answer(false, context.proposed))
-  if (state === "closing") return afterEnd(context, sessionId, () => answer(false, context.proposed))
-  const answerAfter = (zxid: Zxid): void => afterCommit(context, grants.moves, zxid, () => answer(isValid, zxid))
-  if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
-  else answerAfter(context.proposed)
+  guard.answerMove({ sessionId, owner, isValid, hasMoved, proposed }, answer)
 }
 
 /**
  * Handles the record that the session of a connection has moved to another server. A program can
  * pass its session to a second handle. If the first one were disconnected, it would return and take
- * the session back. So it stays until it writes, as on Apache's followers.
+ * the session back. So it stays until it writes, as on Apache's followers. A server without
+ * extensions gets such records, too, from a leader that has them.
  */
 export const sessionMoved = (context: ServiceContext, connection: Connection): void => {
   connection.hasMoved = true
@@ -154,9 +136,7 @@ const resumeSession = (
   }
   // Only a leader knows if a global session is open, and a read-only server has no leader.
   if (context.mode === "read-only") return closeConnection(context, connection, "global_session_in_read_only_mode")
-  requireLease(context, connection)
-  // A move may cause no commit, so only a check shows that this leader is not a deposed one.
-  connection.isResuming = dependencies.failOver !== undefined
+  context.guard.attach(connection, true)
   if (ordersTransactions(context))
     takeOverSession(context, { sessionId, timeoutMs }, context.settings.serverId, (isValid, proposed) =>
       finishMove(context, connection, isValid, proposed),
@@ -166,7 +146,7 @@ const resumeSession = (
     context.revalidating.set(sessionId, { connection, unanswered })
     dependencies.revalidate({ sessionId, timeoutMs })
   }
-  checkSession(context, connection)
+  context.guard.doubt(connection)
 }
 
 const finishMove = (context: ServiceContext, connection: Connection, isValid: boolean, proposed: Zxid): void => {
@@ -219,5 +199,5 @@ export const connect = (context: ServiceContext, connection: Connection, reader:
   // Read no requests until the session is confirmed.
   connection.transport.pause()
   connection.greeting = { ...request, passwd: request.passwd.slice() }
-  if (context.hold === undefined) beginSession(context, connection)
+  if (!context.guard.keepsConnections()) beginSession(context, connection)
 }

@@ -7,7 +7,7 @@ import * as Zxid from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
 import type { ConnectRequest } from "../request/connect.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
-import type { Withheld } from "./gate.ts"
+import type { PauseReason } from "./flow.ts"
 import { type ConnectionStats, noLatency } from "./statistics.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
 
@@ -36,8 +36,6 @@ export type Pending = {
   readonly from: number
   /** The indexes of the create2 operations in a multi. */
   readonly create2Parts: readonly number[]
-  /** The number of further roles in which the request was sent to a leader. */
-  repetitions?: number
 }
 
 /** The state of a connection. The service changes it in place. */
@@ -61,8 +59,8 @@ export type Connection = {
   /** The memory of the identities beyond that of a usual connection, in bytes. */
   identitiesBytes: number
   sasl: SaslExchange | undefined
-  /** True while a token is being checked. The transport is paused meanwhile. */
-  awaitsLogin: boolean
+  /** The reasons for which this connection is not read, apart from flow control. */
+  readonly pauses: Set<PauseReason>
   /**
    * Transactions of the session up to this zxid belong to requests of its earlier connections.
    * Clients can use the numbers of these requests again, so a new request could otherwise get the
@@ -88,13 +86,6 @@ export type Connection = {
   greeting: ConnectRequest | undefined
   /** The last time at which the client has shown that it is alive. */
   heardAtMs: number
-  /** The age up to which the server's lease lets output pass; infinite if the session needs none. */
-  leaseMs: number
-  /** The number of unanswered checks of the session; see leases.ts. */
-  openChecks: number
-  /** True until the first check of a resumed session is answered. */
-  isResuming: boolean
-  withheld: Withheld | undefined
 }
 
 /** Creates the state of a new connection. */
@@ -122,7 +113,7 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   readOnly: undefined,
   identities: transport.identities,
   sasl: undefined,
-  awaitsLogin: false,
+  pauses: new Set(),
   after: Zxid.zero,
   hasMoved: false,
   pending: [],
@@ -132,10 +123,6 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   identitiesBytes: 0,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
-  leaseMs: Number.POSITIVE_INFINITY,
-  openChecks: 0,
-  isResuming: false,
-  withheld: undefined,
 })
 
 /** The oldest unanswered request. */

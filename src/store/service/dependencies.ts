@@ -145,30 +145,6 @@ export type Authentication = {
   readonly ignoredSasl?: (token: Uint8Array) => void
 }
 
-/**
- * The functions with which a member of an ensemble leases sessions, and keeps its clients during an
- * election.
- */
-export type FailOver = {
-  /** False if this server serves no clients while it leads. */
-  readonly leaderServes: boolean
-  /**
-   * On a leader: begins to confirm that this server still leads. The answer is the service's
-   * `leadConfirmed`.
-   */
-  readonly confirmLead: () => void
-  /** On a leader: true if this server and the one that has sent a request are a quorum. */
-  readonly isQuorumWith: (server: number) => boolean
-  /** On a learner: reports active sessions without waiting for the leader's PING. */
-  readonly report: (sessions: readonly SessionTimeout[]) => void
-  /** On a leader: asks a learner for its active sessions. The answer is the service's `polled`. */
-  readonly poll: (learner: number) => void
-  /** Between two roles: true if the others go on with the former leader, which this server does not reach. */
-  readonly isLeftOut: () => boolean
-  /** True if every voter is known to record the moves of sessions as a leader. */
-  readonly allRecordMoves: () => boolean
-}
-
 /** The surrounding server. */
 export type ServiceDependencies = {
   /** Milliseconds since 1970, for the times in transactions. */
@@ -179,8 +155,6 @@ export type ServiceDependencies = {
   readonly authentication: Authentication
   /** The audit log; undefined if it is disabled. */
   readonly audit?: Audit | undefined
-  /** Undefined on a standalone server, and with `keepConnections=false`. */
-  readonly failOver?: FailOver | undefined
   /**
    * Proposes a transaction on a leader or a standalone server. `make` is called with the zxid of
    * the transaction, immediately or later, in the order of the calls of `propose`. It is never

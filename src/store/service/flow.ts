@@ -4,7 +4,7 @@
  *
  * Large writes ask before they are read, and share a *window*: about what the ensemble has answered
  * in the last half second. So the queues behind it stay that short, whether a link, a disk or a
- * processor is the limit, and leases and ACKs do not wait long behind data. A repeated write keeps
+ * processor is the limit, and PINGs and ACKs do not wait long behind data. A repeated write keeps
  * its room. (Apache counts only the requests.)
  */
 import { opCode } from "../request/request.ts"
@@ -63,17 +63,20 @@ export const isThrottled = (context: ServiceContext, connection: Connection): bo
   (context.flow.paused.has(connection) && connection.stats.outstanding > 0) ||
   isOverShare(context, connection)
 
+/** A reason not to read requests: the process ends, a token is being checked, or the guard cannot take more. */
+export type PauseReason = "stopping" | "login" | "between roles" | "output waits"
+
 /** Stops reading. New connections are still read, because they may send a four-letter word. */
-export const pauseAll = ({ connections }: ServiceContext): void => {
+export const pauseAll = ({ connections, pauses }: ServiceContext, reason: PauseReason): void => {
+  pauses.add(reason)
   for (const { phase, transport } of connections) if (phase !== "new") transport.pause()
 }
 
 /** Reads a connection again, unless a reason against it remains. */
 export const continueReading = (context: ServiceContext, connection: Connection): void => {
-  const { flow, hold, isStopping, isGateFull, sizes } = context
-  const { phase, awaitsLogin, withheld, transport } = connection
-  if (phase !== "open" || awaitsLogin || hold !== undefined || isStopping) return
-  if (isGateFull || (withheld?.bytes ?? 0) >= sizes.withheldBytesPaused) return
+  const { flow } = context
+  const { phase, pauses, transport } = connection
+  if (phase !== "open" || pauses.size > 0 || context.pauses.size > 0) return
   if (flow.paused.has(connection) || flow.waiting.has(connection) || isOverShare(context, connection)) return
   transport.resume()
 }

@@ -6,7 +6,6 @@ import { readRestoring, type RestoringRequest, writeRestoring } from "../request
 import type { Body } from "../tree/txn-layout.ts"
 import { txnType } from "../tree/txn.ts"
 import type * as Jute from "../wire/jute.ts"
-import { whenCurrent } from "./confirming.ts"
 import { orderRequest } from "./ordering.ts"
 import { synced } from "./requests.ts"
 import { type OrderOutcome, ordersTransactions, type ServiceContext } from "./service-context.ts"
@@ -26,7 +25,7 @@ const serverIdentity = { scheme: "super", id: "" } as const
 export const syncSelf = (context: ServiceContext, done: (isSynced: boolean) => void): void => {
   if (context.mode === undefined || context.mode === "read-only") return done(false)
   context.syncs.push(done)
-  if (ordersTransactions(context)) return whenCurrent(context, context.settings.serverId, () => synced(context))
+  if (ordersTransactions(context)) return context.guard.whenCurrent(context.settings.serverId, () => synced(context))
   context.dependencies.forward({
     sessionId: noSession,
     cxid: 0,

@@ -1,8 +1,7 @@
 /**
  * The order of requests. Each connection gets its responses in the order of its requests. A write
- * waits for its transaction, and requests after it wait for the write. After a fail-over,
- * `repeatRequests` submits the unanswered ones again. (Apache: FollowerRequestProcessor,
- * CommitProcessor.)
+ * waits for its transaction, and requests after it wait for the write.
+ * (Apache: FollowerRequestProcessor, CommitProcessor.)
  */
 import { errorCode } from "../request/error-code.ts"
 import { create2Parts, noParts, readRequest } from "../request/reading.ts"
@@ -11,8 +10,6 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
-import { whenCurrent } from "./confirming.ts"
-import { requireLease } from "./leases.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import { addOutstanding, removeOutstanding, resumeReading } from "./flow.ts"
@@ -51,7 +48,7 @@ const upgrade = (context: ServiceContext, connection: Connection): boolean => {
   if (!context.settings.localSessionsUpgrade) return false
   const { session, stats } = connection
   connection.isLocal = false
-  requireLease(context, connection)
+  context.guard.attach(connection, false)
   context.sessions.endLocal(session)
   requestSession(context, session, stats.timeoutMs)
   return true
@@ -100,7 +97,7 @@ const forward = ({ dependencies }: ServiceContext, { session }: Connection, pend
 }
 
 /** Asks for the transaction of a queued write. */
-const submit = (context: ServiceContext, connection: Connection, pending: Pending): void => {
+export const submit = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   if (!ordersTransactions(context)) return forward(context, connection, pending)
   orderRequest(context, {
     session: connection.session,
@@ -127,52 +124,21 @@ const write = (context: ServiceContext, connection: Connection, pending: Pending
 
 /** Handles the answer to the oldest sync. */
 export const synced = (context: ServiceContext): void => {
-  context.gate.setTime(context.dependencies.elapsedMs())
   context.syncs.shift()?.(true)
 }
 
 /**
  * Asks the leader to answer a queued sync. Without an answer, the request waits for the next role.
- * A leader asks its quorum, because a short pause is enough to depose it.
+ * A leader asks its guard.
  */
-const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending): void => {
+export const forwardSync = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   context.syncs.push((isAnswered) => {
     if (!isAnswered) return
     pending.awaits = "turn"
     if (connection.phase === "open") answerReady(context, connection)
   })
-  if (ordersTransactions(context)) whenCurrent(context, context.settings.serverId, () => synced(context))
+  if (ordersTransactions(context)) context.guard.whenCurrent(context.settings.serverId, () => synced(context))
   else forward(context, connection, pending)
-}
-
-/**
- * In a hold: answers the syncs before the write whose transaction is applied next. Their own answers
- * are lost, but the tree now has all earlier commits. The reads between them must not see the write.
- * (Spec: EndHold in module Confirmation.)
- */
-export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): void => {
-  const header = Jute.readerOf(txn)
-  const connection = context.bySession.get(Jute.readLong(header, "clientId"))
-  if (connection === undefined || firstPending(connection)?.awaits !== "sync") return
-  const unanswered = connection.pending.slice(connection.pendingFrom)
-  const writeAt = unanswered.findIndex(({ awaits }) => awaits === "commit")
-  if (unanswered[writeAt]?.xid !== Jute.readInt(header, "cxid") || context.abandoned.has(connection.session)) return
-  for (const pending of unanswered.slice(0, writeAt)) pending.awaits = "turn"
-  context.gate.setTime(context.dependencies.elapsedMs())
-  answerReady(context, connection)
-}
-
-/**
- * Submits the writes and syncs of a connection again, in their order, because the former leader
- * will never answer them.
- */
-export const repeatRequests = (context: ServiceContext, connection: Connection): void => {
-  for (const pending of connection.pending.slice(connection.pendingFrom)) {
-    pending.repetitions = (pending.repetitions ?? 0) + 1
-    if (pending.awaits === "commit") submit(context, connection, pending)
-    else if (pending.awaits === "sync") forwardSync(context, connection, pending)
-  }
-  answerReady(context, connection)
 }
 
 /** Ends a local session, which needs no transaction. */
@@ -266,7 +232,7 @@ const waitConditionOf = (
 ): Pending["awaits"] | undefined => {
   if (reads.has(type)) return "turn"
   if (type === opCode.sync) {
-    const trustsOwnTree = ordersTransactions(context) && context.dependencies.failOver === undefined
+    const trustsOwnTree = ordersTransactions(context) && context.guard.trustsRole
     return context.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
   }
   if (!writes.has(type)) return undefined

@@ -3,12 +3,9 @@ import type { Sizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
-import type { Confirmations } from "./confirming.ts"
-import { type Flow, leaveFlow, removeOutstanding, resumeReading } from "./flow.ts"
-import type { Gate } from "./gate.ts"
-import type { Grants } from "./granting.ts"
-import type { Hold } from "./holding.ts"
-import type { Lease } from "./leases.ts"
+import type { Expiry } from "./expiring.ts"
+import { type Flow, leaveFlow, type PauseReason, removeOutstanding, resumeReading } from "./flow.ts"
+import type { Guard } from "./guard.ts"
 import type { LoadCounter } from "./load.ts"
 import type { MemberChange } from "./ordering.ts"
 import type { CopyRequest } from "./request-copies.ts"
@@ -31,22 +28,15 @@ export type ServiceContext = {
   mode: Mode | undefined
   /** The epoch of the current or last role; 0 on a standalone server. */
   epoch: number
-  /** Undefined unless the server keeps its connections between two roles. */
-  hold: Hold | undefined
-  /** True if the process is about to end, and reads no more requests. */
-  isStopping: boolean
-  /** The time until which heartbeats have shown no working leader; infinite while they do so. */
-  cutOffUntilMs: number
-  /** The time of the last sign that a leader works with this server; see leaving.ts. */
-  contactAtMs: number
-  /** True if the leader of this role is known to record the moves of sessions. */
-  recordsMoves: boolean
-  readonly gate: Gate
-  /** True while no connection is read, because too much output is withheld. */
-  isGateFull: boolean
-  readonly lease: Lease
-  grants: Grants
-  confirmations: Confirmations
+  /** Extensions replace it before the first call. */
+  guard: Guard
+  /** See time.ts. */
+  nowMs: number | undefined
+  /** The reasons for which no connection is read. */
+  readonly pauses: Set<PauseReason>
+  /** On a learner: the time of the leader's last PING, or of the role's beginning. */
+  pingedAtMs: number
+  expiry: Expiry
   readonly connections: Set<Connection>
   /** The connection of each session that is connected to this server. */
   readonly bySession: Map<bigint, Connection>
@@ -169,13 +159,8 @@ export const closeConnection = (
   connection.pendingFrom = 0
   resumeReading(context)
   context.counters.closed.set(reason, (context.counters.closed.get(reason) ?? 0) + 1)
-  const end = (isAnswered: boolean): void => {
-    context.gate.forget(connection, isAnswered)
-    connection.transport.close(reason, why)
-  }
-  if (!reasonsWithAnswer.has(reason)) end(isConnecting)
-  else if (context.hold === undefined) end(true)
-  else context.hold.closing.push(end)
+  const last = reasonsWithAnswer.has(reason) ? "answer" : isConnecting ? "refusal" : "none"
+  context.guard.close(connection, last, () => connection.transport.close(reason, why))
 }
 
 /** Starts a frame. Write its fields into the returned writer. */
@@ -213,7 +198,7 @@ export const send = (context: ServiceContext, connection: Connection, isAnswer =
   const bytes = frame.length
   context.frame.view.setInt32(0, bytes - lengthBytes)
   connection.stats.sent += 1
-  context.gate.send(connection, frame, isAnswer)
+  context.guard.send(connection, frame, isAnswer)
   context.counters.sent += 1
   context.counters.bytesSent += bytes
   countResponse(context.counters, bytes - lengthBytes)

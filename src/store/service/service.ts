@@ -8,7 +8,7 @@
  *           └─► write ──► propose or forward … applied ──► watch events, response,
  *                                                        reads queued behind the write
  *
- * Between two roles, holding.ts keeps the connections and their unanswered requests.
+ * Apache's servers have nothing like the folder `extensions`, which stands behind guard.ts.
  */
 import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -18,7 +18,7 @@ import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { writerOf } from "../wire/jute-writer.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
-import { answerReady, answerSyncsBefore, dequeue, receivePing, receiveRequest, synced } from "./requests.ts"
+import { answerReady, dequeue, receivePing, receiveRequest, synced } from "./requests.ts"
 import { requestCopies } from "./request-copies.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
@@ -29,41 +29,18 @@ import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { connect, type MoveAnswer, openSession, revalidated, sessionMoved, takeOverSession } from "./connecting.ts"
+import { connect, openSession, revalidated, sessionMoved, takeOverSession } from "./connecting.ts"
 import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
-import { answerLearnerSyncs, committing, leadConfirmed, noConfirmations, syncLearner } from "./confirming.ts"
-import { gateOf } from "./gate.ts"
-import {
-  answerProbe,
-  expireGlobal,
-  grantLease,
-  holderLeft,
-  noGrants,
-  noteHolder,
-  pollAnswered,
-  releaseWaiters,
-  sessionEnded,
-} from "./granting.ts"
-import { beginHold, closeAll, closeUnfit, endHold } from "./holding.ts"
-import {
-  beginProbes,
-  endProbes,
-  heard,
-  isProbe,
-  noLease,
-  probeAnswered,
-  probeSession,
-  recountTimeouts,
-  renewLease,
-  takeReport,
-} from "./leases.ts"
+import { expireGlobal, expireSessions, heard, noExpiry } from "./expiring.ts"
+import { type MoveAnswer, passThrough } from "./guard.ts"
+import { answerLearnerSyncs, syncLearner } from "./learner-syncs.ts"
 import { countLoad, type Load } from "./load.ts"
-import { owesAnswers, refusesClients, sendAway, stopReading } from "./leaving.ts"
+import { closeAll, endRole, owesAnswers, sendAway, stopReading } from "./leaving.ts"
 import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
-import { endOwn, leaveOwn, orderForLearner, orderNothing, orderOwn, syncSelf } from "./own-requests.ts"
-import { admits, continueReading, isThrottled, noFlow, pauseAll, reviewFlow } from "./flow.ts"
+import { endOwn, orderForLearner, orderNothing, orderOwn, syncSelf } from "./own-requests.ts"
+import { admits, noFlow, reviewFlow } from "./flow.ts"
 import {
   beginReply,
   closeConnection,
@@ -78,6 +55,7 @@ import {
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import { throttleOf } from "./throttle.ts"
+import { entryPoint, entryPoints, readTime } from "./time.ts"
 import { limitWatches, sendEvents } from "./watching.ts"
 
 /** The callbacks of one client's transport. */
@@ -109,27 +87,10 @@ export type Service = {
   readonly serve: (mode: Mode, epoch: number) => void
   /** Ends the role: closes all connections and drops all outstanding requests. */
   readonly stop: () => void
-  /** Ends the role, but holds the connections for the next one if that is possible. */
-  readonly suspend: () => void
   /** Reads no more requests, and accepts no connection, because the process is about to end. */
   readonly stopReading: () => void
   /** True while a request that was read has no answer, in a role. */
   readonly owesAnswers: () => boolean
-  /** Notes that heartbeats show this server without a working leader, or no longer. */
-  readonly cutOff: (isCutOff: boolean) => void
-  /** True while connections wait for the next role. */
-  readonly isHolding: () => boolean
-  /**
-   * Must be called before the tree is rebuilt or replaced, because the held connections would then
-   * get wrong answers, and miss events.
-   */
-  readonly treeReplaced: () => void
-  /** On a leader: handles the answer to `confirmLead`. */
-  readonly leadConfirmed: () => void
-  /** On a leader: must be called before a commit is sent to a learner, and before it is applied. */
-  readonly committing: (zxid: Zxid.Zxid) => void
-  /** Must be called with each transaction before it is applied to the tree. */
-  readonly applying: (txn: Uint8Array) => void
   /**
    * Sends the watch events and answers for a transaction. Must be called with each result of the
    * tree's `apply`, before any other call of the service, so that no client reads a change before
@@ -150,8 +111,6 @@ export type Service = {
   readonly learnerLeft: (learner: number) => void
   /** On a leader: renews sessions that a learner reported as active. */
   readonly touched: (learner: number, sessions: readonly SessionTimeout[]) => void
-  /** On a leader: must be called after `touched` if that report has answered a poll. */
-  readonly polled: (learner: number) => void
   /**
    * On a leader: moves a session to the learner that asked, if the session is open. The answer
    * comes now or later, unless the role ends.
@@ -163,8 +122,8 @@ export type Service = {
    */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
-   * Renews the server's lease and window, and disconnects the clients whose sessions are at risk
-   * here. Must be called `probesPerTimeout` times within the shortest session timeout.
+   * Adapts the window of large writes, and disconnects the clients whose sessions are at risk here.
+   * Must be called many times within the shortest session timeout.
    */
   readonly review: () => void
   /**
@@ -196,68 +155,25 @@ export type Service = {
 
 const headerBytes = 8
 
-/**
- * Limits the withheld output. The server first stops reading one connection, and then all. Events
- * and queued reads can still add output, so a connection with much of it is closed at last.
- */
-const limitWithheld = (context: ServiceContext, connection: Connection): void => {
-  const { withheldBytesPaused, allWithheldBytesPaused } = context.sizes
-  const totalBytes = context.gate.withheldBytes()
-  if (context.isGateFull !== totalBytes > allWithheldBytesPaused) {
-    context.isGateFull = !context.isGateFull
-    if (context.isGateFull) pauseAll(context)
-    else for (const one of context.connections) continueReading(context, one)
-  }
-  if (connection.withheld === undefined) return continueReading(context, connection)
-  if (connection.withheld.bytes < withheldBytesPaused) return
-  if (totalBytes > context.settings.withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
-  else connection.transport.pause()
-}
-
-/** Forgets everything that belongs to the role, except the connections. */
-const endRole = (context: ServiceContext): void => {
-  context.mode = undefined
-  context.recordsMoves = false
-  context.grants = noGrants()
-  context.confirmations = noConfirmations()
-  endProbes(context)
-  context.revalidating.clear()
-  leaveOwn(context)
-  context.learnerSyncs.length = 0
-  context.proposed = Zxid.zero
-  context.memberChanges.clear()
-  context.preparation.forget()
-}
-
 /** The state of a service without a role and without clients. */
-const contextOf = (
+export const contextOf = (
   settings: Settings,
   dependencies: ServiceDependencies,
   { service: sizes, prepare: prepareSizes }: typeof usualSizes,
 ): ServiceContext => {
   const counters = noCounters(sizes)
-  const lease = noLease(dependencies.wallClockMs())
-  const context: ServiceContext = {
+  return {
     throttle: throttleOf(settings.throttle, settings.serverId),
     settings,
     sizes,
     dependencies,
     mode: undefined,
     epoch: 0,
-    hold: undefined,
-    isStopping: false,
-    cutOffUntilMs: Number.NEGATIVE_INFINITY,
-    contactAtMs: 0,
-    recordsMoves: false,
-    gate: gateOf({
-      elapsedMs: dependencies.elapsedMs,
-      lease,
-      changed: (connection) => limitWithheld(context, connection),
-    }),
-    isGateFull: false,
-    lease,
-    grants: noGrants(),
-    confirmations: noConfirmations(),
+    guard: passThrough,
+    nowMs: undefined,
+    pauses: new Set(),
+    pingedAtMs: 0,
+    expiry: noExpiry(),
     connections: new Set(),
     bySession: new Map(),
     watches: watchesOf<Connection>(),
@@ -277,14 +193,12 @@ const contextOf = (
     memberChanges: new Map(),
     learnerSyncs: [],
   }
-  return context
 }
 
-/** Creates a service that does not serve clients yet. */
-export const serviceOf = (settings: Settings, dependencies: ServiceDependencies, sizes = usualSizes): Service => {
-  const context = contextOf(settings, dependencies, sizes)
-  const { sessions, counters } = context
-  const { failOver } = dependencies
+/** The functions of the service with this state. The caller makes them entry points. */
+export const serviceOver = (context: ServiceContext): Service => {
+  const { settings, dependencies, sessions, counters, guard } = context
+  const hasClients = (): boolean => context.mode !== undefined || guard.keepsConnections()
 
   const request = (connection: Connection, reader: Jute.Reader): void => {
     const xid = Jute.readInt(reader, "xid")
@@ -305,7 +219,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
   /** One reader is reused for all frames of a buffer. */
   let reader = Jute.readerOf(new Uint8Array(0), 0, 0, settings.lengthMax)
 
-  const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
+  const frame = entryPoint(context, (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
     if (connection.phase === "closed") return
     counters.received += 1
     counters.bytesReceived += to - from
@@ -321,7 +235,7 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     return context.load === undefined
       ? request(connection, reader)
       : context.load.countRequest(connection, reader, request)
-  }
+  })
 
   const addSession = (session: bigint, timeoutMs: number): void => {
     sessions.add(session, timeoutMs, dependencies.elapsedMs())
@@ -354,13 +268,8 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
    * module Sessions.)
    */
   const applied = (result: Applied): void => {
-    // A server that has ended its role applies the rest of its log. Without a hold, no client is
-    // left to tell.
-    if (context.mode === undefined && context.hold === undefined) return
-    if (failOver !== undefined && context.mode !== undefined) {
-      context.contactAtMs = dependencies.elapsedMs()
-      context.gate.setTime(context.contactAtMs)
-    }
+    // A server that has ended its role still applies the rest of its log.
+    if (!hasClients()) return
     const { bytes, txn } = result
     const { body, failed } = txn
     sendEvents(context, result)
@@ -388,32 +297,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
     if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
     if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
-    const { moves } = context.grants
-    if (moves.length > 0) releaseWaiters(moves, zxidOf(txn))
-    if (body.type === txnType.closeSession) sessionEnded(context, session)
-  }
-
-  /** Ends the sessions whose clients were silent for too long. */
-  const expireSessions = (): void => {
-    if (context.mode === undefined) return
-    // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
-    // so only its own requests keep its session.
-    for (const connection of context.connections) if (isThrottled(context, connection)) heard(context, connection)
-    const nowMs = dependencies.elapsedMs()
-    // A client that has moved may have left its connection open, and its session can last for any
-    // time. So the connection is closed after one timeout of silence.
-    for (const connection of context.connections)
-      if (connection.hasMoved && nowMs - connection.heardAtMs > connection.stats.timeoutMs)
-        closeConnection(context, connection, "session_moved")
-    context.grants.tickedAtMs = nowMs
-    expireGlobal(context)
-    const local = sessions.localTracker().expire(nowMs)
-    counters.sessionsExpired += local.length
-    for (const session of local) {
-      sessions.endLocal(session)
-      const connection = context.bySession.get(session)
-      if (connection !== undefined) closeConnection(context, connection, "session_expired")
-    }
+    const { ending } = context.expiry
+    const wasExpired = body.type === txnType.closeSession && ending.delete(session)
+    guard.applied(txn, session)
+    if (wasExpired && ending.size === 0) expireGlobal(context)
   }
 
   const removeContainers = containerRemoval(context)
@@ -436,19 +323,12 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       identities: authinfo ?? [],
       request: bodyReader.failure ?? parsed,
     })
-    if (parsed?._tag === "createSession") noteHolder(context, learner, [{ sessionId, timeoutMs: parsed.timeOut }])
-  }
-
-  const stop = (): void => {
-    context.mode = undefined
-    closeAll(context)
-    endRole(context)
+    if (parsed?._tag === "createSession") guard.servedBy(learner, [{ sessionId, timeoutMs: parsed.timeOut }])
   }
 
   return {
     accept: (transport) => {
-      if ((context.mode === undefined && context.hold === undefined) || context.isStopping || refusesClients(context))
-        return undefined
+      if (!hasClients() || context.pauses.has("stopping")) return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
@@ -464,51 +344,28 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
       }
     },
     serve: (mode, epoch) => {
-      const isSameEpoch = epoch === context.epoch
-      closeUnfit(context, mode, epoch)
       context.mode = mode
       context.epoch = epoch
-      context.cutOffUntilMs = Number.NEGATIVE_INFINITY
-      context.contactAtMs = dependencies.elapsedMs()
-      // A learner knows for sure only after its first check.
-      context.recordsMoves =
-        failOver !== undefined && mode !== "read-only" && (mode === "leader" || failOver.allRecordMoves())
+      context.pingedAtMs = readTime(context)
       context.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
-      // The registry forgets the sessions that were heard since the last report.
-      takeReport(context)
       sessions.begin(
         ordersTransactions(context),
         dependencies.tree().sessions,
         dependencies.elapsedMs(),
-        context.hold !== undefined,
+        guard.keepsConnections(),
       )
-      beginProbes(context, isSameEpoch)
-      endHold(context, isSameEpoch)
     },
-    stop,
-    suspend: () => {
-      if (context.mode === undefined) return
-      if (!context.recordsMoves) return stop()
-      beginHold(context)
+    stop: () => {
+      context.mode = undefined
+      closeAll(context)
       endRole(context)
     },
     stopReading: () => stopReading(context),
     owesAnswers: () => owesAnswers(context),
-    cutOff: (isCutOff) => {
-      context.cutOffUntilMs = isCutOff ? Number.POSITIVE_INFINITY : dependencies.elapsedMs()
-    },
-    isHolding: () => context.hold !== undefined,
-    treeReplaced: () => (context.hold === undefined ? undefined : closeAll(context)),
-    leadConfirmed: () => leadConfirmed(context),
-    committing: (zxid) => committing(context, zxid),
-    applying: (txn) => {
-      if (context.hold !== undefined) answerSyncsBefore(context, txn)
-    },
     applied: (result) => (context.load === undefined ? applied(result) : context.load.countChange(result, applied)),
     tick: () => {
-      expireSessions()
-      recountTimeouts(context)
+      expireSessions(context)
       removeContainers()
       removeOwnerless()
       // A growing tree takes memory back.
@@ -518,38 +375,26 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     learnerLeft: (learner) => {
       context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
       answerLearnerSyncs(context)
-      holderLeft(context, learner)
     },
     touched: (learner, touched) => {
       sessions.renewReported(touched, dependencies.elapsedMs())
-      noteHolder(context, learner, touched)
+      guard.servedBy(learner, touched)
     },
-    polled: (learner) => pollAnswered(context, learner),
     revalidate: (learner, session, respond) => {
       if (!ordersTransactions(context)) return respond(false, Zxid.zero)
-      if (isProbe(session.sessionId)) {
-        if (failOver === undefined) return respond(false, Zxid.zero)
-        grantLease(context, learner, session.timeoutMs)
-        return answerProbe(context, session.sessionId === probeSession, () => respond(true, Zxid.zero))
-      }
       counters.revalidations += 1
-      noteHolder(context, learner, [session])
+      guard.servedBy(learner, [session])
       takeOverSession(context, session, learner, respond)
     },
     takeTouched: () => {
-      if (failOver === undefined) context.contactAtMs = dependencies.elapsedMs()
-      return takeReport(context)
+      context.pingedAtMs = readTime(context)
+      return sessions.takeTouched()
     },
     review: () => {
       sendAway(context)
       reviewFlow(context)
-      renewLease(context)
     },
-    revalidated: (session, isValid, proposed = Zxid.zero) => {
-      if (isProbe(session)) return probeAnswered(context, session, isValid)
-      context.gate.setTime(dependencies.elapsedMs())
-      revalidated(context, session, isValid, proposed)
-    },
+    revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
     synced: () => synced(context),
     orderNothing: () => orderNothing(context),
     order: (restoring, done) => orderOwn(context, restoring, done),
@@ -557,4 +402,10 @@ export const serviceOf = (settings: Settings, dependencies: ServiceDependencies,
     countLoad: () => countLoad(context),
     status: serviceStatusOf(context),
   }
+}
+
+/** Creates a service without extensions that does not serve clients yet. */
+export const serviceOf = (settings: Settings, dependencies: ServiceDependencies, sizes = usualSizes): Service => {
+  const context = contextOf(settings, dependencies, sizes)
+  return entryPoints(context, serviceOver(context))
 }

@@ -333,7 +333,7 @@ export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
   connections: () => Array.from(context.connections, ({ stats }) => stats),
   outstanding: () => context.flow.count,
   memoryBytes: () =>
-    context.watches.bytes + context.identitiesBytes + context.flow.bytes + context.gate.withheldBytes(),
+    context.watches.bytes + context.identitiesBytes + context.flow.bytes + context.guard.waitingBytes(),
   sessionBuckets: () => context.sessions.tracker().buckets(),
   sessions: () => context.dependencies.tree().sessions,
   localSessions: () => context.sessions.localTracker().size,

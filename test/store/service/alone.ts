@@ -2,8 +2,13 @@
 import type { Zxid } from "../../../src/base/zxid.ts"
 import type { Identity } from "../../../src/store/prepare/access.ts"
 import type { Mode } from "../../../src/store/service/statistics.ts"
-import { type Client, type Service, serviceOf } from "../../../src/store/service/service.ts"
-import type { Authentication, ClientTransport, ServiceDependencies, Settings } from "../../../src/store/service/dependencies.ts"
+import type { Client } from "../../../src/store/service/service.ts"
+import {
+  type ExtendedService,
+  extendedServiceOf,
+  type ExtendedDependencies,
+} from "../../../src/store/service/extensions/extended-service.ts"
+import type { Authentication, ClientTransport, Settings } from "../../../src/store/service/dependencies.ts"
 import { noThrottle } from "../../../src/store/service/throttle.ts"
 import { apply as applyToTree, emptyApplied, lastZxid } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
@@ -64,7 +69,7 @@ export type Talk = {
 }
 
 export type Alone = {
-  readonly service: Service
+  readonly service: ExtendedService
   readonly tree: Tree
   readonly connect: (identities?: readonly Identity[]) => Talk
   /** Applies a transaction of another server. */
@@ -86,17 +91,17 @@ export type AloneOptions = {
   /** The wall clock at the start. */
   readonly wallClockMs?: number
   /** Connects a learner to its leader. */
-  readonly leader?: Pick<ServiceDependencies, "forward" | "revalidate">
+  readonly leader?: Pick<ExtendedDependencies, "forward" | "revalidate">
   /** Replaces functions of a leader. */
-  readonly leading?: Partial<Pick<ServiceDependencies, "propose" | "answerSync">>
-  readonly audit?: ServiceDependencies["audit"]
-  readonly failOver?: ServiceDependencies["failOver"]
+  readonly leading?: Partial<Pick<ExtendedDependencies, "propose" | "answerSync">>
+  readonly audit?: ExtendedDependencies["audit"]
+  readonly failOver?: ExtendedDependencies["failOver"]
   /** Called after each applied transaction. */
   readonly applied?: (bytes: Uint8Array) => void
 }
 
 /** Asks a leader for a session in the name of a learner. Returns undefined if the leader does not answer at once. */
-export const revalidate = (leader: Service, learner: number, session: SessionTimeout): boolean | undefined => {
+export const revalidate = (leader: ExtendedService, learner: number, session: SessionTimeout): boolean | undefined => {
   let answer: boolean | undefined
   leader.revalidate(learner, session, (isValid) => void (answer = isValid))
   return answer
@@ -120,7 +125,7 @@ export const alone = ({
   let now = beganMs
   let last: Zxid = lastZxid(tree)
   const outstanding: Uint8Array[] = []
-  const service = serviceOf(
+  const service = extendedServiceOf(
     { ...settings, ...given },
     {
       wallClockMs: () => wallClockMs + now - beganMs,

@@ -5,10 +5,11 @@
  *
  * Apache's leaders answer at once (ZOOKEEPER-2136), and so does one with `keepConnections=false`.
  */
-import { assert } from "../../base/assert.ts"
-import * as Zxid from "../../base/zxid.ts"
-import { lastZxid } from "../tree/apply.ts"
-import { ordersTransactions, type ServiceContext } from "./service-context.ts"
+import { assert } from "../../../../base/assert.ts"
+import * as Zxid from "../../../../base/zxid.ts"
+import { lastZxid } from "../../../tree/apply.ts"
+import { ordersTransactions } from "../../service-context.ts"
+import type { Leases } from "./leases.ts"
 
 /** The state of one role as leader. */
 export type Confirmations = {
@@ -22,25 +23,25 @@ export type Confirmations = {
 /** The state at the beginning of a role. */
 export const noConfirmations = (): Confirmations => ({ open: undefined, next: [], answers: [] })
 
-const beginConfirmation = ({ confirmations, dependencies }: ServiceContext): void => {
+const beginConfirmation = ({ confirmations, server }: Leases): void => {
   if (confirmations.open !== undefined || confirmations.next.length === 0) return
   confirmations.open = confirmations.next.splice(0)
-  dependencies.failOver?.confirmLead()
+  server.confirmLead()
 }
 
 /** Calls `done` after a confirmation that begins now or later. (Spec: IsEchoedLater.) */
-export const whenConfirmed = (context: ServiceContext, done: () => void): void => {
-  assert(ordersTransactions(context), "only a leader confirms its lead")
-  context.confirmations.next.push(done)
-  beginConfirmation(context)
+export const whenConfirmed = (leases: Leases, done: () => void): void => {
+  assert(ordersTransactions(leases.context), "only a leader confirms its lead")
+  leases.confirmations.next.push(done)
+  beginConfirmation(leases)
 }
 
 /** Ends the open confirmation. (Spec: EndConfirmation.) */
-export const leadConfirmed = (context: ServiceContext): void => {
-  const { confirmations } = context
+export const leadConfirmed = (leases: Leases): void => {
+  const { confirmations } = leases
   for (const done of confirmations.open ?? []) done()
   confirmations.open = undefined
-  beginConfirmation(context)
+  beginConfirmation(leases)
 }
 
 /**
@@ -48,13 +49,14 @@ export const leadConfirmed = (context: ServiceContext): void => {
  * `server` sent the present request. This is always before the commit of a later proposal.
  * (Spec: IsConfirmed.)
  */
-export const whenCurrent = (context: ServiceContext, server: number, done: () => void): void => {
-  const { failOver, tree } = context.dependencies
-  if (failOver === undefined || failOver.isQuorumWith(server)) return done()
-  const { answers } = context.confirmations
+export const whenCurrent = (leases: Leases, server: number, done: () => void): void => {
+  const { context } = leases
+  const { tree } = context.dependencies
+  if (leases.server.isQuorumWith(server)) return done()
+  const { answers } = leases.confirmations
   const answer = { after: Zxid.equal(context.proposed, Zxid.zero) ? lastZxid(tree()) : context.proposed, done }
   answers.push(answer)
-  whenConfirmed(context, () => {
+  whenConfirmed(leases, () => {
     if (answers[0] === answer) answers.shift()?.done()
   })
 }
@@ -64,25 +66,6 @@ export const whenCurrent = (context: ServiceContext, server: number, done: () =>
  * They must not wait any longer: the learners of all versions, and Apache's, expect the answer to a
  * sync before the commit of a write that they have forwarded later. (Spec: CommitConfirms.)
  */
-export const committing = ({ confirmations: { answers } }: ServiceContext, zxid: Zxid.Zxid): void => {
+export const committing = ({ confirmations: { answers } }: Leases, zxid: Zxid.Zxid): void => {
   while (answers[0] !== undefined && Zxid.compare(answers[0].after, zxid) < 0) answers.shift()?.done()
-}
-
-/** Answers the confirmed syncs of learners whose earlier proposals are applied. (Spec: AnswerSync.) */
-export const answerLearnerSyncs = ({ learnerSyncs, dependencies }: ServiceContext): void => {
-  for (let oldest = learnerSyncs[0]; oldest?.isConfirmed === true; oldest = learnerSyncs[0]) {
-    if (Zxid.compare(oldest.after, lastZxid(dependencies.tree())) > 0) return
-    learnerSyncs.shift()
-    dependencies.answerSync(oldest.learner)
-  }
-}
-
-/** Handles the sync of a learner. (Spec: HearSync.) */
-export const syncLearner = (context: ServiceContext, learner: number): void => {
-  const sync = { learner, after: context.proposed, isConfirmed: false }
-  context.learnerSyncs.push(sync)
-  whenCurrent(context, learner, () => {
-    sync.isConfirmed = true
-    answerLearnerSyncs(context)
-  })
 }

@@ -13,11 +13,13 @@
  * Apache's leaders answer both kinds with "invalid" at once. A lease then only shows that the
  * leader has got the sessions. (Spec: module Leases.)
  */
-import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
-import type { Connection } from "./connection.ts"
+import type { SessionTimeout } from "../../../wire/quorum-packet-data.ts"
+import type { Connection } from "../../connection.ts"
+import { ordersTransactions } from "../../service-context.ts"
+import { firstReserved } from "../../session-id.ts"
+import { timeOfCall } from "../../time.ts"
 import { answerProbe } from "./granting.ts"
-import { ordersTransactions, type ServiceContext } from "./service-context.ts"
-import { firstReserved } from "./session-id.ts"
+import type { Leases } from "./leases.ts"
 
 /** The ids in a check, and in any other probe. */
 export const probeSession = firstReserved
@@ -61,6 +63,10 @@ export type Lease = {
   reports: Report[]
   /** True if the leader does not know `leaseSession`. It may still confirm its lead for a check. */
   needsChecks: boolean
+  /** The time of the last sign that a leader works with this server. */
+  contactAtMs: number
+  /** The time until which heartbeats have shown no working leader; infinite while they do so. */
+  cutOffUntilMs: number
 }
 
 /** The state of a process that has never had a lease. */
@@ -73,116 +79,107 @@ export const noLease = (wallClockMs: number): Lease => ({
   checks: [],
   reports: [],
   needsChecks: false,
+  contactAtMs: 0,
+  cutOffUntilMs: Number.NEGATIVE_INFINITY,
 })
 
-const needsLease = ({ leaseMs }: Connection): boolean => leaseMs !== Number.POSITIVE_INFINITY
+const needsLease = ({ gate }: Leases, connection: Connection): boolean =>
+  gate.of(connection).leaseMs !== Number.POSITIVE_INFINITY
 
-const canProbe = ({ mode, dependencies }: ServiceContext): boolean =>
-  dependencies.failOver !== undefined && mode !== undefined && mode !== "read-only"
+const canProbe = ({ context: { mode } }: Leases): boolean => mode !== undefined && mode !== "read-only"
 
 /** The time at which the oldest unanswered probe was sent; infinite if there is none. */
 export const awaitedSinceMs = ({ probes, checks }: Lease): number =>
   Math.min(probes[0]?.sentAtMs ?? Number.POSITIVE_INFINITY, checks[0]?.sentAtMs ?? Number.POSITIVE_INFINITY)
 
 /** On a learner: returns the sessions that were heard since the last report. */
-export const takeReport = ({ sessions, lease, dependencies }: ServiceContext): Report => {
+export const takeReport = ({ context: { sessions }, lease }: Leases): Report => {
   const report = sessions.takeTouched()
-  if (report.length > 0 && dependencies.failOver !== undefined) lease.reports.push(report)
+  if (report.length > 0) lease.reports.push(report)
   return report
 }
 
 /** Asks for a lease that begins now. (Spec: BeginProbe in module Leases.) */
-const sendProbe = (context: ServiceContext, sessionId: bigint, checked?: Connection): void => {
-  const { lease, dependencies } = context
+const sendProbe = (leases: Leases, sessionId: bigint, checked?: Connection): void => {
+  const { context, lease } = leases
+  const { dependencies } = context
   const isCheck = sessionId === probeSession
   const unanswered = isCheck ? lease.checks : lease.probes
-  const report = takeReport(context)
+  const report = takeReport(leases)
   lease.probedAtMs = dependencies.elapsedMs()
   unanswered.push({ sentAtMs: lease.probedAtMs, reports: lease.reports.splice(0), checked })
-  if (ordersTransactions(context)) return answerProbe(context, isCheck, () => probeAnswered(context, sessionId, true))
-  if (report.length > 0) dependencies.failOver?.report(report)
+  if (ordersTransactions(context)) return answerProbe(leases, isCheck, () => probeAnswered(leases, sessionId, true))
+  if (report.length > 0) leases.server.report(report)
   dependencies.revalidate({ sessionId, timeoutMs: lease.process })
 }
 
 /** Withholds the output of a connection until the leader has shown that its session is still open. */
-export const checkSession = (context: ServiceContext, connection: Connection): void => {
-  if (!needsLease(connection)) return
-  connection.openChecks += 1
-  if (canProbe(context)) sendProbe(context, probeSession, connection)
+export const checkSession = (leases: Leases, connection: Connection): void => {
+  if (!needsLease(leases, connection)) return
+  leases.gate.of(connection).openChecks += 1
+  if (canProbe(leases)) sendProbe(leases, probeSession, connection)
 }
 
 /** Handles the answer to the oldest probe of a kind. (Spec: ExtendLease in module Leases.) */
-export const probeAnswered = (context: ServiceContext, sessionId: bigint, isValid: boolean): void => {
-  const { lease, connections, dependencies } = context
+export const probeAnswered = (leases: Leases, sessionId: bigint, isValid: boolean): void => {
+  const { lease } = leases
+  const { connections, dependencies } = leases.context
   const probe = (sessionId === probeSession ? lease.checks : lease.probes).shift()
   if (probe === undefined) return
-  if (sessionId === probeSession) context.recordsMoves = isValid
+  if (sessionId === probeSession) leases.checkAnswered(isValid)
   else if (!isValid) return void (lease.needsChecks = true)
   const { sentAtMs, checked } = probe
-  context.contactAtMs = dependencies.elapsedMs()
-  const formerAgeMs = context.contactAtMs - lease.beganAtMs
+  lease.contactAtMs = dependencies.elapsedMs()
+  const formerAgeMs = lease.contactAtMs - lease.beganAtMs
   lease.beganAtMs = Math.max(lease.beganAtMs, sentAtMs)
   if (checked !== undefined) {
-    checked.openChecks -= 1
-    checked.isResuming = false
+    leases.gate.of(checked).openChecks -= 1
+    leases.gate.of(checked).isResuming = false
   }
   if (formerAgeMs >= lease.shortestTimeoutMs) {
     const lapsed = [...connections].filter(
-      (one) => one.phase === "open" && needsLease(one) && formerAgeMs >= one.stats.timeoutMs,
+      (one) => one.phase === "open" && needsLease(leases, one) && formerAgeMs >= one.stats.timeoutMs,
     )
     // A leader without followers answers each check at once, so all of them are counted first.
-    for (const connection of lapsed) connection.openChecks += 1
-    for (const connection of lapsed) sendProbe(context, probeSession, connection)
+    for (const connection of lapsed) leases.gate.of(connection).openChecks += 1
+    for (const connection of lapsed) sendProbe(leases, probeSession, connection)
   }
-  context.gate.review(checked)
+  leases.gate.review(checked)
 }
 
 /** Sends a probe if one is due. A server without clients needs them only to notice its trouble. */
-export const renewLease = (context: ServiceContext): void => {
-  const { lease, settings, dependencies } = context
+export const renewLease = (leases: Leases): void => {
+  const { lease } = leases
+  const { settings, dependencies } = leases.context
   const intervalMs = Math.min(lease.shortestTimeoutMs / probesPerTimeout, settings.tickTimeMs / 2)
   // The caller's timer can end a little early.
   const isDue = dependencies.elapsedMs() - lease.probedAtMs >= 0.9 * intervalMs
-  if (canProbe(context) && isDue && (lease.needsChecks ? lease.checks : lease.probes).length < openProbesMax)
-    sendProbe(context, lease.needsChecks ? probeSession : leaseSession)
+  if (canProbe(leases) && isDue && (lease.needsChecks ? lease.checks : lease.probes).length < openProbesMax)
+    sendProbe(leases, lease.needsChecks ? probeSession : leaseSession)
 }
 
 /** Lets the output of a connection depend on the lease, because a leader can end its session. */
-export const requireLease = (context: ServiceContext, connection: Connection): void => {
-  const { lease, dependencies } = context
-  if (dependencies.failOver === undefined) return
-  connection.leaseMs = connection.stats.timeoutMs / 3
+export const requireLease = (leases: Leases, connection: Connection, isResumed: boolean): void => {
+  const { lease } = leases
+  leases.gate.of(connection).leaseMs = connection.stats.timeoutMs / 3
   lease.shortestTimeoutMs = Math.min(lease.shortestTimeoutMs, connection.stats.timeoutMs)
-  renewLease(context)
+  renewLease(leases)
+  // A move may cause no commit, so only a check shows that this leader is not a deposed one.
+  if (isResumed) leases.gate.of(connection).isResuming = true
 }
 
 /** Lets the probes become rarer after the clients with the shortest timeout have left. */
-export const recountTimeouts = ({ lease, connections }: ServiceContext): void => {
+export const recountTimeouts = (leases: Leases): void => {
+  const { lease } = leases
+  const { connections } = leases.context
   lease.shortestTimeoutMs = Number.POSITIVE_INFINITY
   for (const connection of connections)
-    if (needsLease(connection)) lease.shortestTimeoutMs = Math.min(lease.shortestTimeoutMs, connection.stats.timeoutMs)
-}
-
-/** Renews the session of a client that has shown that it is alive. Returns the current time. */
-export const heard = (context: ServiceContext, connection: Connection): number => {
-  const { dependencies, settings, sessions } = context
-  const { timeoutMs } = connection.stats
-  const nowMs = dependencies.elapsedMs()
-  const mayHaveExpired = nowMs - connection.heardAtMs >= timeoutMs
-  connection.heardAtMs = nowMs
-  context.gate.setTime(nowMs)
-  const tick = Math.floor((nowMs + timeoutMs) / settings.tickTimeMs)
-  // On the server that expires the session, a second renewal within a tick has no effect. A learner
-  // must record each request, because each report clears its list.
-  if (tick !== connection.touchedTick || !ordersTransactions(context))
-    sessions.renew(connection.session, timeoutMs, nowMs)
-  connection.touchedTick = tick
-  if (mayHaveExpired) checkSession(context, connection)
-  return nowMs
+    if (needsLease(leases, connection))
+      lease.shortestTimeoutMs = Math.min(lease.shortestTimeoutMs, connection.stats.timeoutMs)
 }
 
 /** Gives up the unanswered probes, because the role ends. */
-export const endProbes = ({ lease }: ServiceContext): void => {
+export const endProbes = ({ lease }: Leases): void => {
   const lost = [...lease.probes.splice(0), ...lease.checks.splice(0)]
   lease.reports = [...lost.flatMap(({ reports }) => reports), ...lease.reports]
   lease.needsChecks = false
@@ -193,19 +190,22 @@ export const endProbes = ({ lease }: ServiceContext): void => {
  * same leader has kept their timeouts, and gets only the reports that may be lost: a link that
  * fails again and again would otherwise keep the locks of dead clients.
  */
-export const beginProbes = (context: ServiceContext, isSameEpoch: boolean): void => {
-  const { lease, connections, sessions, dependencies } = context
-  if (!canProbe(context)) return
+export const beginProbes = (leases: Leases, isSameEpoch: boolean): void => {
+  const { context, lease } = leases
+  const { connections, sessions, dependencies } = context
+  lease.cutOffUntilMs = Number.NEGATIVE_INFINITY
+  lease.contactAtMs = timeOfCall(context)
+  if (!canProbe(leases)) return
   const nowMs = dependencies.elapsedMs()
   const lost = lease.reports.splice(0).flat()
   const open = [...connections].filter(({ phase }) => phase === "open")
   if (isSameEpoch) for (const { sessionId, timeoutMs } of lost) sessions.renew(sessionId, timeoutMs, nowMs)
   else for (const { session, stats } of open) sessions.renew(session, stats.timeoutMs, nowMs)
-  const unchecked = open.filter(({ openChecks }) => openChecks > 0)
-  for (const connection of connections) connection.openChecks = 0
-  for (const connection of unchecked) connection.openChecks = 1
+  const unchecked = open.filter((one) => leases.gate.of(one).openChecks > 0)
+  for (const connection of connections) leases.gate.of(connection).openChecks = 0
+  for (const connection of unchecked) leases.gate.of(connection).openChecks = 1
   // The answers to both kinds show what the leader can do.
-  sendProbe(context, leaseSession)
-  sendProbe(context, probeSession)
-  for (const connection of unchecked) sendProbe(context, probeSession, connection)
+  sendProbe(leases, leaseSession)
+  sendProbe(leases, probeSession)
+  for (const connection of unchecked) sendProbe(leases, probeSession, connection)
 }
