@@ -103,6 +103,8 @@ export type ReleaseBench = {
 export const benchRelease = async ({ parts, rounds, requests, json }: ReleaseBench): Promise<number> => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = buildRelease()
+  // With an outdated build, servers would run from the sources, which is slower.
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio: "ignore" })
   const comparisons: Comparison[] = []
   for (const part of parts) {
     const released: Figures[] = []
