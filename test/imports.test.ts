@@ -115,6 +115,12 @@ describe("the protocol", () => {
   })
 })
 
+it("the plain service for clients imports no extension", () => {
+  const extensions = "src/store/service/extensions"
+  const plain = [...files].filter(([file]) => isIn(file, "src/store") && !isIn(file, extensions))
+  expect(plain.flatMap(([, imports]) => imports).filter((target) => isIn(target, extensions))).toEqual([])
+})
+
 it("the folders of the server do not depend on each other in a circle", () => {
   const folders = new Map<string, string[]>()
   for (const [file, imports] of files) {

@@ -52,7 +52,7 @@ store/service/service.ts
 +    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(context, connection)`,
   NoExpiry: deviation("expiry/silent", "sessions never expire")`
 store/service/service.ts
--      expireSessions()
+-      expireSessions(context)
 +`,
 
   // Access control lists and logins.

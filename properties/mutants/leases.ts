@@ -3,34 +3,35 @@ import { mutant, type SourceMutants } from "./edit.ts"
 
 export const leasesMutants: SourceMutants = {
   LeaseFromAnswer: mutant("a lease begins with the answer to its probe")`
-store/service/leases.ts
+store/service/extensions/leases/probing.ts
 -Math.max(lease.beganAtMs, sentAtMs)
-+context.contactAtMs`,
++lease.contactAtMs`,
   ReportNotRepeated: mutant("a learner that returns to its leader does not repeat the reports that may be lost")`
-store/service/leases.ts
+store/service/extensions/leases/probing.ts
 -lease.reports.splice(0).flat()
 +lease.reports.splice(0).slice(0, 0)`,
   ProbeNotConfirmed: mutant("a leader grants leases without asking a quorum")`
-store/service/granting.ts
--whenConfirmed(context, isCheck ? afterExpiries : answer)
-+isCheck ? whenConfirmed(context, afterExpiries) : answer()`,
+store/service/extensions/leases/granting.ts
+-whenConfirmed(leases, isCheck ? afterExpiries : answer)
++isCheck ? whenConfirmed(leases, afterExpiries) : answer()`,
   WriteNotRepeated: mutant("a hold ends without the repetition of the unanswered requests")`
-store/service/holding.ts
--    repeatRequests(context, connection)`,
+store/service/extensions/holds/holding.ts
+-    repeatRequests(holds, connection)`,
   OpenRoundConfirms: mutant("an answer shares the confirmation that is already open")`
-store/service/confirming.ts
--  context.confirmations.next.push(done)
-+  ;(context.confirmations.open ?? context.confirmations.next).push(done)`,
+store/service/extensions/leases/confirming.ts
+-  leases.confirmations.next.push(done)
++  ;(leases.confirmations.open ?? leases.confirmations.next).push(done)`,
   LeaderTrustsRole: mutant("a leader answers all syncs without asking a quorum", { issues: [2136] })`
-store/service/confirming.ts
--failOver === undefined || failOver.isQuorumWith(server)
+store/service/extensions/leases/confirming.ts
+-leases.server.isQuorumWith(server)
 +true`,
   CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed")`
 server/zab-host.ts
 -    if (committed !== undefined) clients.committing(committed)`,
   ExpiresEarly: mutant("a leader ends sessions after a quarter of their timeout, without a poll")`
-store/service/granting.ts
--covering.length > 0 ||
+store/service/extensions/leases/granting.ts
+-covering.length === 0
++true
 store/service/session-tracker.ts
 -(nowMs + timeoutMs)
 +(nowMs + timeoutMs / 4)`,

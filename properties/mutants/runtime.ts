@@ -76,7 +76,7 @@ platform/kerberos/exchange.ts
 +return { _tag: "Accepted", id }`,
   RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
 store/service/authenticating.ts
--  connection.awaitsLogin = true
+-  connection.pauses.add("login")
 -  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`
 server/peer-security/peer-security.ts
@@ -299,7 +299,7 @@ protocol/extensions/heartbeats/candidates.ts
 -own.isElectable && hasSilentQuorum(view)
 +false`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
-store/service/leaving.ts
+store/service/extensions/trouble.ts
 -  if (isAtRisk === undefined) return
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`

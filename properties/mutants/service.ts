@@ -82,20 +82,20 @@ store/service/requests.ts
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
 store/service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
-+        if (!wasAbandoned && context.hold === undefined) answer(connection, dependencies.tree(), result)`,
++        if (!wasAbandoned && !guard.keepsConnections()) answer(connection, dependencies.tree(), result)`,
   AnswersUncommitted: mutant("a server applies the rest of its log when its role ends, and answers from it", withDisturbances)`
 server/deliveries.ts
 -!isCommitted && isHolding()
 +false
-store/service/gate.ts
+store/service/extensions/leases/gate.ts
 -      isShut = true`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
 store/service/service.ts
 -    sendEvents(context, result)
-+    if (context.hold === undefined) sendEvents(context, result)`,
++    if (!guard.keepsConnections()) sendEvents(context, result)`,
   PingWithoutRenewal: mutant("a server answers without a lease", { conditions: ["hangs"] })`
-store/service/gate.ts
-- && nowMs - lease.beganAtMs < leaseMs`,
+store/service/extensions/leases/gate.ts
+- && timeOfCall(context) - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 store/service/service.ts
 -    const pending = firstPending(connection)
@@ -107,7 +107,7 @@ store/service/service.ts
 +closeConnection(context, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader", withoutLeases)`
 store/service/service.ts
--return takeReport(context)
+-return sessions.takeTouched()
 +return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
 store/service/session-registry.ts
@@ -139,7 +139,7 @@ store/service/service.ts
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
 store/service/service.ts
--      expireSessions()`,
+-      expireSessions(context)`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
     withoutLeases,
@@ -148,17 +148,17 @@ store/service/service.ts
 -revalidated(context, session, isValid, proposed)
 +revalidated(context, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
-store/service/confirming.ts
+store/service/learner-syncs.ts
 -  context.learnerSyncs.push(sync)`,
   SyncNotConfirmed: mutant("a leader answers the syncs of learners without asking a quorum", { ...withZones, issues: [2136] })`
-store/service/confirming.ts
+store/service/learner-syncs.ts
 -  context.learnerSyncs.push(sync)
 +  context.learnerSyncs.push({ ...sync, isConfirmed: true })
 +  answerLearnerSyncs(context)`,
   RefusalNotConfirmed: mutant("a leader reports an unknown session as expired without asking a quorum", withZones)`
-store/service/connecting.ts
--whenCurrent(context, owner, () => answer(false, context.proposed))
-+answer(false, context.proposed)`,
+store/service/extensions/holds/moves.ts
+-context.guard.whenCurrent(owner, refuse)
++refuse()`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
 store/service/connecting.ts
 -counter > zxidLow >>> 0
@@ -225,10 +225,10 @@ store/service/request-copies.ts
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
   LocalSessionKeepsWrites: mutant("a hold ends although the leader can still commit the writes of closed connections", withSessions)`
-store/service/holding.ts
+store/service/extensions/holds/holding.ts
 -context.abandoned.size > 0 || `,
   RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
-store/service/requests.ts
+store/service/extensions/holds/repeating.ts
 -if (pending.awaits === "commit") submit(context, connection, pending)
 +if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities })`,
   ReadsWithLaterIdentities: mutant("a read that has waited has the identities that the client has added after it", withSessions)`
@@ -236,8 +236,8 @@ store/service/requests.ts
 -xid, type, reader, identities)
 +xid, type, reader, connection.identities)`,
   HeldCloseUnanswered: mutant("a server drops the answer to a closeSession that it applies between two roles", withSessions)`
-store/service/service-context.ts
--context.hold.closing.push(end)
+store/service/extensions/holds/holding.ts
+-hold.closing.push(end)
 +end(false)`,
   MoveClosesFirstHandle: mutant("the former server of a session disconnects an idle client", withSessions)`
 store/service/connecting.ts
@@ -247,34 +247,34 @@ store/service/connecting.ts
 store/service/requests.ts
 -  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")`,
   ReturnRenewsSessions: mutant("a learner renews all its sessions each time it returns to its leader", withSessions)`
-store/service/service.ts
--beginProbes(context, isSameEpoch)
-+beginProbes(context, false)`,
+store/service/extensions/extended-service.ts
+-beginProbes(leases, isSameEpoch)
++beginProbes(leases, false)`,
   ExpiresWithoutPoll: mutant("a leader expires a session without asking its connected servers", withSessions)`
-store/service/granting.ts
+store/service/extensions/leases/granting.ts
 -one.reportedUntilMs < expiresAtMs
 +!one.isConnected`,
   ExpiresBeforeLapse: mutant("a leader expires the sessions of a silent server after half of its lease", withDisturbances)`
-store/service/granting.ts
+store/service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
 +one.grantedAtMs + timeoutMs / 2`,
   LeaseNeverLapses: mutant("a leader waits for ever for a server that does not answer its poll", withSessions)`
-store/service/granting.ts
+store/service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
 +Infinity`,
   LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout", withSessions)`
-store/service/leases.ts
--  if (mayHaveExpired) checkSession(context, connection)`,
+store/service/expiring.ts
+-  if (mayHaveExpired) context.guard.doubt(connection)`,
   CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed", withSessions)`
-store/service/granting.ts
--whenConfirmed(context, isCheck ?
-+whenConfirmed(context, false ?`,
+store/service/extensions/leases/granting.ts
+-whenConfirmed(leases, isCheck ?
++whenConfirmed(leases, false ?`,
   ProbesAwaitCommits: mutant("each lease waits for the commits of the proposed expiries", withDisturbances)`
-store/service/granting.ts
--whenConfirmed(context, isCheck ?
-+whenConfirmed(context, true ?`,
+store/service/extensions/leases/granting.ts
+-whenConfirmed(leases, isCheck ?
++whenConfirmed(leases, true ?`,
   RepeatsWithoutBarrier: mutant("a learner that returns to its leader repeats writes that this leader can still commit", withSessions)`
-store/service/holding.ts
+store/service/extensions/holds/holding.ts
 -!isSameEpoch || !hasWrites
 +true`,
   TailAppliedAtOnce: mutant("a server that holds its clients applies transactions that may be truncated", withDisturbances)`
@@ -282,15 +282,15 @@ server/deliveries.ts
 -!isCommitted && isHolding()
 +false`,
   LostSyncHidesWrite: mutant("a write behind a sync whose answer was lost does not get its result", withDisturbances)`
-store/service/service.ts
+store/service/extensions/extended-service.ts
 -answerSyncsBefore(context, txn)
 +void txn`,
   SendsAwayEarly: mutant("a server in trouble disconnects its clients after a quarter of their timeout", withDisturbances)`
-store/service/leaving.ts
+store/service/extensions/trouble.ts
 -troubleShare = 0.6
 +troubleShare = 0.25`,
   SendsAwayLate: mutant("a server in trouble leaves its clients no time to move", withDisturbances)`
-store/service/leaving.ts
+store/service/extensions/trouble.ts
 -troubleShare = 0.6
 +troubleShare = 0.9`,
   NoShareOfWrites: mutant("a connection may have any amount of unanswered writes", withNeighbours)`
@@ -298,19 +298,19 @@ store/service/flow.ts
 -connection.outstandingBytes > sizes.outstandingShareBytes
 +false`,
   RepeatsForEver: mutant("a write that ends the connection to the leader is repeated without a limit", withOverload)`
-store/service/holding.ts
--else if (hasFailedTooOften(context, connection))
+store/service/extensions/holds/holding.ts
+-else if (hasFailedTooOften(holds, connection))
 +else if (false)`,
   SmallWritesFillWindow: mutant("small writes keep a large one out of the window", withOverload)`
 store/service/flow.ts
 -- flow.largeBytes
 +- flow.bytes`,
   LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
-store/service/leaving.ts
+store/service/extensions/trouble.ts
 -withheldShare = 0.5
 +withheldShare = Infinity`,
   ExpiresAllAtOnce: mutant("a leader ends all expired sessions before the next write", withNeighbours)`
-store/service/granting.ts
+store/service/expiring.ts
 -nodesLeft <= 0
 +false`,
   WatchesFillMemory: mutant("the memory of watches has no limit", withOverload)`

@@ -136,7 +136,7 @@ With --part service, the mutants are from src/store/service, and npm run campaig
   options: {
     seed: seedOption,
     part: oneOf("the mutated code", Object.keys(parts) as Part[], "protocol"),
-    files: textOption("NAMES", "draws only from these files in the folder of the part, separated by commas"),
+    files: textOption("NAMES", "draws only from these files or subfolders of the part, separated by commas"),
     count: integer("number of mutants", 1, 100),
     seconds: integer("limit of the processor time for each mutant", 1, 30),
     only: integer("tries only the mutant with this number", 1, undefined),
@@ -152,7 +152,11 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
     const present = readdirSync(new URL(folder, project), { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".ts"))
       .map((name) => name.replaceAll("\\", "/"))
-    const names = files === undefined ? present : listIn([files]).map((name) => known("--files", name, present))
+    const filesOf = (name: string): readonly string[] => {
+      const inside = present.filter((file) => file.startsWith(`${name}/`))
+      return inside.length > 0 ? inside : [known("--files", name, present)]
+    }
+    const names = files === undefined ? present : listIn([files]).flatMap(filesOf)
     const all = await mutantsOf(names.map((name) => `${folder}/${name}`))
     const numbered = sampleOf(all, seed, count).map((mutant, at) => ({ number: at + 1, mutant }))
     const chosen = numbered.filter(({ number }) => (only === undefined ? number >= from : number === only))

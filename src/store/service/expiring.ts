@@ -34,8 +34,8 @@ export const heard = (context: ServiceContext, connection: Connection): number =
 }
 
 /**
- * Ends the next portion of the global sessions whose timeout was over at the last tick. (Spec:
- * Expire in module Sessions.)
+ * Ends the next portion of the global sessions whose timeout was over at the last tick.
+ * (Spec: Expire in module Sessions.)
  */
 export const expireGlobal = (context: ServiceContext): void =>
   context.guard.permitExpiry((mayEnd) => {
