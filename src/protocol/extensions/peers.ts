@@ -100,3 +100,21 @@ export const withoutLearners = (peers: Peers): Peers =>
 /** The server that this server is about to follow; undefined if there is none. */
 export const nextLeader = ({ state, waiting, vote, settings }: Election): ServerId | undefined =>
   state === "LOOKING" && waiting && vote.leader !== settings.self ? vote.leader : undefined
+
+/** The votes that wait, with their senders. */
+export const unreadVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
+  // Each heartbeat asks, and mostly none waits. `Object.entries` is slow for numeric keys.
+  Object.values(peers).some(({ isWaiting }) => isWaiting)
+    ? Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
+        isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
+      )
+    : []
+
+/**
+ * The servers whose votes for the next round have arrived while this server still had its role.
+ * They repeat them only after a timeout.
+ */
+export const earlyVoters = (peers: Peers, { clock }: Election): readonly ServerId[] =>
+  Object.entries(peers).flatMap(([id, { last, connection }]) =>
+    connection === "open" && last?.state === "LOOKING" && last.electionEpoch > clock ? Number(id) : [],
+  )

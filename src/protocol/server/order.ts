@@ -16,7 +16,14 @@ import * as Holds from "../extensions/holds/holds.ts"
 import * as Identity from "../extensions/identity/identity.ts"
 import * as Leases from "../extensions/leases/leases.ts"
 import { type Extension, extensionOf } from "../extensions/messages.ts"
-import { isRemembered, nextLeader, peerOf, type Peers, withNotification, withoutLearners } from "../extensions/peers.ts"
+import {
+  earlyVoters,
+  isRemembered,
+  peerOf,
+  unreadVotes,
+  withNotification,
+  withoutLearners,
+} from "../extensions/peers.ts"
 import * as Abstention from "../extensions/quick-election/abstention.ts"
 import * as Calls from "../extensions/quick-election/calls.ts"
 import * as LaterEpoch from "../extensions/quick-election/later-epoch.ts"
@@ -27,7 +34,6 @@ import * as Repair from "../extensions/repair/repair.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
 import * as RepairVotes from "../extensions/repair/votes.ts"
 import * as Stalls from "../extensions/stalls/stalls.ts"
-import type { State as Election } from "../zookeeper/election/election.ts"
 import type { Notification } from "../zookeeper/election/notification.ts"
 import type { Hooks } from "../zookeeper/peer/draft.ts"
 import * as Peer from "../zookeeper/peer/peer.ts"
@@ -76,8 +82,7 @@ export const take = (step: Draft, input: Input): void => {
       if (!isRemembered(state, input.peer)) return
       step.note(input.peer, { connection: "lost", hasSentHeartbeat: undefined })
       Calls.disconnected(step, input.peer)
-      Heartbeats.connectionEnded(step, input.peer)
-      return input.peer === nextLeader(state.election) ? releaseVotes(step) : undefined
+      return Heartbeats.connectionEnded(step, input.peer)
     case "PeerUnreachable":
       if (!isRemembered(state, input.peer)) return
       if (peerOf(state.peers, input.peer).connection === "lost") step.note(input.peer, { connection: "gone" })
@@ -229,29 +234,14 @@ const offerVote = (step: Draft, from: ServerId, notification: Notification): voi
   QuickElection.voteHeard(step)
 }
 
-/** The votes that wait, with their senders. */
-const waitingVotes = (peers: Peers): readonly (readonly [ServerId, Notification])[] =>
-  // Each heartbeat asks, and mostly none waits. `Object.entries` is slow for numeric keys.
-  Object.values(peers).some(({ isWaiting }) => isWaiting)
-    ? Object.entries(peers).flatMap(([id, { isWaiting, last }]) =>
-        isWaiting && last !== undefined ? [[Number(id), last] as const] : [],
-      )
-    : []
-
-/**
- * The votes of the present round that have arrived while this server still had its role. Their
- * senders repeat them only after a timeout.
- */
-const earlyVotes = (peers: Peers, { clock }: Election): readonly (readonly [ServerId, Notification])[] =>
-  Object.entries(peers).flatMap(([id, { last, connection }]) =>
-    connection === "open" && last?.state === "LOOKING" && last.electionEpoch >= clock
-      ? [[Number(id), last] as const]
-      : [],
-  )
-
-/** Passes the waiting votes to the election. */
-const releaseVotes = (step: Draft): void => {
-  for (const [from, notification] of waitingVotes(step.state.peers)) offerVote(step, from, notification)
+/** Passes each unread vote to the peer as soon as no extension lets it wait. */
+const deliverVotes = (step: Draft): void => {
+  const { peers, election } = step.state
+  for (const [from, vote] of unreadVotes(peers)) {
+    if (Candidates.isForUnelectable(step, vote) || QuickElection.mustWait(peers, election, from, vote)) continue
+    offerVote(step, from, vote)
+    return deliverVotes(step)
+  }
 }
 
 /** Handles the end of the election's timer. Before the first role, other checks may have to end first. */
@@ -324,17 +314,12 @@ export const hooks: Hooks<Draft> = {
   established: Bootstrap.established,
   roleLeft: (step, before) => {
     step.set({ peers: withoutLearners(step.state.peers) })
+    if (step.beats())
+      for (const id of earlyVoters(step.state.peers, step.state.election)) step.note(id, { isWaiting: true })
     Repair.roleLeft(step, before)
     Leases.roleLeft(step)
     Holds.roleLeft(step, before)
     Stalls.roleLeft(step)
-  },
-  nextLeaderMayChange: (step, before) => {
-    if (nextLeader(before) !== nextLeader(step.state.election)) releaseVotes(step)
-  },
-  lookingAgain: (step) => {
-    if (step.beats())
-      for (const [from, vote] of earlyVotes(step.state.peers, step.state.election)) offerVote(step, from, vote)
   },
 }
 
@@ -353,15 +338,7 @@ export const zabHooks = (rules: ZabRules): ZabHooks => ({
 /** Draws the conclusions from the heartbeats. Returns true if a new status was sent to all partners. */
 const review = (step: Draft): boolean => {
   Heartbeats.conclude(step)
-  for (const [from, vote] of waitingVotes(step.state.peers)) {
-    const { peers, election } = step.state
-    if (
-      peerOf(peers, from).isWaiting &&
-      !Candidates.isForUnelectable(step, vote) &&
-      !QuickElection.mustWait(peers, election, from, vote)
-    )
-      offerVote(step, from, vote)
-  }
+  deliverVotes(step)
   return Heartbeats.report(step)
 }
 
@@ -382,6 +359,7 @@ export const complete = (step: Draft, before: State): void => {
   if (step.state.next !== before.next) Heartbeats.greetNewPartners(step, before)
   HandOver.proceed(step)
   Peer.complete(step)
+  if (step.state.election !== before.election || step.state.peers !== before.peers) deliverVotes(step)
   if (concernsHeartbeats(before, step.state)) review(step)
   if (before.abstainsMs > 0 && step.state.abstainsMs === 0) Heartbeats.greetAfterAbstention(step)
 }

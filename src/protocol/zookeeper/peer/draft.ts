@@ -68,8 +68,6 @@ export type Hooks<Step = Draft> = {
   established?(step: Step): void
   /** The server has no role any more. The next round follows. */
   roleLeft?(step: Step, before: ZabState): void
-  nextLeaderMayChange?(step: Step, before: ElectionState): void
-  lookingAgain?(step: Step): void
 }
 
 /** ZooKeeper's answers. */

@@ -53,7 +53,6 @@ export const elect = (step: Draft, input: ElectionInput, renamed?: Action): void
   if (action !== "Ignore") hooks.moved?.(step, action, outputs, received)
   // A better vote has ended the finalize wait, so the election gets it again, and counts it.
   if (isPutBack) elect(step, input)
-  hooks.nextLeaderMayChange?.(step, before)
 }
 
 /** Starts an election round, in which the server first proposes itself with its last processed zxid. */
@@ -155,7 +154,6 @@ const leave = (step: Draft): void => {
   startRound(step, result.action)
   for (const event of applied) changeMembers(step, event)
   if (end.successor !== undefined) elect(step, { _tag: "Appointed", leader: end.successor })
-  else step.parts.hooks.lookingAgain?.(step)
 }
 
 /** Makes this server take `successor` as its next leader, without an election. */
@@ -254,8 +252,7 @@ export const configure = (step: Draft, next: Membership.Configuration): void => 
   const { state } = step
   if (state.zab.role === "LOOKING") {
     step.state = Membership.withConfiguration({ ...state, next: undefined }, next)
-    startRound(step, "Configure")
-    return step.parts.hooks.nextLeaderMayChange?.(step, state.election)
+    return startRound(step, "Configure")
   }
   const { settings } = state.election
   update(step, { next, election: { ...state.election, settings: { ...settings, configuration: next.text } } })
