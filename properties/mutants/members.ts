@@ -42,7 +42,7 @@ protocol/zookeeper/peer/steps.ts
 -next?.ensemble.positions.has(zab.leader) === true
 +false`,
   NewMembersNotGreeted: mutant("servers announce no heartbeats to a member that joins during their role", withChanges)`
-protocol/server/order.ts
--Heartbeats.greetNewPartners(step, before)
-+void step`,
+protocol/extensions/heartbeats/heartbeats.ts
+-connection === "open" || next !== undefined
++connection === "open" && next === undefined`,
 }

@@ -77,7 +77,8 @@ export const take = (step: Draft, input: Input): void => {
     case "HalfTick":
       return halfTick(step, input.unloggedBytes ?? 0)
     case "PeerConnected":
-      return step.remember(input.peer, { connection: "open" })
+      step.remember(input.peer, { connection: "open" })
+      return Heartbeats.connectionOpened(step, input.peer)
     case "PeerDisconnected":
       if (!isRemembered(state, input.peer)) return
       step.note(input.peer, { connection: "lost", hasSentHeartbeat: undefined })
@@ -196,7 +197,6 @@ const notified = (
   if (Identity.hearOrigin(step, vote, origin, isEmpty)) beginRepair(step)
   if (!Identity.acceptsNotification(step, vote, origin)) return
   Heartbeats.messageReceived(step, vote.from)
-  Heartbeats.greetObserver(step, vote.from, vote.notification)
   offerVote(step, vote.from, vote.notification)
 }
 
@@ -356,10 +356,8 @@ const concernsHeartbeats = (before: State, after: State): boolean =>
 export const complete = (step: Draft, before: State): void => {
   if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Identity.spreadId(step)
   if (step.state.zab.settings !== before.zab.settings) Leases.recount(step)
-  if (step.state.next !== before.next) Heartbeats.greetNewPartners(step, before)
   HandOver.proceed(step)
   Peer.complete(step)
   if (step.state.election !== before.election || step.state.peers !== before.peers) deliverVotes(step)
   if (concernsHeartbeats(before, step.state)) review(step)
-  if (before.abstainsMs > 0 && step.state.abstainsMs === 0) Heartbeats.greetAfterAbstention(step)
 }

@@ -8,16 +8,16 @@
  *
  * This extension concerns only time. (Spec: module Partitions.)
  */
-import { isVoter, type ServerId } from "../../../base/ensemble.ts"
+import { type Ensemble, isVoter, type ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { standing } from "../../zookeeper/election/election.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
 import { awaitsDisk, hasEnded, isWithdrawn, servesInRole } from "../../zookeeper/peer/roles.ts"
-import { type Heartbeat, heartbeatVersion, type SentStatus, statusFlags } from "../messages.ts"
-import { isRemembered, peerOf } from "../peers.ts"
+import { type Heartbeat, type SentStatus, statusFlags } from "../messages.ts"
+import { peerOf } from "../peers.ts"
 import { appointedLeader, isForUnelectable, isVoterMisled } from "./candidates.ts"
 import * as Links from "./links.ts"
-import { burstMax, mayNotify, noMessages, uninformed, withNotification } from "./pacing.ts"
+import { burstMax, mayNotify, noMessages, type Pacing, uninformed, withNotification } from "./pacing.ts"
 import * as Reach from "./reach.ts"
 import { noHeartbeats, type State, type Step } from "./state.ts"
 import { asSent, type PeerStatus } from "./status.ts"
@@ -27,12 +27,15 @@ import { slowBeats } from "./times.ts"
  * The members with which this server exchanges heartbeats. Two observers have no connection, so
  * they exchange none.
  */
-const partnersOf = ({
-  election: {
-    settings: { ensemble, self },
-  },
-}: State): readonly ServerId[] =>
-  ensemble.members.map(({ id }) => id).filter((id) => id !== self && (isVoter(ensemble, id) || isVoter(ensemble, self)))
+const partnersOf = (
+  state: State,
+  { ensemble }: { readonly ensemble: Ensemble } = state.election.settings,
+): readonly ServerId[] => {
+  const { self } = state.election.settings
+  return ensemble.members
+    .map(({ id }) => id)
+    .filter((id) => id !== self && (isVoter(ensemble, id) || isVoter(ensemble, self)))
+}
 
 /** True if a server asks for an answer at each beat. A follower need not while it hears its leader. */
 const asksAll = ({ state, suspectsLeader }: PeerStatus): boolean => suspectsLeader || state === "LEADING"
@@ -125,9 +128,38 @@ type Review = () => boolean
 /** True during the beats in which every link is used. */
 export const isSlowBeat = ({ heartbeats = noHeartbeats }: State): boolean => heartbeats.beats % slowBeats === 0
 
+/**
+ * True if a partner may not know that this server reads heartbeats. Only a notification announces
+ * them, and the election sends none to a server that has a leader, nor repeats them to observers.
+ */
+const needsGreeting = (state: State, id: ServerId): boolean => {
+  if (Links.linkOf(state.heartbeats, id).last !== undefined || Links.hasAnnounced(state, id) === false) return false
+  const { election, peers, next } = state
+  const { connection } = peerOf(peers, id)
+  if (election.state === "LOOKING") return connection === "open" && !isVoter(election.settings.ensemble, id)
+  // The greeting opens the connection to a new member.
+  return connection === "open" || next !== undefined
+}
+
+/** Sends the present vote once to such partners, and to those that have missed it because of pacing.ts. */
+const greet = (step: Step, pacing: Pacing): void => {
+  const { heartbeats = noHeartbeats, election, next } = step.state
+  const greeted = partnersOf(step.state, next).filter((id) => needsGreeting(step.state, id))
+  if (greeted.length + heartbeats.greeted.length > 0) step.set({ heartbeats: { ...heartbeats, greeted } })
+  const due = greeted.filter((id) => !heartbeats.greeted.includes(id))
+  for (const id of new Set([...due, ...uninformed(pacing, standing(election))])) step.greet(id)
+}
+
+/** Lets the next beat greet a partner again: a new connection can lead to another process. */
+export const connectionOpened = (step: Step, peer: ServerId): void => {
+  const { heartbeats } = step.state
+  if (heartbeats?.greeted.includes(peer) === true)
+    step.set({ heartbeats: { ...heartbeats, greeted: heartbeats.greeted.filter((id) => id !== peer) } })
+}
+
 /** Counts a beat, and sends the messages that are due. */
 export const beat = (step: Step, busyMs: number, review: Review): void => {
-  const { heartbeats = noHeartbeats, pacing = noMessages, zab, election } = step.state
+  const { heartbeats = noHeartbeats, pacing = noMessages, zab } = step.state
   const told = Links.toldStatus(step.state)
   const beats = heartbeats.beats + 1
   const partners = partnersOf(step.state)
@@ -138,8 +170,7 @@ export const beat = (step: Step, busyMs: number, review: Review): void => {
   const diskBeats = awaitsDisk(step.state) ? (heartbeats.diskBeats ?? 0) + 1 : 0
   step.set({ heartbeats: { ...heartbeats, links, beats, busyMs, diskBeats }, pacing: noMessages })
   const isSlow = isSlowBeat(step.state)
-  if (!step.abstains() && !isWithdrawn(step.state))
-    for (const id of uninformed(pacing, standing(election))) step.greet(id)
+  if (!step.abstains() && !isWithdrawn(step.state)) greet(step, pacing)
   if (isSlow && isVoterMisled(step)) step.newRound()
   const hasSent = review()
   const own = Links.toldStatus(step.state)
@@ -151,42 +182,6 @@ export const beat = (step: Step, busyMs: number, review: Review): void => {
     const isDue = step.state.zab.role !== "LOOKING" && (connection === "lost" || (connection === "gone" && isSlow))
     if (isDue && Links.hasAnnounced(step.state, id) === true) step.emit({ _tag: "Call", peer: id })
   }
-}
-
-/**
- * Sends a notification to the partners that a change of the members has added during this role.
- * Heartbeats flow only after both sides have announced them, and servers that have a leader send no
- * other notifications.
- */
-export const greetNewPartners = (step: Step, before: State): void => {
-  const { next, election, heartbeats } = step.state
-  if (next === undefined || heartbeats === undefined) return
-  const { self } = election.settings
-  for (const { id: to } of next.ensemble.members)
-    if (to !== self && !isRemembered(before, to) && (isVoter(next.ensemble, to) || isVoter(next.ensemble, self)))
-      step.greet(to)
-}
-
-/**
- * Answers the first notification of an observer that has a leader, or is in a later round. The
- * election does not, and so the observer might never learn that this process reads heartbeats.
- */
-export const greetObserver = (step: Step, from: ServerId, { state, version, electionEpoch }: Notification): void => {
-  const { peers, election, heartbeats } = step.state
-  const isFirst = peerOf(peers, from).last === undefined && isRemembered(step.state, from)
-  const isAhead = election.state === "LOOKING" && electionEpoch > election.clock
-  const getsNoAnswer = state === "OBSERVING" || (isAhead && !isVoter(election.settings.ensemble, from))
-  if (getsNoAnswer && version === heartbeatVersion && isFirst && heartbeats !== undefined) step.greet(from)
-}
-
-/**
- * Sends a notification to the observers when an abstention ends. The answers to their first ones
- * were withheld, and the election repeats only those to voters.
- */
-export const greetAfterAbstention = (step: Step): void => {
-  const { ensemble } = step.state.election.settings
-  for (const id of partnersOf(step.state))
-    if (!isVoter(ensemble, id) && Links.hasAnnounced(step.state, id) === true) step.greet(id)
 }
 
 /** Handles the heartbeat of another server. */

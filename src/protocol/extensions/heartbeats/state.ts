@@ -41,6 +41,8 @@ export type Heartbeats = {
   readonly stateSince: number
   /** The beats for which this server has waited for its disk after the end of its role. */
   readonly diskBeats?: number
+  /** The partners that have got a greeting, and have sent no heartbeat yet. */
+  readonly greeted: readonly ServerId[]
   /** True while this server serves in a role, and is leaderless. */
   readonly isCutOff: boolean
 }
@@ -53,6 +55,7 @@ export const noHeartbeats: Heartbeats = {
   told: undefined,
   stateSince: 0,
   diskBeats: 0,
+  greeted: [],
   isCutOff: false,
 }
 
