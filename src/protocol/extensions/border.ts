@@ -50,6 +50,8 @@ export type Facts = {
   // repair
   /** `unproven`: this server may be new. `lost`: it is under repair. */
   files(): "intact" | "unproven" | "lost"
+  /** True while this server under repair fills the quorum of the intact ones. */
+  fills(): boolean
   /** True if the files are damaged, or logs are missing. */
   hasCertainLoss(): boolean
   /** False while this server keeps clients away in an established epoch. */

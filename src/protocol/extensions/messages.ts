@@ -57,6 +57,18 @@ export type Heartbeat = SentStatus & {
   readonly ensembleId?: number | undefined
 }
 
+/**
+ * The use of a server for a quorum, in the order of the codes in a heartbeat:
+ *
+ * - `new`: it cannot tell a first start from a loss of its files
+ * - `repairing`: it counts for no quorum
+ * - `filling`: it is under repair, and fills the quorum of the intact servers
+ * - `hung`: its disk has long kept it in a role that has ended
+ */
+export const availabilities = ["intact", "new", "repairing", "filling", "stopping", "hung"] as const
+
+export type Availability = (typeof availabilities)[number]
+
 /** The boolean fields of a status, in the order of their bits in a heartbeat. */
 export const statusFlags = ["isIntact", "doubts", "isFree", "isReady", "isFit", "isAppointed"] as const
 
@@ -69,6 +81,8 @@ export type SentStatus = Pick<Vote, "zxid" | "peerEpoch"> &
     readonly state: ServerState
     /** The established epoch in which the server has its role; otherwise 0. */
     readonly epoch: number
+    /** Earlier versions send only `isIntact`. */
+    readonly availability?: Availability | undefined
   }
 
 /** True for the notification of a server under repair, or of an Apache server without a database. */

@@ -23,6 +23,9 @@ export class View implements Facts {
     const { repair } = this.state
     return repair === undefined ? "intact" : isUnderRepair(repair) ? "lost" : "unproven"
   }
+  fills(): boolean {
+    return isUnderRepair(this.state.repair) && this.state.repair.fills === true
+  }
   hasCertainLoss(): boolean {
     return isUnderRepair(this.state.repair) && this.state.repair.loss === "certain"
   }

@@ -2,7 +2,7 @@
 import { nobody } from "../../base/ensemble.ts"
 import { format, zero } from "../../base/zxid.ts"
 import { isBroken, linkOf, missedBeats, statusOf } from "../extensions/heartbeats/links.ts"
-import type { PeerStatus } from "../extensions/heartbeats/status.ts"
+import { isIntact, type PeerStatus } from "../extensions/heartbeats/status.ts"
 import type { ElectionMove, State } from "../server/state.ts"
 import { hasEnded } from "../zookeeper/peer/roles.ts"
 import { lastKnown } from "../zookeeper/zab/state.ts"
@@ -14,7 +14,7 @@ const tracedHeartbeat = (status: PeerStatus): TracedHeartbeat => ({
   state: status.state,
   epoch: status.epoch,
   history: { epoch: status.peerEpoch, zxid: format(status.zxid) },
-  intact: status.isIntact,
+  intact: isIntact(status),
   free: status.isLeaderless,
   ready: status.hasPreVoteQuorum,
   fit: status.isElectable,

@@ -18,7 +18,7 @@ export const knownDefect = (state: State, id: ServerId): Exclude<Defect, "behind
   if (id === settings.self) return isRetiring(state) ? "not intact" : undefined
   const position = settings.ensemble.positions.get(id) ?? -1
   const learner = learners[position]
-  if (statusOf(state, id)?.isIntact === false) return "not intact"
+  if ((statusOf(state, id)?.availability ?? "intact") !== "intact") return "not intact"
   // After a reconfiguration, a new participant still follows as an observer until it connects again.
   if (learner === undefined || settings.ensemble.members[position]?.role !== "participant") return "absent"
   return learner.progress === "SERVING" ? undefined : "synchronizing"

@@ -12,6 +12,8 @@ import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Clock } from "../../platform/clock.ts"
 import { isRetiring } from "../../protocol/extensions/hand-over/state.ts"
+import { linkOf } from "../../protocol/extensions/heartbeats/links.ts"
+import type { Availability } from "../../protocol/extensions/messages.ts"
 import type { State } from "../../protocol/server/state.ts"
 import { leads, servesInRole } from "../../protocol/zookeeper/peer/roles.ts"
 import { lastProposed } from "../../protocol/zookeeper/zab/leader.ts"
@@ -34,17 +36,27 @@ const defectTexts: Readonly<Record<Defect, string>> = {
   "wrong digest": "has a wrong digest; its status has the remedy. If the leader's tree is the wrong one, let the leader hand over first",
 }
 
+/** The heartbeats of a server that is not intact have the reason, unless it runs an earlier version. */
+const availabilityTexts: Readonly<Partial<Record<Availability, string>>> = {
+  new: "is new, or has lost its files",
+  repairing: "is under repair",
+  filling: "is under repair",
+  stopping: "is about to stop",
+  hung: "has a disk that hangs",
+}
+
 export const indispensableAnswer: StopAnswer = {
   verdict: "no",
   reason: "the ensemble has no quorum without this server, even if all others run",
 }
 export const standaloneAnswer: StopAnswer = { verdict: "no", reason: "no other server takes the clients of a standalone server" }
 
-const answerOf = ({ kind, server }: Finding): StopAnswer => {
+const answerOf = ({ heartbeats }: State, { kind, server }: Finding): StopAnswer => {
   if (kind === "quorum") return { verdict: "yes", reason: "the other voters that are intact and up to date are a quorum" }
   if (kind === "indispensable") return indispensableAnswer
   if (kind === "changing") return { verdict: "not yet", reason: `wait for the next leader, because server ${server} ends its role` }
-  return { verdict: "not yet", reason: `wait for server ${server}, which ${defectTexts[kind]}` }
+  const told = kind === "not intact" ? availabilityTexts[linkOf(heartbeats, server).last?.availability ?? "intact"] : undefined
+  return { verdict: "not yet", reason: `wait for server ${server}, which ${told ?? defectTexts[kind]}` }
 }
 
 /** The answer of any server. */
@@ -180,7 +192,7 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
   return {
     ask: async () => {
       const now = state()
-      if (leads(now)) return answerOf(await examine(now.zab.settings.self))
+      if (leads(now)) return answerOf(state(), await examine(now.zab.settings.self))
       if (servesInRole(now)) return askLeader()
       return { verdict: "not yet", reason: "this server follows no leader yet, so it cannot tell; check its status" }
     },
@@ -214,7 +226,7 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
       }
       const finding = body.valid ? decoded(packet.zxid) : undefined
       const reason = `the leader, server ${peer}, runs Apache ZooKeeper or another version of zoocheck`
-      if (open.has(sessionId)) open.set(sessionId, finding === undefined ? { verdict: "unknown", reason } : answerOf(finding))
+      if (open.has(sessionId)) open.set(sessionId, finding === undefined ? { verdict: "unknown", reason } : answerOf(state(), finding))
       return body.valid || open.has(sessionId)
     },
   }

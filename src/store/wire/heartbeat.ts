@@ -3,8 +3,10 @@
  * The next line shows each field after its offset in bytes. Later versions can add flags, and fields at the end.
  *
  *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid | 32 ensembleId
+ *
+ * The three bits above the six flags are the availability, counted from 1.
  */
-import { type Heartbeat, statusFlags } from "../../protocol/extensions/messages.ts"
+import { availabilities, type Heartbeat, statusFlags } from "../../protocol/extensions/messages.ts"
 import { decoded, type Decoding, readZxid, refused, viewOf, writeZxid } from "./decoding.ts"
 import { serverStates } from "./notification.ts"
 
@@ -26,7 +28,8 @@ export const encodeHeartbeat = (heartbeat: Heartbeat): Uint8Array => {
   view.setInt32(0, mark)
   view.setUint8(4, serverStates.indexOf(heartbeat.state))
   view.setUint8(5, Number(heartbeat.asks))
-  view.setUint16(6, flags)
+  const availability = heartbeat.availability === undefined ? 0 : availabilities.indexOf(heartbeat.availability) + 1
+  view.setUint16(6, flags | (availability << statusFlags.length))
   view.setUint32(8, heartbeat.silentBeats)
   view.setUint32(12, heartbeat.busyMs)
   view.setInt32(16, heartbeat.epoch)
@@ -44,6 +47,7 @@ export const decodeHeartbeat = (bytes: Uint8Array): Decoding<Heartbeat> => {
   const state = serverStates[view.getUint8(4)]
   if (state === undefined) return refused("notification-state", `the server state is ${view.getUint8(4)}; it must be between 0 and 3`)
   const has = (flag: (typeof statusFlags)[number]): boolean => ((view.getUint16(6) >> statusFlags.indexOf(flag)) & 1) === 1
+  const availability = availabilities[((view.getUint16(6) >> statusFlags.length) & 0b111) - 1]
   return decoded({
     state,
     asks: view.getUint8(5) !== 0,
@@ -58,6 +62,7 @@ export const decodeHeartbeat = (bytes: Uint8Array): Decoding<Heartbeat> => {
     epoch: view.getInt32(16),
     peerEpoch: view.getInt32(20),
     zxid: readZxid(view, 24),
+    ...(availability && { availability }),
     ...(bytes.length >= heartbeatBytes + idBytes && { ensembleId: view.getUint32(heartbeatBytes) }),
   })
 }

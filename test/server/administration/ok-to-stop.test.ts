@@ -38,7 +38,7 @@ const leaderState = ({ logging, voters = [1, 2, 3], progress = {}, notIntact }: 
     const at = id in progress ? progress[id] : "SERVING"
     return id === 3 || at === undefined ? undefined : { progress: at, told: reached(id) }
   })
-  const heartbeat = { ...asSent(ownStatus(viewOf(following))), isIntact: false, asks: false, silentBeats: 0, busyMs: 0 }
+  const heartbeat = { ...asSent(ownStatus(viewOf({ ...following, stop: "closing" }))), asks: false, silentBeats: 0, busyMs: 0 }
   const settings = { ...leading.zab.settings, ensemble }
   const processed = hasProposed && 2 * logging.length > voters.length ? fresh : old
   const window = [{ zxid: processed, payload: null }]
@@ -89,7 +89,12 @@ describe("ok-to-stop", () => {
     ["the leader's disk hangs", { logging: [1, 2] }, 1, "not yet: wait for server 3, which has not logged"],
     ["a follower is gone", { logging: [1, 3], progress: { 2: undefined } }, 1, "not yet: wait for server 2, which is not connected"],
     ["a follower gets its data", { logging: [1, 3], progress: { 2: "SYNCING" } }, 1, "not yet: wait for server 2, which is still getting"],
-    ["a follower logs, but is about to stop", { logging: [1, 2, 3], notIntact: 2 }, 1, "not yet: wait for server 2, which is under repair"],
+    [
+      "a follower logs, but is about to stop",
+      { logging: [1, 2, 3], notIntact: 2 },
+      1,
+      "not yet: wait for server 2, which is about to stop",
+    ],
     ["an id has 53 bits", { voters: [1, 3, largeId], logging: [1, 3] }, 1, `not yet: wait for server ${largeId}, `],
     ["two servers vote", { voters: [1, 3], logging: [1, 3] }, 1, "no: the ensemble has no quorum without this server"],
   ])("on a learner, if %s", async (_, given, id, expected) => {

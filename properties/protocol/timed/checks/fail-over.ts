@@ -211,8 +211,10 @@ const heartbeatsAreTrue: Property = {
       const { failure, addedMs, rests } = course
       const status = statusIn(heartbeat)
       const isIntact = state.repair === undefined && (processAt(world, at).end ?? "anew") === "anew"
-      const mayHang = state.rolePhase._tag === "AwaitingDisk" && !status.isIntact
-      if (status.isIntact !== isIntact && state.stop !== "ready" && !mayHang) return false
+      const mayHang = state.rolePhase._tag === "AwaitingDisk" && status.availability === "hung"
+      if (heartbeat.isIntact !== isIntact && state.stop !== "ready" && !mayHang) return false
+      const blamesFiles = ["new", "repairing", "filling"].includes(status.availability)
+      if (blamesFiles ? state.repair === undefined : status.availability === "hung" && !mayHang) return false
       if (world.stage.constants.spares !== undefined) return true
       if (rests)
         return (

@@ -21,7 +21,7 @@ import {
   voterWith,
 } from "./reach.ts"
 import type { State, View } from "./state.ts"
-import type { PeerStatus } from "./status.ts"
+import { isIntact, type PeerStatus } from "./status.ts"
 import { beatMs } from "./times.ts"
 
 /** True if this server looks for a leader, and accepts only electable candidates. */
@@ -70,7 +70,7 @@ const hasSilentQuorum = (view: View): boolean => {
     return (
       other?.state === "LOOKING" &&
       !other.isElectable &&
-      other.isIntact &&
+      isIntact(other) &&
       compareHistories(other, historyOf(state)) <= 0
     )
   }
@@ -89,7 +89,7 @@ const choiceOf = (state: State): ServerId | undefined =>
     .flatMap((id) => {
       const other = statusOf(state, id)
       const isCandidate =
-        other?.epoch === 0 && (leads(other) || (other.state === "LOOKING" && other.isElectable && other.isIntact))
+        other?.epoch === 0 && (leads(other) || (other.state === "LOOKING" && other.isElectable && isIntact(other)))
       return isCandidate && compareHistories(other, historyOf(state)) >= 0 ? { ...other, id } : []
     })
     .toSorted((one, other) => compareHistories(one, other) || one.id - other.id)
@@ -154,7 +154,7 @@ export const awaitsBootstrap = (view: View, ms: number): boolean =>
 export const appointedLeader = (view: View, own: PeerStatus): ServerId | undefined => {
   const { state } = view
   const { election } = state
-  if (election.state !== "LOOKING" || !own.isIntact) return undefined
+  if (election.state !== "LOOKING" || !isIntact(own)) return undefined
   const established = voterWith(state, (other) => leads(other) && other.epoch > 0)
   if (established !== undefined) return joinsEstablished(view, own, established) ? established : undefined
   const other = leadingChoice(state, own) ?? missedSuccessor(state, own)

@@ -66,6 +66,7 @@ const announce = (step: Step, own: PeerStatus): boolean => {
 const isSame = (one: SentStatus, other: SentStatus | undefined): boolean =>
   one.state === other?.state &&
   one.epoch === other.epoch &&
+  one.availability === other.availability &&
   one.peerEpoch === other.peerEpoch &&
   Zxid.equal(one.zxid, other.zxid) &&
   statusFlags.every((flag) => one[flag] === other[flag])

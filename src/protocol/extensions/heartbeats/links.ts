@@ -78,7 +78,7 @@ export const isBroken = (state: State, id: ServerId): boolean => {
 export const statusOf = (state: State, id: ServerId): PeerStatus | undefined => {
   const { last, isFresh } = linkOf(state.heartbeats, id)
   return isFresh && last !== undefined && last.silentBeats <= usualBeats && !isBroken(state, id)
-    ? statusIn(last)
+    ? statusIn(last, state.peers[id]?.last)
     : undefined
 }
 

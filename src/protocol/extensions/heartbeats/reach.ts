@@ -16,11 +16,11 @@ import * as Zxid from "../../../base/zxid.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
 import { awaitsDisk, hasEnded, servesInRole } from "../../zookeeper/peer/roles.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
-import { isWithoutVote } from "../messages.ts"
+import { type Availability, isWithoutVote } from "../messages.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import { ensembleIdOf, hasAnnounced, isBroken, linkOf, missedBeats, statusOf } from "./links.ts"
 import type { State, View } from "./state.ts"
-import type { PeerStatus } from "./status.ts"
+import { isIntact, type PeerStatus } from "./status.ts"
 import { appointedBeatsMax, hungBeats, lookingBeatsMax, usualBeats } from "./times.ts"
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
@@ -74,17 +74,14 @@ export const hearsReadyCandidate = (state: State): boolean =>
 /** True for a server under repair that fills no quorum. It joins only an established epoch. */
 export const awaitsEpoch = (state: State, id: ServerId): boolean => {
   const { last } = peerOf(state.peers, id)
-  return last !== undefined && isWithoutVote(last) && statusOf(state, id)?.isIntact === false
+  // The vote of a filler arrives before its new status.
+  return last !== undefined && isWithoutVote(last) && statusOf(state, id)?.availability === "repairing"
 }
 
 /** True if another server can be a part of this one's quorum. */
-const mayJoin = (state: State, id: ServerId, other: PeerStatus): boolean => {
-  if (other.isIntact) return compareHistories(other, historyOf(state)) <= 0
-  // A server whose disk hangs stays in a role that has ended.
-  if (other.state !== "LOOKING" && other.isLeaderless) return false
-  // A server under repair votes if it fills a quorum. For that, it must hear enough intact servers.
-  const { last } = peerOf(state.peers, id)
-  if (last !== undefined && isWithoutVote(last)) return false
+const mayJoin = (state: State, other: PeerStatus): boolean => {
+  if (isIntact(other)) return compareHistories(other, historyOf(state)) <= 0
+  if (other.availability !== "new" && other.availability !== "filling") return false
   // It is not needed while another server has a quorum without it.
   return voterWith(state, (one) => one.hasPreVoteQuorum || leads(one)) === undefined
 }
@@ -96,7 +93,7 @@ const mayJoin = (state: State, id: ServerId, other: PeerStatus): boolean => {
 const isElectable = (state: State): boolean =>
   isQuorumWith(state, (id) => {
     const other = isElectionOverdue(state) ? statusOf(state, id) : undefined
-    return !isBroken(state, id) && (other === undefined || mayJoin(state, id, other))
+    return !isBroken(state, id) && (other === undefined || mayJoin(state, other))
   })
 
 /** True if a server cannot lead this one. */
@@ -148,8 +145,12 @@ const isLeaderless = (view: View): boolean => {
 /** True if the disk has long kept this server in a role that has ended. */
 const isHung = (state: State): boolean => awaitsDisk(state) && (state.heartbeats?.diskBeats ?? 0) >= hungBeats
 
-/** True if this server has forgotten nothing, is not about to end, and is not hung. */
-const isIntact = (view: View): boolean => view.files() === "intact" && !view.isStopping() && !isHung(view.state)
+const availabilityOf = (view: View): Availability => {
+  if (isHung(view.state)) return "hung"
+  if (view.isStopping()) return "stopping"
+  if (view.files() === "lost") return view.fills() ? "filling" : "repairing"
+  return view.files() === "unproven" ? "new" : "intact"
+}
 
 /** True if a learner has missed heartbeats of its leader. Apache's leaders send none. */
 const missesLeader = (state: State): boolean =>
@@ -164,16 +165,17 @@ export const ownStatus = (view: View): PeerStatus => {
   const leaderless = isLeaderless(view)
   const isUsable = (id: ServerId): boolean => {
     const status = statusOf(state, id)
-    return status?.isLeaderless === true && status.isIntact
+    return status?.isLeaderless === true && isIntact(status)
   }
-  const isCandidate = mayLead(election.settings.ensemble, election.settings.self) && isIntact(view)
+  const availability = availabilityOf(view)
+  const isCandidate = mayLead(election.settings.ensemble, election.settings.self) && availability === "intact"
   const { peerEpoch, zxid } = historyOf(state)
   return {
     state: election.state,
     epoch: servesInRole(state) ? zab.epoch : 0,
     peerEpoch,
     zxid,
-    isIntact: isIntact(view),
+    availability,
     suspectsLeader: leaderless || missesLeader(state),
     isLeaderless: leaderless,
     hasPreVoteQuorum: leaderless && isCandidate && isQuorumWith(state, isUsable),
@@ -193,7 +195,8 @@ export const lacksIntactVoters = (state: State): boolean => {
   const staysAway = (id: ServerId): boolean => {
     const other = statusOf(state, id)
     return (
-      other?.isIntact === false &&
+      other !== undefined &&
+      !isIntact(other) &&
       (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
     )
   }

@@ -85,7 +85,15 @@ export type State = PeerView & Own
 
 export type View = ViewOf<
   Own,
-  "files" | "mayServe" | "ensembleId" | "isOwnEnsemble" | "mustAskStandalone" | "hasServed" | "isStopping" | "abstains"
+  | "files"
+  | "fills"
+  | "mayServe"
+  | "ensembleId"
+  | "isOwnEnsemble"
+  | "mustAskStandalone"
+  | "hasServed"
+  | "isStopping"
+  | "abstains"
 >
 
 export type Step = View & TimingStep<Own, Output>

@@ -2,19 +2,15 @@
  * The facts that a server reports about itself in each heartbeat. reach.ts computes them, and draws
  * the conclusions.
  */
-import type { ServerState, Vote } from "../../zookeeper/election/notification.ts"
-import type { SentStatus } from "../messages.ts"
+import type { Notification, ServerState, Vote } from "../../zookeeper/election/notification.ts"
+import { type Availability, isWithoutVote, type SentStatus } from "../messages.ts"
 
 /** The situation of a server. `zxid` and `peerEpoch` are its history while it may become leader. */
 export type PeerStatus = Pick<Vote, "zxid" | "peerEpoch"> & {
   readonly state: ServerState
   /** The established epoch in which the server has its role; otherwise 0. */
   readonly epoch: number
-  /**
-   * True if the server has forgotten nothing, is not about to end, and is not kept in an ended role
-   * by its disk.
-   */
-  readonly isIntact: boolean
+  readonly availability: Availability
   /**
    * True if the server is leaderless, or the heartbeats of its leader are late. It then asks all
    * others for their status at each beat.
@@ -35,9 +31,12 @@ export type PeerStatus = Pick<Vote, "zxid" | "peerEpoch"> & {
    * module Partitions.)
    */
   readonly isElectable: boolean
-  /** True if the server has its role from a hand-over. */
+  /** True if the server has its role without a round of votes. */
   readonly isAppointed: boolean
 }
+
+/** True if a server has forgotten nothing, is not about to end, and is not hung. */
+export const isIntact = ({ availability }: PeerStatus): boolean => availability === "intact"
 
 /**
  * A status as a heartbeat carries it. Its field names are public, and resemble those of the
@@ -48,7 +47,8 @@ export const asSent = (status: PeerStatus): SentStatus => ({
   epoch: status.epoch,
   peerEpoch: status.peerEpoch,
   zxid: status.zxid,
-  isIntact: status.isIntact,
+  availability: status.availability,
+  isIntact: isIntact(status),
   doubts: status.suspectsLeader,
   isFree: status.isLeaderless,
   isReady: status.hasPreVoteQuorum,
@@ -56,13 +56,20 @@ export const asSent = (status: PeerStatus): SentStatus => ({
   isAppointed: status.isAppointed,
 })
 
-/** The status in a heartbeat. */
-export const statusIn = (sent: SentStatus): PeerStatus => ({
+/** Earlier versions do not say why they are not intact. */
+const guessedAvailability = (sent: SentStatus, last: Notification | undefined): Availability => {
+  if (sent.isIntact) return "intact"
+  if (last !== undefined && isWithoutVote(last)) return "repairing"
+  return sent.state !== "LOOKING" && sent.isFree ? "hung" : "filling"
+}
+
+/** The status in a heartbeat. `last` is the last notification of its sender. */
+export const statusIn = (sent: SentStatus, last?: Notification): PeerStatus => ({
   state: sent.state,
   epoch: sent.epoch,
   peerEpoch: sent.peerEpoch,
   zxid: sent.zxid,
-  isIntact: sent.isIntact,
+  availability: sent.availability ?? guessedAvailability(sent, last),
   suspectsLeader: sent.doubts,
   isLeaderless: sent.isFree,
   hasPreVoteQuorum: sent.isReady,
