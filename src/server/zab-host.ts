@@ -44,6 +44,7 @@ export type ClientTraffic = Pick<
   | "isHolding"
   | "committing"
   | "applying"
+  | "orderNothing"
 >
 
 export type ZabHostOptions = {
@@ -358,7 +359,8 @@ export const openZabHost = Effect.fnUntraced(function* (
       },
       readLog: (request) => void readLog(request),
       repair: database.submit,
-      requestTransaction: () => toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
+      requestTransaction: () =>
+        state().zab.role === "LEADING" ? clients.orderNothing() : toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
     },
     stepped: () => {
       resume()

@@ -31,6 +31,7 @@ export const limits = { initLimitMs: 60_000, syncLimitMs: 60_000, idleMs: 10_000
 
 /** The tests have no clients. */
 const nobody: ClientTraffic = {
+  orderNothing: () => undefined,
   forwarded: () => undefined,
   learnerLeft: () => undefined,
   touched: () => undefined,

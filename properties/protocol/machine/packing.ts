@@ -34,6 +34,7 @@ const textOf = (server: Server, { pauses }: Stage): string => {
       end: { ...peer.end, settings: 0, pauseMs: pauses && peer.end.pauseMs > 0 },
       peers: Object.entries(peer.peers).map(([id, other]) => [id, knownOf(other, peer)]),
       synchronizedLast: 0,
+      unasked: 0,
       stalls: 0,
       knownCommit: 0,
       hasServed: 0,

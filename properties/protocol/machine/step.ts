@@ -259,7 +259,9 @@ export class Turn implements Host {
   }
 
   requestTransaction(): void {
-    this.server = { ...this.server, isRequesting: true }
+    const zab = this.server.peer?.zab
+    if (zab?.role === "LEADING") this.inputs.push({ _tag: "Propose", payload: zab.settings.self })
+    else this.server = { ...this.server, isRequesting: true }
   }
 
   deliver(txn: Txn): void {

@@ -136,13 +136,18 @@ export function* handOvers(present: () => World, seed: number): Generator<Event>
   yield* recovery(scene)
   const leader = victimOf(scene, "leader")
   const follower = anyOther(scene, leader)
-  if (random.chance(0.3)) {
+  const joins = random.chance(0.4)
+  if (joins) {
     yield* acts.restart(scene, follower)
-    yield* run(scene, { ms: 1000, until: "a promise" })
+    yield* run(scene, { ms: 1000, until: pick<Aim>(random, ["a promise", "NEWLEADER"]) })
   }
   yield* acts[pick<Act>(random, ["hung disk", "hung disk", "muteness", "heal"])](scene, follower)
   yield* load(scene, 2)
   yield* run(scene, { ms: pick(random, [1, 1, 1000]) })
+  if (joins && random.chance(0.5)) {
+    yield* acts.heal()
+    yield* run(scene, { ms: 300 })
+  }
   yield* acts[pick<Act>(random, ["hand-over", "stop"])](scene, leader)
   yield* run(scene, { ms: 100, until: "a hand-over", skipped: random.between(0, 1) })
   yield* acts[pick<Act>(random, ["stop", "stop", "hand-over", "reset", "start"])](scene, pick(random, [leader, leader, follower]))

@@ -141,8 +141,9 @@ export type Commands = {
   record(decision: Decision): void
 }
 
-/** The outputs that reach neither the disk nor the tree, and contain no vote and no packet of Zab. */
+/** The outputs that change no data, and contain no vote, promise or acknowledgement. */
 type Harmless =
+  | RequestTransaction
   | SetTimer<"calls" | "handOver">
   | {
       readonly _tag:
@@ -173,3 +174,6 @@ export type SafetyStep<Own extends Apart, Output> = Changes<Own, Output> & Comma
  * with the last connection.
  */
 export type Call = { readonly _tag: "Call"; readonly peer: ServerId }
+
+/** Asks the leader, which can be this server, for a transaction that changes nothing. */
+export type RequestTransaction = { readonly _tag: "RequestTransaction" }

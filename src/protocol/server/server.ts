@@ -37,6 +37,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     stop: "none",
     handOver: undefined,
     synchronizedLast: [],
+    unasked: [],
     abstainsMs: 0,
     stalls: noStalls,
   }

@@ -52,6 +52,15 @@ describe("a server that must stop", () => {
     expect(isReady(run(busy, stop))).toBe(false)
   })
 
+  it("asks for an empty transaction if the last write was committed while a follower was being synchronized", () => {
+    const unasked = run(leading, ...joins(3), propose, logged(at(3, 1)), ack(2, at(3, 1)), ack(3, at(3, 0))).state
+    const marking = run(unasked, stop, ack(3, at(3, 0)))
+    expect(tags(marking)).toEqual(["RequestTransaction", "SetTimer"])
+    const marked = run(marking.state, propose, logged(at(3, 2)), ack(2, at(3, 2)))
+    expect([isReady(marked), isReady(run(marked.state, ack(3, at(3, 2))))]).toEqual([false, true])
+    expect(isReady(run(marking.state, timeOver, ...halfTicks(2)))).toBe(true)
+  })
+
   it("accepts writes while it waits for the synchronization of a follower, but not beyond a limit", () => {
     const waiting = run(leading, ...joins(3), stop)
     expect(waiting.lines.at(-1)).toBe("continues to lead until server 3 can follow")

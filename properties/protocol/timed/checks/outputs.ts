@@ -1,14 +1,14 @@
 /** The duties of the state machine towards its process: answers to its requests, and outputs in their order. */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Output, Step } from "../../../../src/protocol/server/state.ts"
+import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
 import * as Is from "../situation.ts"
 import { connectMs } from "../turn.ts"
 import { ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
-import type { Properties, Property } from "./property.ts"
+import { allHold, type Properties, type Property } from "./property.ts"
 
 // Requests of the process
 
@@ -27,6 +27,16 @@ const requestsAreAnswered: Property = {
 }
 
 const stopLosesNothing: Property = {
+  whenQuiet: ({ world }, course) => {
+    const all = positionsOf(world.stage)
+    const leader = all.find((at) => serverAt(world, at).peer?.handOver?._tag === "Draining")
+    if (leader === undefined || Is.hasFaults(world) || world.stage.constants.spares !== undefined) return true
+    const isHealthy = (at: Position): boolean =>
+      Is.isIntact(world, at) && serverAt(world, at).peer?.stop === "none" && Is.learnersOf(world, leader).includes(at)
+    return allHold(course, {
+      "a leader does not wait for followers that have nothing left to do": !all.every((at) => at === leader || isHealthy(at)),
+    })
+  },
   ofOutput: {
     ReadyToStop: ({ at, step }, { after }, { failure }) => {
       if (failure?.event._tag !== "Stop" || at !== failure.leader || step.state.zab.role !== "LEADING") return true

@@ -17,7 +17,7 @@ import { acceptsWrites, lacksQuorum } from "../../zookeeper/peer/roles.ts"
 import { setTimer } from "../../zookeeper/peer/state.ts"
 import { limitsOf } from "../border.ts"
 import { drains, type State, type Step, type View } from "./state.ts"
-import { learnersToTell, participantsBehind, successorOf, synchronizesParticipant } from "./successor.ts"
+import { learnersToTell, needsMark, participantsBehind, successorOf, synchronizesParticipant } from "./successor.ts"
 import { continueTrial, giveUpTrial } from "./trial.ts"
 
 /**
@@ -92,6 +92,14 @@ const close = (step: Step): void => {
 const isSynchronizing = (state: State): boolean =>
   acceptsWrites(state) && !drains(state) && synchronizesParticipant(state.zab)
 
+const markOrClose = (step: Step): void => {
+  if (!needsMark(step.state)) return close(step)
+  if (step.state.handOver?._tag === "Marking") return
+  step.set({ handOver: { _tag: "Marking" } })
+  step.emit({ _tag: "RequestTransaction" })
+  step.emit(setTimer("handOver", stopWaitMinMs))
+}
+
 /** Begins a stop. `proceed` does the rest. */
 export const stopRequested = (step: Step): void => {
   if (step.state.stop !== "none") return
@@ -107,7 +115,7 @@ export const proceed = (step: Step): void => {
   if (step.state.handOver === undefined && step.state.stop === "none") return
   continueTrial(step)
   if (step.state.handOver !== undefined && !acceptsWrites(step.state)) step.set({ handOver: undefined })
-  if (step.state.stop === "requested" && !isSynchronizing(step.state)) close(step)
+  if (step.state.stop === "requested" && !isSynchronizing(step.state)) markOrClose(step)
   const phase = step.state.handOver
   if (phase?._tag === "Draining" && isDrained(step, phase.wanted)) handOver(step, phase.wanted)
   const { stop, rolePhase, zab } = step.state
@@ -119,8 +127,8 @@ export const proceed = (step: Step): void => {
 export const timerEnded = (step: Step): void => {
   const phase = acceptsWrites(step.state) ? step.state.handOver : undefined
   if (phase?._tag === "Trial") giveUpTrial(step, phase)
-  else if (phase?._tag === "Synchronizing") close(step)
   else if (phase?._tag === "Draining") handOver(step, phase.wanted)
+  else if (phase !== undefined) close(step)
 }
 
 /** Ends a stop when the last packets have had their time, before the peer would resign. */

@@ -2,7 +2,7 @@
 import type { ServerId } from "../../../base/ensemble.ts"
 import { acceptsWrites } from "../../zookeeper/peer/roles.ts"
 import type { SetTimer } from "../../zookeeper/peer/state.ts"
-import type { PeerView, TimingStep, ViewOf } from "../border.ts"
+import type { PeerView, RequestTransaction, TimingStep, ViewOf } from "../border.ts"
 
 /**
  * The way to the end of the process.
@@ -17,8 +17,8 @@ export type Stop = "none" | "requested" | "closing" | "ready"
 /**
  * The phases of a leader before it names its successor. The timer `handOver` limits each of them.
  *
- *   an operator's request:  Trial ──────────► Draining ──► the peer's phase HandingOver
- *   a stop:                 Synchronizing ──► Draining ──► the peer's phase HandingOver
+ *   an operator's request:  Trial ──────────────────────► Draining ──► HandingOver of the peer
+ *   a stop:                 Synchronizing ──► Marking ──► Draining ──► HandingOver of the peer
  */
 export type HandOver =
   /** The leader and its learners try to connect to the successor. */
@@ -30,6 +30,8 @@ export type HandOver =
     }
   /** The leader finishes the synchronization of a participant. */
   | { readonly _tag: "Synchronizing" }
+  /** The leader waits for any proposal, so that the followers in `unasked` acknowledge its log. */
+  | { readonly _tag: "Marking" }
   /** The leader proposes nothing more, and waits for its followers, or only for `wanted`. */
   | { readonly _tag: "Draining"; readonly wanted?: ServerId }
 
@@ -38,6 +40,11 @@ export type Own = {
   readonly handOver: HandOver | undefined
   /** The learners that this leader has synchronized after its last proposal. */
   readonly synchronizedLast: readonly ServerId[]
+  /**
+   * The learners that have got UPTODATE after the commit of its last proposal. They
+   * acknowledge nothing until the next one.
+   */
+  readonly unasked: readonly ServerId[]
 }
 
 export type Input =
@@ -63,6 +70,7 @@ export type Output =
   | { readonly _tag: "HandOverRefused"; readonly why: string }
   /** The process can end. This is the answer to `StopRequested`. */
   | { readonly _tag: "ReadyToStop" }
+  | RequestTransaction
   | SetTimer<"handOver">
 
 export type State = PeerView & Own

@@ -2,23 +2,36 @@
 import { isQuorumOf, type ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
-import { type Action as ZabAction, lastKnown, type State as ZabState } from "../../zookeeper/zab/state.ts"
-import type { State, Step, View } from "./state.ts"
+import { acceptsWrites } from "../../zookeeper/peer/roles.ts"
+import {
+  type Action as ZabAction,
+  lastKnown,
+  type LearnerProgress,
+  type State as ZabState,
+} from "../../zookeeper/zab/state.ts"
+import { drains, type State, type Step, type View } from "./state.ts"
 
-/**
- * Notes the learners that a leader has synchronized after its last proposal. Apart from NEWLEADER,
- * they have nothing to acknowledge.
- */
+/** Notes the learners that have nothing to acknowledge until the next proposal. */
 export const zabStepped = (step: Step, before: ZabState, action: ZabAction): void => {
-  const { synchronizedLast, zab: after } = step.state
-  if (action === "Propose" && synchronizedLast.length > 0) step.set({ synchronizedLast: [] })
+  const { synchronizedLast, unasked, zab: after } = step.state
+  if (action === "Propose" && synchronizedLast.length + unasked.length > 0)
+    step.set({ synchronizedLast: [], unasked: [] })
   // The synchronization of a filler begins when the intact servers have acknowledged NEWLEADER.
   if (action !== "HearAckEpoch" && action !== "WriteCurrentEpoch" && action !== "HearNewLeaderAck") return
-  const begins = (position: number): boolean =>
-    after.learners[position]?.progress === "SYNCING" && before.learners[position]?.progress !== "SYNCING"
-  const begun = after.settings.ensemble.members.flatMap(({ id }, position) => (begins(position) ? [id] : []))
-  if (begun.length > 0) step.set({ synchronizedLast: [...new Set([...synchronizedLast, ...begun])] })
+  const plus = (known: readonly ServerId[], progress: LearnerProgress): readonly ServerId[] =>
+    after.settings.ensemble.members.flatMap(({ id }, at) => {
+      const hasReached = after.learners[at]?.progress === progress && before.learners[at]?.progress !== progress
+      return hasReached || known.includes(id) ? id : []
+    })
+  step.set({
+    synchronizedLast: plus(synchronizedLast, "SYNCING"),
+    unasked: after.pending.length === 0 ? plus(unasked, "SERVING") : unasked,
+  })
 }
+
+/** True if only the ACK of a further transaction can show that a follower has the whole log. */
+export const needsMark = (state: State): boolean =>
+  acceptsWrites(state) && !drains(state) && participantsBehind(state).some((id) => state.unasked.includes(id))
 
 /** The participants that are connected to this leader, and do not have all its transactions yet. */
 export const participantsBehind = ({ zab: leader, synchronizedLast: upToDate }: State): readonly ServerId[] => {

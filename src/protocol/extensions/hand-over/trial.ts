@@ -13,7 +13,7 @@ import { isFollowing } from "../../zookeeper/zab/learner.ts"
 import { lastKnown } from "../../zookeeper/zab/state.ts"
 import { limitsOf } from "../border.ts"
 import { type HandOver, isRetiring, type Step, type View } from "./state.ts"
-import { candidatesOf, intactLearners, participantsBehind } from "./successor.ts"
+import { candidatesOf, intactLearners, needsMark, participantsBehind } from "./successor.ts"
 
 /** The time in which a server must connect and log in to a successor. */
 export const trialMs = 5000
@@ -79,6 +79,7 @@ export const handOverRequested = (step: Step, to: ServerId | undefined): void =>
   if (why !== undefined) return refuse(step, why)
   step.set({ handOver: { _tag: "Trial", successor: to ?? bestCandidate(step) ?? nobody, asked: [], passed: [] } })
   step.emit(setTimer("handOver", trialResultsMs))
+  if (needsMark(step.state)) step.emit({ _tag: "RequestTransaction" })
 }
 
 /**

@@ -4,7 +4,7 @@ import type { History } from "../../../base/history.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import type { SetTimer } from "../../zookeeper/peer/state.ts"
 import type { State as Zab } from "../../zookeeper/zab/state.ts"
-import type { PeerView, SafetyStep, ViewOf } from "../border.ts"
+import type { PeerView, RequestTransaction, SafetyStep, ViewOf } from "../border.ts"
 
 /**
  * The verdict on a member's files. `possible`: they look as at a first start or after a restore.
@@ -80,8 +80,7 @@ export type Input =
 
 export type Output =
   | { readonly _tag: "Repair"; readonly task: Task }
-  /** Asks the leader for a transaction that changes nothing. */
-  | { readonly _tag: "RequestTransaction" }
+  | RequestTransaction
   /**
    * This server is under repair, and finds no quorum of intact servers. This output is repeated;
    * the operator must be told.
