@@ -52,6 +52,8 @@ const instruments = new Set([
   "src/base/random.ts: Random",
   // Only for stored runs and inputs of earlier versions.
   "src/protocol/adapter.ts: createServer",
+  // ZooKeeper's part of the server's steps, without the extensions.
+  "src/protocol/zookeeper/peer/peer.ts: createPeer",
   "src/base/plural.ts: counted",
   "src/protocol/zookeeper/peer/state.ts: actions",
   "src/store/storage/directory.ts: directoryOf",

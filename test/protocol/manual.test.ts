@@ -9,7 +9,7 @@ import { counterLimit } from "../../properties/traces/counters.ts"
 const library = readFileSync(new URL("../../docs/protocol.md", import.meta.url), "utf8")
 const page = readFileSync(new URL("../../docs/implementations.md", import.meta.url), "utf8")
 
-it("the program in docs/protocol.md elects a leader", () => {
+it("the program in docs/protocol.md replicates a write, and survives the crash of its leader", () => {
   const [, program = "", output] = /```js\n([^`]*(?:`[^`]+`[^`]*)*)```\n\n```text\n([^`]*)```/.exec(library) ?? []
   const source = program.replace(
     '"zoocheck/protocol"',

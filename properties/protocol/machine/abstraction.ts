@@ -1,6 +1,6 @@
 /**
- * The abstraction function of complete servers: maps a state to a state of module CompositionRounds, as plain data. The ids of the servers must
- * be 1, 2, …
+ * The abstraction function of complete servers: maps a state to a state of module CompositionRounds or Peer, as plain data. The ids of the
+ * servers must be 1, 2, …
  */
 import type { PlainData } from "../../../packages/tla/src/index.ts"
 import type { Peer } from "../../../src/protocol/extensions/peers.ts"
@@ -12,7 +12,7 @@ import { asZabWorld } from "./zab-checks.ts"
 
 /** The state of the specification that corresponds to a state of the servers. */
 export const abstraction = (world: World): Readonly<Record<string, PlainData>> => {
-  const { layout, count } = world.stage
+  const { layout, count, isPlain } = world.stage
   const positions = Array.from({ length: count }, (_, at): Position => at)
   const local = (value: (server: Server) => PlainData): PlainData => positions.map((at) => value(partOf(world, layout.server(at))))
   const table = (name: "received" | "outside"): PlainData =>
@@ -38,10 +38,12 @@ export const abstraction = (world: World): Readonly<Record<string, PlainData>> =
         return note === undefined ? unheard : plainNotification(note)
       }),
     ),
-    last: peers((other) => (other?.last === undefined ? unheard : plainNotification(other.last))),
-    held: peers((other) => other?.isWaiting === true),
-    gone: peers((other) => other?.connection === "gone"),
-    joined: peers((other, { peer }) => other?.isLearner === true && peer?.zab.phase === "DISCOVERY"),
+    ...(!isPlain && {
+      last: peers((other) => (other?.last === undefined ? unheard : plainNotification(other.last))),
+      held: peers((other) => other?.isWaiting === true),
+      gone: peers((other) => other?.connection === "gone"),
+      joined: peers((other, { peer }) => other?.isLearner === true && peer?.zab.phase === "DISCOVERY"),
+    }),
     leaving: local(({ peer }) => peer?.rolePhase._tag === "AwaitingDisk"),
     serving: local(({ serving }) => (serving === undefined ? "nobody" : serving === "read-only" ? "readers" : "all")),
   }

@@ -31,6 +31,7 @@ export type Bound = Partial<Conditions> & {
   /** Only for random runs: the servers that can lose their files. */
   readonly losses?: Setting["losses"]
   readonly identities?: boolean
+  readonly isPlain?: boolean
   /** Only for such runs: true if the servers begin without files. `history` and `logs` then have no effect. */
   readonly isNew?: boolean
   /** The counter of the transaction with which each leader hands over to a successor. */
@@ -164,6 +165,7 @@ export const settingOf = (bound: Bound, isForSubject = false): Setting => {
     removesLeaders: bound.removesLeaders ?? false,
     pauses: bound.pauses ?? false,
     losses: bound.losses,
+    isPlain: bound.isPlain ?? false,
     identities: bound.identities ?? false,
     lastCounter: bound.lastCounter,
     promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? epoch),

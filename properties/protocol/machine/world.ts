@@ -10,10 +10,11 @@ import type { StoredIdentity } from "../../../src/protocol/extensions/identity/s
 import type { Origin } from "../../../src/protocol/extensions/messages.ts"
 import type { Timer } from "../../../src/protocol/server/executor.ts"
 import { type Rules as ServerRules, rules as serverRules } from "../../../src/protocol/server/rules.ts"
-import { createServer, createZab } from "../../../src/protocol/server/server.ts"
+import { createServer, createZab, initial } from "../../../src/protocol/server/server.ts"
 import type { RepairTask, Server as StateMachine, Settings as ServerSettings, State } from "../../../src/protocol/server/state.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
+import { createPeer } from "../../../src/protocol/zookeeper/peer/peer.ts"
 import { pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { ServingMode } from "../../../src/protocol/zookeeper/peer/state.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
@@ -137,6 +138,8 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
     readonly losses: "minority" | "any" | undefined
     /** True if the servers know the ids of ensembles, and fill quorums. Otherwise they are like Apache's servers and earlier versions. */
     readonly identities: boolean
+    /** True if the servers are ZooKeeper's peer, without any extension. */
+    readonly isPlain: boolean
     /** The highest counter of a zxid; undefined for the limit of real servers. */
     readonly lastCounter: number | undefined
     /** The accepted epochs at the start, by position. */
@@ -198,10 +201,26 @@ export const roleSettings = {
   asksStandalone: true,
 } as const satisfies RoleSettings
 
+/** ZooKeeper's peer. Its state also has the first values of the extensions, because the world reads them. */
+const plainPeer = (rules: ServerRules): StateMachine => {
+  const { start, step } = createPeer(rules) as unknown as StateMachine
+  return {
+    start: (settings, recovered) => {
+      const result = start(settings, recovered)
+      return { ...result, state: { ...initial(settings, recovered), ...result.state } }
+    },
+    step,
+  }
+}
+
 /** Derives the stage from the constants. */
 export const stageOf = (setting: Setting, rules: Rules): Stage => {
   const { ensemble } = setting
-  const create = setting.hasShortCuts ? (createAdapted as unknown as typeof createServer) : createServer
+  const create: typeof createServer = setting.isPlain
+    ? plainPeer
+    : setting.hasShortCuts
+      ? (createAdapted as unknown as typeof createServer)
+      : createServer
   const server = rules.around(create(rules.server, rules.aroundZab(createZab(rules.server.zab) as Machine) as ZabMachine))
   const zab = Zab.stageOf({
     ...setting,

@@ -1,6 +1,6 @@
 /**
  * A complete server as a pure state machine: ZooKeeper's peer with all extensions. Processes run
- * this one. order.ts joins the parts.
+ * this one. order.ts joins the parts. (Spec: module CompositionRounds.)
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { bootstrapOf } from "../extensions/bootstrap/bootstrap.ts"

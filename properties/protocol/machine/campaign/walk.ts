@@ -175,6 +175,8 @@ export const untimedScenarios = {
   usual: scenariosOf(ensemblesWith(special), phases),
   losses: scenariosOf(ensemblesWith(withLosses), phasesWithLosses),
   identities: scenariosOf(ensemblesWith(withIdentities), phasesWithLosses),
+  /** ZooKeeper's peer alone. */
+  plain: scenariosOf(ensemblesWith(special.map((conditions) => ({ ...conditions, isPlain: true, endsEarly: false }))), phases),
   /** The state machine with the further inputs of `zoocheck/protocol`. */
   adapted: scenariosOf(
     ensemblesWith(fc.record({ remembers: fc.constant(true), removesLeaders: fc.boolean(), handOverAt: fc.constant(undefined) })),
@@ -223,7 +225,7 @@ export const serves = ({ stage, parts }: World): boolean => servesAtRest(readerO
 
 /**
  * True if all servers that do not follow the leader have promised a later epoch, and the leader may not resign for them. They can follow the
- * next leader. (src/protocol/extensions/quick-election/quick-election.ts: needsElection.)
+ * next leader. (src/protocol/extensions/quick-election/later-epoch.ts: needsElection.)
  */
 const awaitsElection = (world: World): boolean => {
   const { layout, ensemble } = world.stage
@@ -234,7 +236,7 @@ const awaitsElection = (world: World): boolean => {
     const id = ensemble.members[at]?.id ?? 0
     if (peer?.zab === leader.zab || (peer?.zab.phase === "BROADCAST" && peer.zab.leader === leader.zab.settings.self)) return true
     const members = { configured: ensemble, former: ensemble }
-    return disk.accepted > leader.zab.epoch && !needsElection(leader.peers, leader.zab, members, id, disk.accepted)
+    return disk.accepted > leader.zab.epoch && (world.stage.isPlain || !needsElection(leader.peers, leader.zab, members, id, disk.accepted))
   })
 }
 

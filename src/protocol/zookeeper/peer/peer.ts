@@ -1,6 +1,6 @@
 /**
  * One member of an ensemble as a pure state machine: leader election, and Zab between two
- * elections. (Spec: module CompositionRounds. Apache: QuorumPeer.)
+ * elections. (Spec: module Peer. Apache: QuorumPeer.)
  *
  *                 takeRole                    establishes
  *   LOOKING ───────────────► LEADING or FOLLOWING ───────► serves clients

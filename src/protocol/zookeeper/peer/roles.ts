@@ -131,7 +131,7 @@ export const lacksQuorum = (leader: ZabState): boolean =>
 /**
  * True if too few followers of a leader are connected. During the synchronization, only the
  * second of two regular checks counts: a learner that cannot truncate its log disconnects, and then
- * returns for a snapshot. (Spec: LosesQuorum and MustLeave in module CompositionRounds.)
+ * returns for a snapshot. (Spec: LosesQuorum and MustLeave in module Peer.)
  */
 export const hasLostQuorum = ({ lackedQuorum }: RoleEnd, leader: ZabState, isRegular: boolean): boolean =>
   lacksQuorum(leader) && (leader.phase === "BROADCAST" || (isRegular && lackedQuorum))

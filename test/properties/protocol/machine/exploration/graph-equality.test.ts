@@ -1,7 +1,7 @@
 /**
  * Within a bound, complete servers with the settings and inputs of a process take the steps of module CompositionRounds: both have the same
  * initial state, the same states, and the same steps between them, with the same action names and parameters. A step of the code is an action,
- * together with the urgent steps that follow it in the specification.
+ * together with the urgent steps that follow it in the specification. The same holds for ZooKeeper's peer alone, and module Peer.
  */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
@@ -9,7 +9,7 @@ import type { ServerMutantName } from "../../../../../properties/mutants/server.
 import { abstraction } from "../../../../../properties/protocol/machine/abstraction.ts"
 import { type BoundName, boundNamed } from "../../../../../properties/protocol/machine/bounds.ts"
 import type { Event } from "../../../../../properties/protocol/machine/events.ts"
-import { beginningOf } from "../../../../../properties/protocol/machine/exploration.ts"
+import { beginningIn } from "../../../../../properties/protocol/machine/exploration.ts"
 import { Packing } from "../../../../../properties/protocol/machine/packing.ts"
 import { after, possible } from "../../../../../properties/protocol/machine/running.ts"
 import { partOf, type World } from "../../../../../properties/protocol/machine/world.ts"
@@ -62,7 +62,7 @@ const stepName = ({ _tag, server, other }: Event, action: string, isLeader: bool
 /** States by their values in the specification, and steps as `from action(parameters) to`. Steps that change nothing are omitted. */
 type Graph = { readonly first: string; readonly states: ReadonlySet<string>; readonly edges: ReadonlySet<string> }
 
-const isUrgent = ({ action }: { readonly action: string }): boolean => action === "RoundsReleasesVote" || action === "LooksAnew"
+const isUrgent = ({ action }: { readonly action: string }): boolean => action === "RoundsReleasesVote" || action.endsWith("LooksAnew")
 
 /** The graph of the specification between the states without an urgent step, and the number of all its states. */
 const specGraph = (oracle: Oracle): Graph & { readonly distinct: number } => {
@@ -80,15 +80,15 @@ const specGraph = (oracle: Oracle): Graph & { readonly distinct: number } => {
     edges: new Set(
       steps.map(
         ({ from, to, action, parameters }) =>
-          `${keys[from]} ${action.replace(/^Rounds/, "")}(${parameters.map(({ value }) => value).join(", ")}) ${keys[endOf(to)]}`,
+          `${keys[from]} ${action.replace(/^(?:Rounds|Peer)/, "")}(${parameters.map(({ value }) => value).join(", ")}) ${keys[endOf(to)]}`,
       ),
     ),
   }
 }
 
-const codeGraph = (bound: BoundName, oracle: Oracle, mutant?: ServerMutantName): Graph => {
+const codeGraph = (bound: BoundName, oracle: Oracle, isPlain: boolean, mutant?: ServerMutantName): Graph => {
   const { delays } = boundNamed(bound)
-  const first = beginningOf({ bound, mutant, properties: [] })
+  const first = beginningIn({ ...boundNamed(bound), isPlain }, mutant)
   const packing = new Packing(first.stage)
   const known = new Map<string, string>()
   const open: World[] = []
@@ -121,11 +121,12 @@ type Model = { readonly model: string; readonly expected: { readonly distinct: n
 
 /** The graphs of a bound and of its model. The model must be the one that the manifest has checked. */
 const graphsOf = async (bound: BoundName, model: string, mutant?: ServerMutantName): Promise<{ code: Graph; spec: Graph }> => {
-  const { oracle } = await loadModelNamed(model, "MCCompositionRounds")
+  const isPlain = model.startsWith("peer-")
+  const { oracle } = await loadModelNamed(model, isPlain ? "MCPeer" : "MCCompositionRounds")
   const spec = specGraph(oracle)
   const { models } = JSON.parse(readFileSync(`${specFolder}manifest.json`, "utf8")) as { readonly models: readonly Model[] }
   expect.soft(spec.distinct).toBe(models.find((one) => one.model === model)?.expected.distinct)
-  return { code: codeGraph(bound, oracle, mutant), spec }
+  return { code: codeGraph(bound, oracle, isPlain, mutant), spec }
 }
 
 /** Some states and steps of a graph that the other one lacks. */
@@ -140,12 +141,18 @@ const actionsIn = ({ edges }: Graph): ReadonlySet<string | undefined> => new Set
 // The largest graphs of the deep suite take several minutes of processor time.
 describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
   it.each<[BoundName, string, string]>([
-    ...quick<[BoundName, string, string]>(["pair-crash-delays", "servers-crash", "Stop"], ["pair-power", "servers-power", "LosePower"]),
+    ...quick<[BoundName, string, string]>(
+      ["pair-crash-delays", "peer-crash", "Broadcasts"],
+      ["pair-crash-delays", "servers-crash", "Stop"],
+      ["pair-power", "servers-power", "LosePower"],
+    ),
     ...slow<[BoundName, string, string]>(
       ["pair-rounds-delays", "servers-rounds", "LosesPeer"],
       ["pair-read-only", "servers-read-only", "ServesReaders"],
       ["two-txns", "servers-two-txns", "Broadcasts"],
       ["early-end-crash", "servers-early-end", "HoldsVote"],
+      ["observer", "peer-observer", "AnswerObserver"],
+      ["isolated", "peer-isolated", "Reunite"],
       ["observer", "servers-observer", "AnswerObserver"],
       ["isolated", "servers-isolated", "Reunite"],
       ...deep<[BoundName, string, string]>(
