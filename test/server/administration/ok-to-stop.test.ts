@@ -61,7 +61,10 @@ const ensembleWith = (given: Given, learnerId = 1) => {
   })
   const send = (packet: WirePacket): void => void learner.received({ peer: 3, send: () => undefined }, packet)
   const connection = { peer: learnerId, send }
-  const learner = learnerWith((packet) => leader.received(connection, packet))
+  const learner = learnerWith((packet) => leader.received(connection, packet), {
+    ...following,
+    heartbeats: leaderState(given, 0).heartbeats,
+  })
   return { leader, learner, counts }
 }
 

@@ -27,7 +27,9 @@ const requestsAreAnswered: Property = {
 }
 
 const stopLosesNothing: Property = {
-  whenQuiet: ({ world }, course) => {
+  whenQuiet: ({ world, calmMs }, course) => {
+    // After a new connection, the leader needs the next heartbeat of its successor.
+    if (calmMs <= 450) return true
     const all = positionsOf(world.stage)
     const leader = all.find((at) => serverAt(world, at).peer?.handOver?._tag === "Draining")
     if (leader === undefined || Is.hasFaults(world) || world.stage.constants.spares !== undefined) return true
@@ -147,6 +149,7 @@ const follows = (own: Conduct, output: Output, { before, state, input }: Step): 
     case "AwaitStandalone":
       return !own.wasEstablished && own.role === "none"
     case "RequestTransaction":
+      return state.repair?._tag === "UnderRepair" || before?.repair?._tag === "UnderRepair" || state.handOver !== undefined
     case "AwaitIntact":
       return state.repair?._tag === "UnderRepair" || before?.repair?._tag === "UnderRepair"
     case "Repair":

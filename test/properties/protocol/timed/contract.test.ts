@@ -2,12 +2,17 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
-import { allScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
+import { allScenarios, operatorScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
 import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
 import type { State } from "../../../../src/protocol/server/state.ts"
 
 /** The first violation of servers whose states are changed after each step. */
-const violationWith = async (only: string, changed: (state: State) => State): Promise<string | undefined> => {
+const violationWith = async (
+  only: string,
+  changed: (state: State) => State,
+  scenarios = allScenarios,
+  numRuns = 20,
+): Promise<string | undefined> => {
   const beginning: typeof timedWalk.beginning = (constants, tested) => {
     const { stage, parts } = timedWalk.beginning(constants, tested)
     const step: typeof stage.machine.step = (state, input) => {
@@ -16,7 +21,7 @@ const violationWith = async (only: string, changed: (state: State) => State): Pr
     }
     return { stage: { ...stage, machine: { ...stage.machine, step } }, parts }
   }
-  for (const scenario of fc.sample(allScenarios, { seed: 1, numRuns: 20, unbiased: true })) {
+  for (const scenario of fc.sample(scenarios, { seed: 1, numRuns, unbiased: true })) {
     const { violated } = await runScenario({ ...timedWalk, beginning }, { only, mutant: undefined, validate: 0 }, scenario)
     if (violated !== undefined) return violated
   }
@@ -34,4 +39,8 @@ it.each(["isFree", "isReady", "isFit"] as const)("the module refuses a server th
 it("the module refuses an abstention of a server that hears a quorum", async () => {
   const abstaining = (state: State): State => (state.zab.phase === "BROADCAST" ? { ...state, abstainsMs: state.abstainsMs + 1 } : state)
   expect(await violationWith("RoundsHaveGrounds", abstaining)).toBe("RoundsHaveGrounds")
+})
+
+it("the runs find a stopped leader that waits for a follower in vain", async () => {
+  expect(await violationWith("StopLosesNothing", (state) => ({ ...state, unasked: [] }), operatorScenarios, 1000)).toBe("StopLosesNothing")
 })
