@@ -95,6 +95,19 @@ describe("docs/troubleshooting.md", () => {
   })
 })
 
+describe("docs/extensions.md", () => {
+  it.each(["src/protocol/extensions", "src/store/service/extensions"])("links to every folder of %s", (parent) => {
+    const folders = readdirSync(join(root, parent), { withFileTypes: true }).filter((entry) => entry.isDirectory())
+    for (const { name } of folders) expect(read("docs/extensions.md")).toContain(`(../${parent}/${name})`)
+  })
+
+  it("links each message to a file that has its name", () => {
+    const rows = Array.from(read("docs/extensions.md").matchAll(/^\| \[`(\w+)`\]\(\.\.\/(.*?)\)/gm))
+    expect(rows.length).toBeGreaterThan(10)
+    expect(rows.filter(([, name = "", file = ""]) => !read(file).includes(name)).map(([row]) => row)).toEqual([])
+  })
+})
+
 describe("README.md", () => {
   it("quotes the formulas of the four promises as the specification has them, and names files that exist", () => {
     const rows = Array.from(read("README.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\).*? \| (.*?) \|/gm))
