@@ -73,7 +73,9 @@ export type RoleSettings = ProcessRoleSettings & {
 export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSettings }
 
 /**
- * The state of a server. Two phases of `handOver` also appear in other fields: `Draining` in
+ * The state of a server: the fields of `PeerState`, and those of each extension.
+ *
+ * Two phases of `handOver` also appear in other fields: `Draining` in
  * `rolePhase`, and `Trial` in `trial`. Their timer has the name `role` here.
  */
 export type MachineState = Omit<ProcessState, "rolePhase"> & {

@@ -43,6 +43,8 @@ export type PeerView = PeerState & {
   readonly end: { readonly settings: RoleSettings }
   /** The other servers, as this server knows them. */
   readonly peers: Peers
+  /** True from the command `pauseWrites` until this server leaves its role. */
+  readonly hasPausedWrites: boolean
 }
 
 /** All that one extension can learn from another one. */
@@ -120,13 +122,15 @@ export type Commands = {
   endRole(reason: string, why: string): void
   /** Begins an election round. The server must have no role. */
   newRound(): void
-  /** Ends the election without a quorum of votes. */
+  /** Ends the election without a quorum of votes. This server leads only if repair and bootstrap agree. */
   appoint(leader: ServerId): void
   /** Appoints this leader after the end of the present role. */
   nameSuccessor(successor: ServerId): void
+  /** Proposes nothing more in this role. There is no way back: a later write would overtake a dropped one. */
+  pauseWrites(): void
   /** Lets a leader propose nothing more, and resign in a moment. */
   resignSoon(why: string): void
-  /** Takes back `resignSoon`. */
+  /** Takes back the resignation of `resignSoon`. */
   stay(): void
   /** Sends the present vote to a server that the election itself does not answer. */
   greet(to: ServerId): void

@@ -1,5 +1,5 @@
 /**
- * Everything that the extensions add to ZooKeeper's messages between servers. docs/extensions.md
+ * The values that these extensions add to ZooKeeper's messages between servers. docs/extensions.md
  * has the encodings, and the reaction of Apache's servers.
  */
 import type { ServerId } from "../../base/ensemble.ts"
@@ -10,8 +10,8 @@ import type { Notification, ServerState, Vote } from "../zookeeper/election/noti
 
 /**
  * The version with which a server announces two things: it reads heartbeats, and as a leader it
- * records the moves of sessions. It is far from Apache's,
- * whose servers accept any version from 2 on.
+ * records the moves of sessions. It is far from Apache's, whose servers accept any version from 2
+ * on.
  */
 export const heartbeatVersion = 0x7a63_0001
 

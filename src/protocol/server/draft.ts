@@ -44,16 +44,19 @@ export class Draft extends View implements PeerDraft, Commands {
     Steps.startRound(this)
   }
   appoint(leader: ServerId): void {
-    Steps.elect(this, { _tag: "Appointed", leader })
+    if (this.#mayAppoint(leader)) Steps.elect(this, { _tag: "Appointed", leader })
   }
   nameSuccessor(successor: ServerId): void {
-    Steps.nameSuccessor(this, successor)
+    if (this.#mayAppoint(successor)) Steps.nameSuccessor(this, successor)
+  }
+  pauseWrites(): void {
+    if (!this.state.hasPausedWrites) this.set({ hasPausedWrites: true })
   }
   resignSoon(why: string): void {
     Steps.awaitLastPackets(this, why)
   }
   stay(): void {
-    if (this.state.rolePhase._tag === "HandingOver") this.set({ rolePhase: active })
+    if (this.state.rolePhase._tag === "HandingOver") this.set({ rolePhase: active, hasPausedWrites: true })
   }
   greet(to: ServerId): void {
     const output = { _tag: "Send", to, notification: standing(this.state.election) } as const
@@ -77,6 +80,11 @@ export class Draft extends View implements PeerDraft, Commands {
   record(action: Action | Decision, outputs: ElectionMove["outputs"] = [], received?: ReceivedVote): void {
     this.moves ??= []
     this.moves.push({ action, state: this.state, received, outputs })
+  }
+
+  /** Repair and bootstrap guard data at the end of an election, so no command may lead past them. */
+  #mayAppoint(leader: ServerId): boolean {
+    return leader !== this.state.zab.settings.self || (this.files() === "intact" && !this.mustAskStandalone())
   }
 
   /** Notes something about another server, unless it is a stranger. */

@@ -7,7 +7,7 @@ import { assert } from "../../base/assert.ts"
 import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
 import * as HandOver from "../extensions/hand-over/hand-over.ts"
-import { handsOver, pausesWrites } from "../extensions/hand-over/state.ts"
+import { handsOver } from "../extensions/hand-over/state.ts"
 import * as Successor from "../extensions/hand-over/successor.ts"
 import * as Trial from "../extensions/hand-over/trial.ts"
 import * as Candidates from "../extensions/heartbeats/candidates.ts"
@@ -55,7 +55,7 @@ export const take = (step: Draft, input: Input): void => {
     case "Received":
       return received(step, input.from, input.packet)
     case "Propose":
-      return pausesWrites(state) ? undefined : Peer.take(step, input)
+      return state.hasPausedWrites ? undefined : Peer.take(step, input)
     case "CurrentEpochWritten":
       Peer.take(step, input)
       return RepairLearner.returnAsFiller(step)
@@ -263,7 +263,7 @@ const standaloneFound = (step: Draft, { zxids }: Bootstrap.Input): void => {
   // repeats the checks.
   if (!step.state.founding.isDue && !lacksVotes) return
   if (Bootstrap.awaitsStandalone(step, zxids)) return
-  return lacksVotes ? step.appoint(step.state.election.settings.self) : elect(step, { _tag: "TimerEnded" })
+  elect(step, lacksVotes ? { _tag: "Appointed", leader: step.state.election.settings.self } : { _tag: "TimerEnded" })
 }
 
 // The middle of a step
@@ -313,7 +313,7 @@ export const hooks: Hooks<Draft> = {
   },
   established: Bootstrap.established,
   roleLeft: (step, before) => {
-    step.set({ peers: withoutLearners(step.state.peers) })
+    step.set({ peers: withoutLearners(step.state.peers), hasPausedWrites: false })
     if (step.beats())
       for (const id of earlyVoters(step.state.peers, step.state.election)) step.note(id, { isWaiting: true })
     Repair.roleLeft(step, before)

@@ -4,7 +4,6 @@
  */
 import type { Zxid } from "../../base/zxid.ts"
 import { bootstrapOf } from "../extensions/bootstrap/bootstrap.ts"
-import { pausesWrites } from "../extensions/hand-over/state.ts"
 import { identityAtStart } from "../extensions/identity/state.ts"
 import { atStart, repairRules } from "../extensions/repair/state.ts"
 import { noStalls } from "../extensions/stalls/stalls.ts"
@@ -26,6 +25,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     ...peer,
     end: { ...peer.end, settings: settings.role },
     peers: {},
+    hasPausedWrites: false,
     repair: undefined,
     knownCommit: undefined,
     identity: recovered.identity && identityAtStart(recovered.identity, recovered.loss === undefined),
@@ -84,7 +84,7 @@ export const server: Server = createServer(protocol)
  * left. The leader then resigns.
  */
 export const proposalOf = (state: State, make: (zxid: Zxid) => unknown): Input | undefined => {
-  if (!acceptsWrites(state) || pausesWrites(state)) return undefined
+  if (!acceptsWrites(state) || state.hasPausedWrites) return undefined
   const zxid = nextZxid(protocol.zab, state.zab)
   return { _tag: "Propose", payload: zxid === undefined ? undefined : make(zxid) }
 }

@@ -121,6 +121,7 @@ export const proceed = (step: Step): void => {
   const { stop, rolePhase, zab } = step.state
   const isOver = rolePhase._tag === "HandingOver" ? lacksQuorum(zab) : !drains(step.state)
   if (stop === "closing" && isOver) readyToStop(step)
+  if (drains(step.state) || step.state.stop === "ready") step.pauseWrites()
 }
 
 /** Ends the present phase at its limit. */

@@ -85,6 +85,3 @@ export const handsOver = (state: State): boolean => drains(state) || state.roleP
 
 /** True if a server stops or hands over. */
 export const isRetiring = (state: State): boolean => state.stop !== "none" || handsOver(state)
-
-/** True if a leader must not propose transactions any more. */
-export const pausesWrites = (state: State): boolean => drains(state) || state.stop === "ready"

@@ -158,5 +158,5 @@ export const appointedLeader = (view: View, own: PeerStatus): ServerId | undefin
   const established = voterWith(state, (other) => leads(other) && other.epoch > 0)
   if (established !== undefined) return joinsEstablished(view, own, established) ? established : undefined
   const other = leadingChoice(state, own) ?? missedSuccessor(state, own)
-  return other ?? (appointsItself(view, own) && !view.mustAskStandalone() ? election.settings.self : undefined)
+  return other ?? (appointsItself(view, own) ? election.settings.self : undefined)
 }

@@ -1,0 +1,35 @@
+/** An extension that concerns only time cannot get past those that guard data. */
+import { expect, expectTypeOf, it } from "vitest"
+import type { Step as HandOver } from "../../../src/protocol/extensions/hand-over/state.ts"
+import type { Step as Heartbeats } from "../../../src/protocol/extensions/heartbeats/state.ts"
+import type { Step as QuickElection } from "../../../src/protocol/extensions/quick-election/quick-election.ts"
+import { possiblyNew } from "../../../src/protocol/extensions/repair/shortage.ts"
+import { rules } from "../../../src/protocol/server/rules.ts"
+import { createZab, machineOf, proposalOf } from "../../../src/protocol/server/server.ts"
+import type { State } from "../../../src/protocol/server/state.ts"
+import { leading, looking } from "./leading.ts"
+
+type Step = HandOver & Heartbeats & QuickElection
+
+const { step: take } = machineOf(rules, createZab(rules.zab), (step, act: (step: Step) => void) => act(step))
+
+it("its step has neither the peer's steps nor the fields of others", () => {
+  expectTypeOf<Step>().not.toHaveProperty("peer")
+  expectTypeOf<Step>().not.toHaveProperty("outputs")
+  expectTypeOf<Step["state"]>().not.toHaveProperty("repair")
+  expectTypeOf<Parameters<Heartbeats["set"]>[0]>().not.toHaveProperty("zab")
+})
+
+it.each<[string, Partial<State>, string]>([
+  ["an intact server", {}, "LEADING"],
+  ["a server that may have lost its files", { repair: possiblyNew(undefined) }, "LOOKING"],
+  ["a server that has not asked for standalone members", { founding: { ...looking.founding, isActive: true } }, "LOOKING"],
+])("it appoints %s", (_, fields, role) => {
+  expect(take({ ...looking, ...fields }, (step) => step.appoint(1)).state.zab.role).toBe(role)
+})
+
+it("it cannot continue the writes that it has paused", () => {
+  const resigning = take(leading, (step) => step.resignSoon("a test")).state
+  const states = [leading, resigning, take(resigning, (step) => step.stay()).state]
+  expect(states.map((state) => proposalOf(state, () => "a write") !== undefined)).toEqual([true, false, false])
+})
