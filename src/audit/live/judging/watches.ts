@@ -165,7 +165,9 @@ export const watchProblems = (
     const { mode, path, isOfAbsent, hasOlder } = watch
     const events = known.of(mode, path)
     const next = firstIndex(events, (event) => event.zxid > zxid)
-    watches.set(`${mode} ${path}`, { ...watch, events, next, since: zxid, state: isChanged ? "spent" : "set" })
+    // A later reconnection still reports a hidden creation, however old it is.
+    const since = isOfAbsent && isChanged ? watch.since : zxid
+    watches.set(`${mode} ${path}`, { ...watch, events, next, since, state: isChanged ? "spent" : "set" })
     // The server can have accepted the older watch, for the data.
     if (hasOlder && isOfAbsent) forgotten.set(path, watch)
   }

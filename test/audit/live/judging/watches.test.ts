@@ -75,3 +75,12 @@ it.each([
   expect(judged(...deleted, created)).toEqual([])
   expect(judged(...deleted, created, created)).toEqual(["WatchesNotRepeated"])
 })
+
+it("the second reconnection reports a creation that was still hidden at the first one", () => {
+  const events = { of: eventsOf(changes.slice(0, 1)), isComplete: () => true, isThere: (_: string, zxid: number) => zxid >= 2 }
+  const before = [read("/a", 1, null, true), ...reconnected, restoredAt(3), ...reconnected, told("created", "/a"), restoredAt(5)]
+  const afterReading = (zxid: number) =>
+    watchProblems({ client: "a", entries: [...before, read("/a", 5, node("", zxid))] }, { events, isHidden: (_, at) => at < 4 })
+  expect(afterReading(2)).toEqual([])
+  expect(afterReading(1)).toMatchObject([{ guarantee: "ReadsInOrder" }])
+})
