@@ -13,11 +13,17 @@ export const drawDisk = (disk: DiskState, seed: number, id: number, isScarce = f
   disk.bytesPerMs = diskRateOf(seed, id, isScarce)
 }
 
+const isKept = (name: string): boolean => name.startsWith("replaced-")
+
 /** True if `file` in this folder cannot grow to `end` bytes. Several names of a file take its space once. */
 export const lacksSpace = ({ written }: Folder, volumeBytes: number, file: File, end: number): boolean => {
-  if (end <= file.written.size) return false
-  const all = new Set<Node>(written.values())
-  const real = new Set([...written].flatMap(([name, node]) => (name.startsWith("replaced-") ? [] : node)))
-  if (real.size === all.size) return false
-  return [...all].reduce((sum, node) => sum + (node._tag === "File" && node !== file ? node.written.size : 0), end) > volumeBytes
+  // Some runs have thousands of files and writes, but few have kept files.
+  if (end <= file.written.size || ![...written.keys()].some(isKept)) return false
+  const all = new Set<Node>()
+  for (const [name, node] of written) if (!isKept(name)) all.add(node)
+  const real = all.size
+  for (const node of written.values()) all.add(node)
+  let bytes = end
+  for (const node of all) if (node._tag === "File" && node !== file) bytes += node.written.size
+  return all.size > real && bytes > volumeBytes
 }
