@@ -10,6 +10,7 @@
  *   server lead whose history is the newest in some quorum.
  */
 import { type RepairRules, repairRules } from "../../src/protocol/extensions/repair/state.ts"
+import type { Input } from "../../src/protocol/server/state.ts"
 import { isEstablished } from "../../src/protocol/zookeeper/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../protocol/elections/world/quorum-peer.ts"
 import type { Rules } from "../protocol/machine/world.ts"
@@ -79,12 +80,36 @@ export const repairMutantNames: readonly string[] = Object.keys(repairMutants)
 /** True for a mutant that behaves correctly until a server loses its files. */
 export const isRepairMutant = (name: string | undefined): boolean => name !== undefined && repairMutantNames.includes(name)
 
+/** The mutants that misread an input. Only the runs with a clock have standalone servers and backups. */
+export const inputMutants: Readonly<
+  Record<string, { readonly description: string; readonly breaks: string; readonly read: (input: Input) => Input }>
+> = {
+  StandaloneIgnored: {
+    description: "new servers ignore the answer of a standalone member",
+    breaks: "MayTakeRole",
+    read: (input) => (input._tag === "StandaloneFound" ? { ...input, zxids: {} } : input),
+  },
+  NodesSeemRestored: {
+    description: "an empty server takes each tree with nodes for a backup, also one of its own ensemble",
+    breaks: "MayStartAnew",
+    read: (input) =>
+      input._tag === "Notified" && input.isEmpty === true && input.origin?.isEmpty === false
+        ? { ...input, origin: { ...input.origin, restored: input.origin.restored ?? input.notification.notification } }
+        : input,
+  },
+}
+
+const misreading =
+  (read: (input: Input) => Input) =>
+  (rules: Rules): Rules => ({ ...rules, around: (machine) => ({ ...machine, step: (state, input) => machine.step(state, read(input)) }) })
+
 const decorations: ReadonlyMap<string, (rules: Rules) => Rules> = new Map([
   ...serverMutantNames.map((name) => [name, serverMutantNamed(name).decorate] as const),
   ...Object.entries(repairMutants).map(
     ([name, { replaced }]) =>
       [name, (rules: Rules) => ({ ...rules, server: { ...rules.server, repair: { ...repairRules, ...replaced } } })] as const,
   ),
+  ...Object.entries(inputMutants).map(([name, { read }]) => [name, misreading(read)] as const),
   // NoFinalizeWait changes the connections, and not the state machine.
   ...mutantNames
     .filter((name) => name !== "NoFinalizeWait")

@@ -1,5 +1,6 @@
 /** The kinds of the checks that find a generated mutant of the protocol. */
 import { notNext } from "../campaign/conformance.ts"
+import { ofBeginnings } from "../protocol/timed/checks/beginnings.ts"
 import { ofDecisions } from "../protocol/timed/checks/decisions.ts"
 import { probes, propertyNames } from "../protocol/timed/judge.ts"
 import { isRule } from "../protocol/zab/checks/core.ts"
@@ -8,7 +9,7 @@ import { twins } from "../protocol/zab/checks/invariants.ts"
 type Kind = "specification" | "outcome" | "probe" | "exception"
 
 const kindOf = (found: string): Kind => {
-  if (found === notNext || found in ofDecisions || found in twins || isRule(found)) return "specification"
+  if (found === notNext || found in ofDecisions || found in ofBeginnings || found in twins || isRule(found)) return "specification"
   if (found in probes) return "probe"
   return found !== "AssertionsHold" && propertyNames.includes(found) ? "outcome" : "exception"
 }

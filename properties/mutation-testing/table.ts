@@ -1,7 +1,7 @@
 /** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
 import { counted } from "../../src/base/plural.ts"
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
-import { repairMutants } from "../mutants/machine.ts"
+import { inputMutants, repairMutants } from "../mutants/machine.ts"
 import { serverMutantNamed, serverMutantNames } from "../mutants/server.ts"
 import type { Listing } from "../report/listing.ts"
 import { count } from "../report/table.ts"
@@ -70,4 +70,10 @@ export const repairMutantTable = (): Listing => ({
   about: "The repair of lost files",
   titles: ["campaign"],
   rows: Object.entries(repairMutants).map(([name, { description }]) => [name, description, "machine: LeaderIsComplete in a stored run"]),
+})
+
+export const inputMutantTable = (): Listing => ({
+  about: "Standalone servers and backups",
+  titles: ["campaign"],
+  rows: Object.entries(inputMutants).map(([name, { description, breaks }]) => [name, description, `invariants: ${breaks}`]),
 })

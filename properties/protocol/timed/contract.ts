@@ -1,15 +1,15 @@
-/** Evaluates the rules of module PartitionsContract for a server. This file only translates its state into a view, and has no rule. */
-import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
+/** The modules that judge single decisions. For PartitionsContract, this file translates the state of a server into a view. It has no rule. */
+import type { PlainData } from "../../../packages/tla/src/index.ts"
 import { assert } from "../../../src/base/assert.ts"
-import { type Ensemble, isQuorumOf, nobody } from "../../../src/base/ensemble.ts"
+import { type Ensemble, nobody } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { isBroken, linkOf, statusOf } from "../../../src/protocol/extensions/heartbeats/links.ts"
 import type { SentStatus } from "../../../src/protocol/extensions/messages.ts"
 import type { State } from "../../../src/protocol/server/state.ts"
 import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
-import { causeIn, causeText } from "../../campaign/cause.ts"
-import { loadWith, setOf, type Template } from "../elections/checks/specification.ts"
+import { setOf } from "../elections/checks/specification.ts"
 import { once } from "../plain.ts"
+import { loadRules, type Objection, quorumsOf, votersOf } from "./formulas.ts"
 
 /** The judged formulas. `v` is the view, `own` the server's last heartbeat, `ballot` its election, and `other` a server. */
 const formulas = {
@@ -28,33 +28,23 @@ const formulas = {
 
 export type Decision = keyof typeof formulas
 
-/** The members are variables here, so that one compilation serves all ensembles. */
-const template: Template = {
-  root: {
-    file: "Stage.tla",
-    text: [
-      "---- MODULE Stage ----",
-      "VARIABLES Voter, Quorums, v, own, ballot, other",
-      "INSTANCE PartitionsContract",
-      "Stopped == FALSE",
-      ...Object.entries(formulas).map(([name, formula]) => `${name} == ${formula}`),
-      "====",
-    ].join("\n"),
-  },
-  config: "INIT Stopped\nNEXT Stopped",
-  checks: { invariants: Object.keys(formulas), properties: [] },
+const partitions = { module: "PartitionsContract", variables: ["Voter", "Quorums", "v", "own", "ballot", "other"], formulas }
+
+const bootstrap = {
+  module: "Bootstrap",
+  variables: ["Voter", "own", "other"],
+  unused: ["Old", "MaxWrites", "mode", "history", "view", "leader", "first"],
+  formulas: { TakesRole: "MayTakeRole(own, other)" },
 }
 
-const voterIds = ({ members }: Ensemble): readonly number[] => members.filter(({ role }) => role === "participant").map(({ id }) => id)
-
-const votersOf = once((ensemble: Ensemble) => setOf(voterIds(ensemble)))
+const startingAnew = {
+  module: "StartingAnew",
+  variables: ["Voter", "Quorums", "view"],
+  unused: ["files", "reports", "removed", "isReplaced"],
+  formulas: { StartsAnew: "MayStartAnew(view)" },
+}
 
 const weightlessOf = once(({ members }: Ensemble) => setOf(members.filter(({ weight }) => weight === 0).map(({ id }) => id)))
-
-const quorumsOf = once((ensemble: Ensemble) => {
-  const subsets = voterIds(ensemble).reduce<readonly number[][]>((all, id) => all.flatMap((some) => [some, [...some, id]]), [[]])
-  return setOf(subsets.filter((some) => isQuorumOf(ensemble, (id) => some.includes(id))).map(setOf))
-})
 
 /** A zxid must fit into the 32 bits of a number in TLA+. */
 const counterLimit = 2 ** 14
@@ -99,17 +89,15 @@ const ballotOf = ({ election: { vote, received, settings } }: State): PlainData 
   voters: setOf(settings.ensemble.members.filter((_, at) => received[at]?.leader === settings.self).map(({ id }) => id)),
 })
 
-/** A compiled specification keeps each value that it has seen, so it is replaced after this number of decisions. */
-const decisionsMax = 200_000
-
 export class Contract {
-  #spec: Spec
-  #decisions = 0
+  readonly #partitions: Objection<Decision>
+  readonly bootstrap: Objection<"TakesRole">
+  readonly startingAnew: Objection<"StartsAnew">
   /** Several rules judge the same state. The evaluator decodes a frozen value only once. */
   #last: { readonly state: State; readonly view: PlainData } | undefined
 
-  constructor(spec: Spec) {
-    this.#spec = spec
+  constructor(rules: readonly [Objection<Decision>, Objection<"TakesRole">, Objection<"StartsAnew">]) {
+    ;[this.#partitions, this.bootstrap, this.startingAnew] = rules
   }
 
   #value(variable: string, state: State, other: number): PlainData {
@@ -132,16 +120,11 @@ export class Contract {
 
   /** The false part of the formula, as text; undefined if the module allows the decision. The server must have heartbeats. */
   objection(decision: Decision, state: State, other: number): string | undefined {
-    if (++this.#decisions % decisionsMax === 0) this.#spec = this.#spec.withConstants({})
-    const { inspector, variables } = this.#spec
-    const fetch = (variable: number): PlainData => this.#value(variables[variable]!, state, other)
-    if (inspector.inspections.every((part) => part.check !== decision || inspector.inspect(part, fetch).holds)) return undefined
-    const values = Object.fromEntries(variables.map((name, at) => [name, fetch(at)]))
-    const cause = causeText(causeIn(this.#spec, decision, [values]))
-    return [`server ${state.zab.settings.self} violates ${formulas[decision]} of module PartitionsContract`, ...cause].join("\n")
+    return this.#partitions(decision, state.zab.settings.self, (variable) => this.#value(variable, state, other))
   }
 }
 
 let loaded: Promise<Contract> | undefined
 
-export const loadContract = (): Promise<Contract> => (loaded ??= loadWith(template, {}).then((spec) => new Contract(spec)))
+export const loadContract = (): Promise<Contract> =>
+  (loaded ??= Promise.all([loadRules(partitions), loadRules(bootstrap), loadRules(startingAnew)]).then((rules) => new Contract(rules)))

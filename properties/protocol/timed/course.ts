@@ -1,4 +1,6 @@
 /** The past of a run, as far as the properties in time need it: its disturbances, and the open requests. */
+import type { Zxid } from "../../../src/base/zxid.ts"
+import type { Input } from "../../../src/protocol/server/state.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastKnown } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { isBeyondProof } from "../machine/loss.ts"
@@ -30,6 +32,15 @@ export type Failure = { readonly event: Disturbance; readonly before: World; rea
 
 /** The outputs of a server so far, as a process sees them. */
 export type Conduct = { role: "none" | "active" | "ended"; isEstablished: boolean; serves: boolean; wasEstablished: boolean; stop: number }
+
+/** The inputs of a server since its start: the last notification of each other one, and its questions to standalone servers. */
+export type Learned = {
+  readonly notifications: Map<number, Extract<Input, { _tag: "Notified" }>>
+  /** The servers in the open question, those in the finished ones, and the answers. */
+  asking: readonly number[]
+  readonly asked: number[]
+  readonly found: Zxid[]
+}
 
 /** The servers that a disturbance concerns. A bad link counts for the end that does not lead. */
 const concerned = (event: Disturbance, leader: Position): number => {
@@ -117,6 +128,9 @@ export class Course {
   readonly probed = new Map<string, readonly string[]>()
   /** For each id, the notifications and new statuses since the last beat, and the beats in a row at which these had reached their limit. */
   readonly bursts: { statuses: number; readonly sent: number[]; readonly fullBeats: number }[] = []
+  readonly learned: Learned[] = []
+  /** The ids of the leaders for which servers have taken roles before the first epoch. */
+  readonly chosen = new Set<number>()
   #settledSinceMs: number | undefined
   #delayedSinceMs: number | undefined
 
@@ -133,10 +147,24 @@ export class Course {
     this.rests = false
   }
 
+  #learn({ taken }: Moment): void {
+    for (const { state, input } of taken) {
+      const at = state.zab.settings.self - 1
+      if (input === undefined) this.learned[at] = { notifications: new Map(), asking: [], asked: [], found: [] }
+      else if (input._tag === "Notified") this.learned[at]!.notifications.set(input.notification.from, input)
+      else if (input._tag === "StandaloneFound") {
+        const { asking, asked, found } = this.learned[at]!
+        asked.push(...asking)
+        found.push(...Object.values(input.zxids))
+      }
+    }
+  }
+
   /** Notes the cause of a step, before it is judged. */
   begin(moment: Moment): void {
     const { event, before, after } = moment
     const { nowMs } = surroundingsOf(before)
+    this.#learn(moment)
     const isLate = event._tag === "Tick" && event.isLate
     if (isLate || event._tag === "Block" || event._tag === "Pause") this.#delayedSinceMs ??= nowMs
     if (isLate || endsEpoch(moment) || event._tag === "Restart") {
@@ -176,6 +204,7 @@ export class Course {
         if (_tag === "HandOverRefused" || _tag === "RoleEnds") this.handOvers.delete(at)
         if (_tag === "Disconnect") this.lookingSinceMs[at] = nowMs
         if (_tag === "Established") this.joinedMs = nowMs
+        if (_tag === "AskStandalone") this.learned[at]!.asking = output.servers
         if (_tag === "ReadyToStop") this.stops.delete(at)
       }
     }

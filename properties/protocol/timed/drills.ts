@@ -23,7 +23,7 @@ import {
 import { type Aim } from "./aims.ts"
 import type { Event } from "./events.ts"
 import { progressMs } from "./checks/fail-over.ts"
-import { canCommunicate } from "./situation.ts"
+import { canCommunicate, membersOf } from "./situation.ts"
 import { backup, copy, foreignBackup, foreignVolume, standalone } from "./step.ts"
 import { type Position, unloggedMax, type World } from "./world.ts"
 
@@ -83,7 +83,27 @@ export function* migration(present: () => World, seed: number): Generator<Event>
   yield { _tag: "Replace", server, other }
   if (other === backup) return
   for (const at of othersThan(scene, server)) yield { _tag: "Start", server: at, other: 0 }
-  yield* run(scene, { ms: pick(scene.random, [500, 4000, 8000]) })
+  const ms = pick(scene.random, [500, 4000, 4000, 8000])
+  yield* run(scene, { ms })
+  if (ms !== 4000) return
+  // The new servers have found the standalone one by now. It restarts as a member, and fails in its first election.
+  yield { _tag: "Start", server, other: 0 }
+  yield* run(scene, { ms: 500, stepsMax: scene.random.between(0, 40) })
+  yield* acts.kill(scene, server)
+  yield* run(scene, { ms: 2500 })
+}
+
+/** One server misses the first writes of its ensemble. When it returns with its empty tree, another one has foreign files. */
+export function* emptyMeetsForeign(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* rest(scene)
+  const empty = anyOther(scene, victimOf(scene, "leader"))
+  yield* acts.kill(scene, empty)
+  yield* load(scene, 1)
+  yield* run(scene, { ms: 10 })
+  yield { _tag: "Replace", server: anyOther(scene, empty), other: pick(scene.random, [foreignVolume, copy, foreignBackup]) }
+  yield* starts(scene)
+  yield* run(scene, { ms: 1000 })
 }
 
 /** One or two servers keep their links, and another one has a fault. Those that count on the faulty one may believe that they reach a quorum. */
@@ -212,6 +232,20 @@ export function* changes(present: () => World, seed: number): Generator<Event> {
     }
     yield* run(scene, { ms: 10 })
   }
+}
+
+/** A fault begins while the servers learn of other members. */
+export function* interruptedChange(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  const leader = victimOf(scene, "leader")
+  // A leader refuses many random changes, but none that only removes one of four or more voters.
+  const removed = pick(random, everybody(scene)) + 1
+  const members = membersOf(present()).members.filter(({ id }) => id !== removed)
+  yield { _tag: "Reconfigure", server: leader, other: 0, members, moves: false }
+  yield* run(scene, { ms: 10, until: "a change of members", skipped: random.between(0, 2) })
+  yield* acts[pick<Act>(random, ["restart", "power loss", "reset"])](scene, victimOf(scene, pick(random, ["actor", "leader"])))
 }
 
 /** The faults that servers notice at once, each with the steps that it causes. */

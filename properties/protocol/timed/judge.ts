@@ -2,6 +2,7 @@
 import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../machine/campaign/walk.ts"
 import { ofServers } from "../machine/invariants.ts"
 import type { InvariantName } from "../zab/checks/invariants.ts"
+import { ofBeginnings } from "./checks/beginnings.ts"
 import { ofDecisions } from "./checks/decisions.ts"
 import { ofFailOver } from "./checks/fail-over.ts"
 import { ofHeartbeats } from "./checks/heartbeats.ts"
@@ -22,6 +23,7 @@ export const probes = { ...ofProbes, ...ofRareInputs }
 
 const timedProperties = {
   ...ofDecisions,
+  ...ofBeginnings,
   ...ofFailOver,
   ...ofOutputs,
   ...ofOperations,

@@ -246,6 +246,12 @@ const drill = (change: fc.Arbitrary<Partial<Constants>>, script: Drill) =>
     script,
   )
 
+/** New ensembles that meet a standalone server, a backup or foreign files. */
+export const beginningScenarios = fc.oneof(
+  { weight: 2, arbitrary: drill(ofSizes({ isNew: true }, 3), Drills.migration) },
+  { weight: 1, arbitrary: drill(ofSizes({ isNew: true }, 3), Drills.emptyMeetsForeign) },
+)
+
 /** Random episodes seldom need a given mechanism, and are long. These runs have small ensembles, so that each drill occurs within seconds. */
 const shortDrills = fc.oneof(
   { weight: 4, arbitrary: drill(ofSizes({}, 3, 3, 3, 5), Drills.singleFailure) },
@@ -256,7 +262,8 @@ const shortDrills = fc.oneof(
   { weight: 5, arbitrary: drill(ofSizes({ losses: "minority" }, 3), Drills.secondFailure) },
   { weight: 3, arbitrary: drill(ofSizes({ losses: "any" }, 2, 2, 4), Drills.halfLost) },
   { weight: 1, arbitrary: drill(ofSizes({ losses: "any" }, 3), Drills.shortage) },
-  { weight: 1, arbitrary: drill(ofSizes({ isNew: true }, 3), Drills.migration) },
+  { weight: 3, arbitrary: beginningScenarios },
+  { weight: 1, arbitrary: drill(ofSizes({ spares: 0 }, 4), Drills.interruptedChange) },
   { weight: 2, arbitrary: drill(ofSizes({ spares: 0, ...longEpochs }, 3, 4, 5), Drills.changes) },
 )
 
@@ -308,6 +315,7 @@ export const extremeScenarios = drill(ofSizes({}, 1, 7), Drills.secondFailure)
 /** The same for the work of operators, with epochs that the specification can have. */
 export const operatorScenarios = fc.oneof(
   drill(ofSizes({ spares: 0 }, 3, 4), Drills.changes),
+  drill(ofSizes({ spares: 0 }, 4), Drills.interruptedChange),
   drill(ofSizes({}, 3), Drills.handOvers),
   drill(ofSizes({}, 3), Drills.mixUp),
 )
