@@ -39,6 +39,8 @@ export type CampaignOptions = SearchOptions & {
   readonly validate: number
   /** True if violations are added to the corpus. */
   readonly keep: boolean
+  /** True to search beyond the time while the result is undecided. */
+  readonly awaitsDecision?: boolean
   /** True to print an HTML page. */
   readonly html: boolean
 }
@@ -273,11 +275,14 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
     return findings.length === 0 ? 0 : 1
   }
 
+  const judged = (sum: Tally, violations: number) =>
+    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, campaign.neededSeconds)
   const found = await search<Options, Tally, Finding>({
     about: campaign.nameOf(options),
     program: campaign.program,
     options,
     counters: campaign.counters,
+    isDecided: options.awaitsDecision === true ? (sum) => judged(sum, 0).exitCode !== 2 : undefined,
     progressLine: (sum, seconds) =>
       [
         `${count(seconds)} s`,
@@ -288,14 +293,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
         ...campaign.progressOf(sum, seconds),
       ].join("  "),
   })
-  const judgement = judgementOf(
-    campaign.missingIn(found.tally, options),
-    found.tally,
-    found.findings.length,
-    mutant,
-    options.subject,
-    campaign.neededSeconds,
-  )
+  const judgement = judged(found.tally, found.findings.length)
   const { tables } = campaign.summaryOf(found.tally, found.seconds, options)
   const hasZeros = Object.values(tables).some((rows) => [...rows].some(([, times]) => times === 0))
   const isComplete = judgement.exitCode === 0 && mutant === undefined && options.subject === undefined

@@ -23,6 +23,8 @@ export type Search<Options, Tally> = {
   readonly options: Options
   readonly counters: Counters<Tally>
   readonly progressLine: (tally: Tally, seconds: number) => string
+  /** If defined, the search continues after its time until this is true. */
+  readonly isDecided?: ((tally: Tally) => boolean) | undefined
 }
 
 export type SearchResult<Tally, Finding> = { readonly tally: Tally; readonly findings: readonly Finding[]; readonly seconds: number }
@@ -44,7 +46,7 @@ export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
 export const search = async <Options extends SearchOptions, Tally, Finding>(
   campaign: Search<Options, Tally>,
 ): Promise<SearchResult<Tally, Finding>> => {
-  const { about, program, options, counters, progressLine } = campaign
+  const { about, program, options, counters, progressLine, isDecided } = campaign
   const stream = options.json || options.html === true ? process.stderr : process.stdout
   if (stream === process.stdout) console.log(`${about}, seed ${options.seed}, ${options.seconds} s, ${options.threads} threads`)
   const progress = progressOn(stream, options.seconds)
@@ -55,9 +57,10 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
   const stop = new SharedArrayBuffer(4)
   const stopAll = (): void => void Atomics.store(new Int32Array(stop), 0, 1)
   process.once("SIGINT", stopAll)
+  const ofThreads = isDecided === undefined ? options : { ...options, seconds: Number.POSITIVE_INFINITY }
   const run = (index: number): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(program, { workerData: { options, index, stop } satisfies Work<Options>, resourceLimits })
+      const worker = new Worker(program, { workerData: { options: ofThreads, index, stop } satisfies Work<Options>, resourceLimits })
       worker.on("message", (message: Message<Tally, Finding>) => {
         if (message._tag === "Violated") {
           stopAll()
@@ -65,6 +68,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
           return void stream.write(`${message.property} is violated in a run of seed ${message.seed}; shortening the run\n`)
         }
         counters.add(tally, message.tally)
+        if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
         if (message.finding !== undefined) findings.push(message.finding)
         resolve()

@@ -45,7 +45,7 @@ export const invariantsCampaign = campaignCommand<Options, Tally, Finding>({
     usage: "npm run campaign -- invariants [options]",
     about: `Lets fast-check test the four promises with ensembles of complete servers: one leader for each epoch, agreement on the committed prefix of
 the log, recovery from snapshot and log, and progress. The supporting invariants and the steps of the specification judge each run, too, unless
---property names one promise.`,
+--property names one promise. Without --seconds and --minutes, the search continues after a minute until its result is decided.`,
     options,
     notes:
       "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or invalid usage.",

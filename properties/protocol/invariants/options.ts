@@ -48,5 +48,6 @@ export const optionsIn = (args: readonly string[]): Options => {
   const names = affected.filter((name) => property === undefined || name === property)
   if (names.length === 0)
     throw new UsageError(`the mutant ${mutant} changes no code that ${property} tests; use --property ${affected.join(" or ")}`)
-  return { ...campaignOptionsIn(values), mutant, replay, path, names, of: values.of }
+  const awaitsDecision = values.seconds === undefined && values.minutes === undefined
+  return { ...campaignOptionsIn(values), awaitsDecision, mutant, replay, path, names, of: values.of }
 }
