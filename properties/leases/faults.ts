@@ -14,6 +14,9 @@ export type Surroundings = Simulation & {
   readonly quorumEndpoints: ReadonlySet<Endpoint>
 }
 
+/** Enough time for a write to reach the logs of all servers. */
+const proposingMs = 60
+
 /** Lets a fault hit a server, and resolves at its end. `leader` is the newest one. */
 export const inject = async (surroundings: Surroundings, { kind, direction, ms }: Fault, server: number, leader: number): Promise<void> => {
   const { world, tree, ensemble, voters, quorumEndpoints } = surroundings
@@ -45,8 +48,15 @@ export const inject = async (surroundings: Surroundings, { kind, direction, ms }
     case "isolate":
       return disturb([server], { forward: !blocksOut, backward: !blocksIn })
     // A quorum loses its connections, and so elects at once. The leader notices nothing, nor does the server if the quorum can spare it.
-    case "depose": {
+    case "depose":
+    case "depose in commit": {
       const side = voters > 3 || server > voters ? [leader, server] : [leader]
+      // The quorum still logs some proposals. Its ACKs arrive at the end of the fault.
+      if (kind === "depose in commit") {
+        const hosts = outside(side).map(hostOf)
+        for (const one of quorumEndpoints) if (hosts.includes(one.local.address)) one.heldUntilMs = world.now() + proposingMs + ms
+        await sleep(proposingMs)
+      }
       for (const other of outside(side))
         for (const own of side) ensemble.resetLate(other, own, { lateMs: ms, resetAfterMs: 0, isStalled: true })
       return disturb(side, { forward: false, backward: false, refuses: true })

@@ -9,7 +9,18 @@ export type Operation = "set" | "read" | "sync" | "lock" | "close"
 /** A server at the time of a step: the newest leader, or the server of the client with this number. */
 export type Target = "leader" | number
 
-export const faultKinds = ["late", "slow", "isolate", "depose", "reset", "pause", "hang", "restart", "hand over"] as const
+export const faultKinds = [
+  "late",
+  "slow",
+  "isolate",
+  "depose",
+  "depose in commit",
+  "reset",
+  "pause",
+  "hang",
+  "restart",
+  "hand over",
+] as const
 
 /** faults.ts describes the kinds, and the fields that they use. */
 export type Fault = {
@@ -105,6 +116,14 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
     fc.tuple(step(brief, fc.oneof(silence, crash)), step(later, fault)),
     // One side of a partition writes, and the other side reads.
     fc.tuple(step(brief, depose), ...[0, 1, 2].flatMap(() => [step(soon, othersWrite), step(soon, readsCurrent)])),
+    // A client returns at about the end of its timeout, while the leader cannot commit its expiry.
+    fc.tuple(
+      step(brief, silence),
+      step(
+        fc.constant(timeoutMs - tickMs / 2),
+        faultOf("hang").map((one) => ({ ...one, ms: 4 * tickMs })),
+      ),
+    ),
     // A new session moves between the two sides.
     fc.tuple(step(brief, depose), step(soon, crash), step(fc.nat(tickMs), move), step(soon, move)),
   )
@@ -128,5 +147,21 @@ const scenariosWith = (timeoutMs: number): fc.Arbitrary<Scenario> =>
     })
     .map(({ size, schedule, ...rest }) => ({ ...rest, ...size, timeoutMs, steps: schedule.flat() }))
 
+/**
+ * A deposed leader commits an earlier write while a sync waits, and its successor has a later one. Any other request or fault would hide
+ * a wrong answer, so these runs have none.
+ */
+const lateCommits = fc.tuple(scenariosWith(6 * tickMs), fc.integer({ min: 350, max: 500 })).map(([drawn, ms]): Scenario => ({
+  ...drawn,
+  voters: 5,
+  clients: drawn.clients.slice(0, 2).map(({ server }) => ({ server, routine: [] })),
+  steps: [
+    { afterMs: 0, act: { _tag: "Fault", kind: "depose in commit", target: 0, direction: "both", ms } },
+    { afterMs: 0, act: { _tag: "Send", client: 0, operations: ["set"] } },
+    { afterMs: 100, act: { _tag: "Send", client: 1, operations: ["set"] } },
+    { afterMs: ms - 100, act: { _tag: "Send", client: 0, operations: ["sync", "read"] } },
+  ],
+}))
+
 /** With the longer timeout, a lease outlasts an election. */
-export const scenarios = weighted([3, scenariosWith(3 * tickMs)], [1, scenariosWith(6 * tickMs)])
+export const scenarios = weighted([9, scenariosWith(3 * tickMs)], [3, scenariosWith(6 * tickMs)], [1, lateCommits])
