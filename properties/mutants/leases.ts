@@ -14,6 +14,17 @@ store/service/extensions/leases/probing.ts
 store/service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ? afterExpiries : answer)
 +isCheck ? whenConfirmed(leases, afterExpiries) : answer()`,
+  ExpiresWithoutPoll: mutant("a leader expires a session without asking its connected servers")`
+store/service/extensions/leases/granting.ts
+-one.reportedUntilMs < expiresAtMs
++!one.isConnected`,
+  LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout")`
+store/service/expiring.ts
+-  if (mayHaveExpired) context.guard.doubt(connection)`,
+  CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed")`
+store/service/extensions/leases/granting.ts
+-whenConfirmed(leases, isCheck ?
++whenConfirmed(leases, false ?`,
   WriteNotRepeated: mutant("a hold ends without the repetition of the unanswered requests")`
 store/service/extensions/holds/holding.ts
 -    repeatRequests(holds, connection)`,
@@ -28,6 +39,14 @@ store/service/extensions/leases/confirming.ts
   CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed")`
 server/zab-host.ts
 -    if (committed !== undefined) clients.committing(committed)`,
+  EarlierCommitConfirms: mutant("the commit of a proposal confirms a leader for a sync that has arrived after it")`
+store/service/extensions/leases/confirming.ts
+-Zxid.compare(answers[0].after, zxid) < 0
++Zxid.compare(answers[0].after, zxid) <= 0`,
+  LearnerSyncUnconfirmed: mutant("a leader answers the sync of a learner at its next commit, without a confirmation")`
+store/service/learner-syncs.ts
+-isConfirmed: false
++isConfirmed: true`,
   ExpiresEarly: mutant("a leader ends sessions after a quarter of their timeout, without a poll")`
 store/service/extensions/leases/granting.ts
 -covering.length === 0

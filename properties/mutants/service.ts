@@ -250,10 +250,6 @@ store/service/requests.ts
 store/service/extensions/extended-service.ts
 -beginProbes(leases, isSameEpoch)
 +beginProbes(leases, false)`,
-  ExpiresWithoutPoll: mutant("a leader expires a session without asking its connected servers", withSessions)`
-store/service/extensions/leases/granting.ts
--one.reportedUntilMs < expiresAtMs
-+!one.isConnected`,
   ExpiresBeforeLapse: mutant("a leader expires the sessions of a silent server after half of its lease", withDisturbances)`
 store/service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
@@ -262,13 +258,6 @@ store/service/extensions/leases/granting.ts
 store/service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
 +Infinity`,
-  LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout", withSessions)`
-store/service/expiring.ts
--  if (mayHaveExpired) context.guard.doubt(connection)`,
-  CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed", withSessions)`
-store/service/extensions/leases/granting.ts
--whenConfirmed(leases, isCheck ?
-+whenConfirmed(leases, false ?`,
   ProbesAwaitCommits: mutant("each lease waits for the commits of the proposed expiries", withDisturbances)`
 store/service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ?

@@ -2,11 +2,11 @@
 import { leasesMutants } from "../mutants/leases.ts"
 import { helpOf, known, readWords, runWithHelp, say } from "../options.ts"
 import { linesOf, type Listing } from "../report/listing.ts"
-import { families, mutantTable as simulatedTable, type FamilyName, readKills } from "../server/mutants.ts"
+import { familyNames, mutantTable as simulatedTable, readKills } from "../server/mutant-families.ts"
 import { diskMutantTable, storedKills } from "../store/disk/main.ts"
 import { election } from "./election.ts"
 import { stored } from "./mutated-protocol.ts"
-import { mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
+import { inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
 import { zab } from "./zab.ts"
 
 const help = helpOf({
@@ -23,8 +23,9 @@ export const listings = (): readonly Listing[] => [
   mutantTable(zab, stored(zab)),
   serverMutantTable(),
   repairMutantTable(),
+  inputMutantTable(),
   diskMutantTable(storedKills()),
-  ...(Object.keys(families) as readonly FamilyName[]).map((family) => simulatedTable(family, readKills(family))),
+  ...familyNames.map((family) => simulatedTable(family, readKills(family))),
   {
     about: "Short runs of complete servers",
     titles: ["search"],

@@ -1,8 +1,8 @@
 /** `npm run mutants`: explores every mutant within its bound, and prints the property that it violates. */
-import { writeFileSync } from "node:fs"
+import { runMutants, type Searched } from "./runner.ts"
 import { flag, helpOf, known, readWords, runWithHelp } from "../options.ts"
 import { election } from "./election.ts"
-import { type MutantResult, type MutatedProtocol, resultsFile, stored, Undecided } from "./mutated-protocol.ts"
+import { type MutantResult, type MutatedProtocol, Undecided } from "./mutated-protocol.ts"
 import { zab } from "./zab.ts"
 
 const options = { write: flag("also stores the results, which npm run campaign -- faults prints") }
@@ -27,8 +27,8 @@ const lineOf = (result: MutantResult): string => {
 }
 
 /** True if the mutant violates its property, or, for a control, none. */
-const isExpected = (breaks: string | undefined, result: MutantResult | undefined): boolean => {
-  if (result === undefined || breaks === undefined) return result !== undefined && "survived" in result
+const isExpected = (breaks: string | undefined, result: MutantResult): boolean => {
+  if (breaks === undefined) return "survived" in result
   return "killed" in result && result.killed.properties.includes(breaks) && result.killed.rejected !== null
 }
 
@@ -36,27 +36,17 @@ const isExpected = (breaks: string | undefined, result: MutantResult | undefined
 const run = async <Name extends string>(protocol: MutatedProtocol<Name>, names: readonly string[], write: boolean): Promise<number> => {
   for (const name of names) known("mutant", name, protocol.names)
   const chosen = names.length === 0 ? protocol.names : protocol.names.filter((name) => names.includes(name))
-  const results: Partial<Record<Name, MutantResult>> = names.length === 0 ? {} : { ...stored(protocol).exploration }
-  let code = 0
-  for (const name of chosen) {
-    delete results[name]
-    const callbacks = { nowMs: () => performance.now(), pause: async () => undefined, report: () => undefined, isInterrupted: () => false }
+  const callbacks = { nowMs: () => performance.now(), pause: async () => undefined, report: () => undefined, isInterrupted: () => false }
+  const search = async (name: Name): Promise<Searched<MutantResult>> => {
     try {
       const result = await protocol.resultOf(name, callbacks)
-      results[name] = result
-      process.stdout.write(`${name} ${lineOf(result)}\n`)
+      return { result, text: `${name} ${lineOf(result)}`, isExpected: isExpected(protocol.mutantNamed(name).breaks, result) }
     } catch (error) {
       if (!(error instanceof Undecided)) throw error
-      process.stdout.write(`${name} is ${error.message}\n`)
+      return { text: `${name} is ${error.message}`, isExpected: false }
     }
-    if (!isExpected(protocol.mutantNamed(name).breaks, results[name])) code = 1
   }
-  if (write) {
-    const inOrder = protocol.names.flatMap((name) => (results[name] === undefined ? [] : [[name, results[name]]]))
-    writeFileSync(resultsFile(protocol.explorations), `${JSON.stringify(Object.fromEntries(inOrder))}\n`)
-    process.stdout.write("Stored; run npm run format.\n")
-  }
-  return code
+  return runMutants(chosen, search, write ? protocol.explorations : undefined)
 }
 
 const args = process.argv.slice(2)

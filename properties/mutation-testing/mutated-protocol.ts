@@ -1,8 +1,8 @@
 /** The mutants of a protocol with their stored results: models, explorations and campaigns. */
-import { existsSync, readFileSync } from "node:fs"
-import { fileURLToPath } from "node:url"
+import { readFileSync } from "node:fs"
 import type { MutantRecords } from "../campaign/walk/mutants.ts"
 import type { Found, SearchCallbacks } from "../explorer/search.ts"
+import { readResults, type Results } from "./runner.ts"
 
 export type Killed<Event = unknown> = {
   readonly properties: readonly string[]
@@ -68,17 +68,15 @@ export type MutatedProtocol<Name extends string, Event = unknown> = {
 /** All stored results of a protocol's mutants. */
 export type Stored<Name extends string, Event = unknown> = {
   readonly models: readonly Model[]
-  readonly exploration: Readonly<Partial<Record<Name, MutantResult<Event>>>>
+  readonly exploration: Results<MutantResult<Event>, Name>
   readonly campaign: MutantRecords<Name>
 }
 
-export const resultsFile = (name: string): string => fileURLToPath(new URL(`../mutants/${name}`, import.meta.url))
-
-const read = (file: string): unknown => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {})
+const manifest = new URL("../../spec/manifest.json", import.meta.url)
 
 /** Reads the stored results. Those of explorations and campaigns may be missing. */
 export const stored = <Name extends string, Event>({ explorations, campaigns }: MutatedProtocol<Name, Event>): Stored<Name, Event> => ({
-  models: (read(fileURLToPath(new URL("../../spec/manifest.json", import.meta.url))) as { readonly models: readonly Model[] }).models,
-  exploration: read(resultsFile(explorations)) as Stored<Name, Event>["exploration"],
-  campaign: read(resultsFile(campaigns)) as Stored<Name>["campaign"],
+  models: (JSON.parse(readFileSync(manifest, "utf8")) as { readonly models: readonly Model[] }).models,
+  exploration: readResults(explorations),
+  campaign: readResults(campaigns),
 })

@@ -1,5 +1,5 @@
 /** The commands that run every mutant, a copy of the protocol with one seeded fault, until it violates its property. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { type Results, runMutants, type Searched } from "../../mutation-testing/runner.ts"
 import { type Command, flag, integer, oneOf, runCommand } from "../../options.ts"
 import { anySafety } from "../conformance.ts"
 import { findingsOf } from "./finding.ts"
@@ -24,10 +24,7 @@ export type MutantRecord =
     })
   | { readonly survives: Effort }
 
-export type MutantRecords<Name extends string> = { readonly [name in Name]?: MutantRecord }
-
-/** Reads stored results. There are none in the first campaign. */
-export const readResults = (file: URL): unknown => (existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {})
+export type MutantRecords<Name extends string> = Results<MutantRecord, Name>
 
 export const walkMutants =
   <Name extends string, World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
@@ -52,7 +49,7 @@ export const walkMutants =
       /** The number of runs for a value of the option that limits them. */
       readonly runsIn: (limit: number, name: Name) => number
       /** The file for the results. */
-      readonly results: URL
+      readonly results: string
     },
   ) =>
   (args: readonly string[]): Promise<number> => {
@@ -81,30 +78,23 @@ export const walkMutants =
     }
     return runCommand(args, { ...command, options }, async ({ seed, only, record, ...rest }) => {
       const limit = Number((rest as Readonly<Record<string, unknown>>)[limitName])
-      const records: { [name in Name]?: MutantRecord } = record ? { ...(readResults(results) as MutantRecords<Name>) } : {}
-      let wrong = 0
-      for (const name of names) {
-        if (only !== undefined && name !== only) continue
+      const search = async (name: Name): Promise<Searched<MutantRecord>> => {
         const { finding, effort } = await play(name, seed, limit)
         const { runs, steps, seconds } = effort
         const isControl = breaksOf(name) === undefined
-        if ((finding === undefined) !== isControl) wrong += 1
         if (finding === undefined) {
-          records[name] = { survives: effort }
-          console.log(`${name.padEnd(20)} survives ${runs} runs, ${steps} steps${isControl ? " (a control)" : ""}`)
-          continue
+          const text = `${name.padEnd(20)} survives ${runs} runs, ${steps} steps${isControl ? " (a control)" : ""}`
+          return { result: { survives: effort }, text, isExpected: isControl }
         }
         const { property, found, seed: replay, path = "0", events } = finding
         const { rejected } = await walk.compare(beginningOf(finding), events)
         if (record) keep(finding)
         const action = rejected?.action ?? null
-        records[name] = { property, ...effort, found, replay, path, length: events.length, rejected: action, file: fileOf(finding) }
+        const result = { property, ...effort, found, replay, path, length: events.length, rejected: action, file: fileOf(finding) }
         const trace = `the specification ${action === null ? "allows the shortened run" : `rejects the shortened run at ${action}`}`
-        console.log(
-          `${name.padEnd(20)} ${property.padEnd(24)} after ${runs} runs, ${steps} steps, ${seconds} s; ${found} events shortened to ${events.length} steps; ${trace}`,
-        )
+        const text = `${name.padEnd(20)} ${property.padEnd(24)} after ${runs} runs, ${steps} steps, ${seconds} s; ${found} events shortened to ${events.length} steps; ${trace}`
+        return { result, text, isExpected: !isControl }
       }
-      if (record) writeFileSync(results, `${JSON.stringify(records, undefined, 2)}\n`)
-      return wrong === 0 ? 0 : 1
+      return runMutants(only === undefined ? names : [only], search, record ? results : undefined)
     })
   }

@@ -1,6 +1,6 @@
 /**
  * The faults of the condition `sessions`. Each happens alone, while clients do what the real libraries do: they number their requests from 1 on
- * each connection, add identities late, close sessions during an election, pass a session to a second handle, ping late, and die. Each of their requests
+ * each connection, add identities late, close sessions during an election, pass a session to a second handle, and die. Each of their requests
  * has only one correct answer, and they leave no node behind.
  */
 import { setTimeout as sleep } from "node:timers/promises"
@@ -13,7 +13,7 @@ import type { Handle } from "../service/clients/handle.ts"
 import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
-import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay, stallDisks } from "./scenes.ts"
+import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
@@ -211,35 +211,11 @@ const deadClients = async (scene: Scene): Promise<void> => {
   await Promise.all(checks)
 }
 
-/**
- * Clients are silent for about their timeout, and then ping, while packets or commits are slow. Each must either keep its session or get no
- * answer, which `LeasesHold` checks.
- */
-const lateClients = async (scene: Scene): Promise<void> => {
-  const { random, ensemble, leader, learners, tickMs } = scene
-  const timeoutMs = random.between(5, 10) * tickMs
-  const client = async (): Promise<void> => {
-    await sleep(random.between(0, tickMs))
-    const handle = await openWithNode(scene, pick(random, ensemble.members), timeoutMs)
-    handle?.die()
-    await sleep(timeoutMs + random.between(-tickMs, 2 * tickMs))
-    if (handle?.isOpen() === true) handle.ping()
-    await sleep(2 * tickMs)
-  }
-  const clients = Array.from({ length: 40 }, client)
-  // The servers still have their leases when the first pings arrive.
-  await sleep(timeoutMs - tickMs / 2)
-  if (random.chance(0.5)) await stallDisks(scene, ensemble.members, 4 * tickMs)
-  else for (const learner of learners) setDelay(scene, leader, learner, random.between(tickMs / 2, 1.25 * tickMs))
-  await Promise.all(clients)
-}
-
 const scenes: Scenes = {
   "slow quorum": slowQuorum,
   election,
   "second handle": secondHandle,
   "dead clients": deadClients,
-  "late clients": lateClients,
 }
 
 /** Creates the faults of one run. */

@@ -1,8 +1,8 @@
 /** `npm run campaign -- disk`: crashes the database of a server at every change of its disk, damages its files, and checks its recovery. */
-import { readFileSync, writeFileSync } from "node:fs"
 import type { CampaignResult } from "../../campaign/all.ts"
 import type { Threads } from "../../campaign/threads.ts"
 import type { SourceMutant, SourceMutants } from "../../mutants/edit.ts"
+import { readResults, runMutants, type Searched } from "../../mutation-testing/runner.ts"
 import { runtimeMutants } from "../../mutants/runtime.ts"
 import { storageMutants } from "../../mutants/storage.ts"
 import { issuesText } from "../../mutation-testing/table.ts"
@@ -141,10 +141,10 @@ possible point, its files are damaged, and its disk reports errors. Random seque
 }
 
 /** The stored results. */
-const killsFile = new URL("../../mutants/storage.json", import.meta.url)
+const killsFile = "storage.json"
 
 /** The stored results: the first case that finds each mutant. */
-export const storedKills = (): Readonly<Record<string, Kill>> => JSON.parse(readFileSync(killsFile, "utf8")) as Record<string, Kill>
+export const storedKills = (): Readonly<Record<string, Kill>> => readResults<Kill>(killsFile) as Record<string, Kill>
 
 const resultText = (test: Test, result: Tried | Damaged): string => {
   if ("points" in result) return `${titleOf(test)}: ${count(result.points)} crash points, ${count(result.images)} disk images`
@@ -200,16 +200,10 @@ const campaign = async (seconds: number, seed: number, threadCount: number, json
   return violation === undefined ? 0 : 1
 }
 
-const findMutants = async (names: readonly string[], seed: number): Promise<Readonly<Record<string, Kill>>> => {
-  const kills: Record<string, Kill> = {}
-  for (const name of names) {
-    const kill = await killOf(name, testsFor(name, seed))
-    say(`${name}: ${kill === undefined ? `survives (seed ${seed})` : diskMutantNamed(name).description}`)
-    if (kill === undefined) continue
-    for (const line of killText(kill)) say(line)
-    kills[name] = kill
-  }
-  return kills
+const findMutant = async (name: string, seed: number): Promise<Searched<Kill>> => {
+  const result = await killOf(name, testsFor(name, seed))
+  const lines = result === undefined ? [`survives (seed ${seed})`] : [diskMutantNamed(name).description, ...killText(result)]
+  return { result, text: `${name}: ${lines.join("\n")}`, isExpected: result !== undefined }
 }
 
 export const disk = (args: readonly string[]): Promise<number> =>
@@ -219,10 +213,7 @@ export const disk = (args: readonly string[]): Promise<number> =>
     const { seconds, seed, threads, mutant, record, json } = values
     if (!record && mutant === undefined) return campaign(seconds, seed ?? randomSeed(), threads, json)
     const names = mutant === undefined ? distinctMutantNames : [mutant]
-    const kills = await findMutants(names, seed ?? 1)
-    if (!record) return Object.keys(kills).length
-    const others = Object.entries(storedKills()).filter(([name]) => !names.includes(name))
-    const all = { ...Object.fromEntries(others), ...kills }
-    writeFileSync(killsFile, `${JSON.stringify(all, undefined, 2)}\n`)
-    return names.every((name) => name in kills) ? 0 : 1
+    const code = await runMutants(names, (name) => findMutant(name, seed ?? 1), record ? killsFile : undefined)
+    // Without --record, a found mutant is a violation as in any campaign.
+    return record ? code : 1 - code
   })

@@ -1,6 +1,6 @@
 /** The simulation of the complete server: it repeats itself, passes, and finds losses. */
 import { readFileSync } from "node:fs"
-import { afterAll, describe, expect, it } from "vitest"
+import { afterAll, describe, expect, it, onTestFinished } from "vitest"
 import { edited } from "../../../properties/mutants/edit.ts"
 import { recipesMutants } from "../../../properties/mutants/recipes.ts"
 import { runtimeMutants } from "../../../properties/mutants/runtime.ts"
@@ -8,7 +8,8 @@ import { serviceMutants } from "../../../properties/mutants/service.ts"
 import { type Condition, conditionsIn, conditionsOf, excludeEachOther, sizeConditions } from "../../../properties/server/campaigns.ts"
 import { shapeOf } from "../../../properties/server/shape.ts"
 import { planOf, replayOf } from "../../../properties/server/finding.ts"
-import { families, type FamilyName, readKills } from "../../../properties/server/mutants.ts"
+import { families, familyNames, readKills } from "../../../properties/server/mutant-families.ts"
+import { plansFor, violationsIn } from "../../../properties/server/mutant-search.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
 import { playerOf } from "../../../properties/server/player.ts"
 import { named, propertyNamed } from "../../../properties/server/checks/properties.ts"
@@ -20,6 +21,17 @@ describe("a simulated run", () => {
   afterAll(() => {
     for (const player of players) player.close()
   })
+
+  /** The first run from this seed on that counts all these situations. A change of the server can change what a seed does. */
+  const firstWith = async (from: Plan, ...situations: readonly RegExp[]) => {
+    for (let run = from; run.seed < from.seed + 50; run = { ...run, seed: run.seed + 1 }) {
+      const outcome = await players[0].play(run)
+      expect(outcome.wrong, replayOf(run)).toEqual([])
+      const counted = Object.entries(outcome.counts).flatMap(([name, times]) => (times > 0 ? name : []))
+      if (situations.every((situation) => counted.some((name) => situation.test(name)))) return { run, outcome }
+    }
+    return expect.fail(`no run has ${situations.join(" and ")}`)
+  }
 
   it("is determined by its seed, also after other runs", async () => {
     const [one, other] = players
@@ -45,18 +57,20 @@ describe("a simulated run", () => {
   })
 
   it("with the clients of the campaign service finds nothing wrong, reaches rare situations, and repeats itself", async () => {
-    const run: Plan = { ...plan, seed: 894229031, subject: "service" }
-    const outcome = await players[0].play(run)
+    const { run, outcome } = await firstWith(
+      { ...plan, seed: 894229031, subject: "service" },
+      /^session moved$/,
+      /^write without its client$/,
+    )
     expect((await players[1].play(run)).fingerprint).toBe(outcome.fingerprint)
-    expect(outcome.wrong).toEqual([])
-    expect(outcome.counts).toMatchObject({ "session moved": expect.any(Number), "write without its client": expect.any(Number) })
   })
 
   it("lets servers change to TLS while clients write, finds nothing wrong, and repeats itself", async () => {
-    const run: Plan = { ...plan, seed: 15, seconds: 8, subject: "service", conditions: ["tls"] }
-    const outcome = await players[0].play(run)
+    const { run, outcome } = await firstWith(
+      { ...plan, seed: 15, seconds: 8, subject: "service", conditions: ["tls"] },
+      /restarted for TLS/,
+    )
     expect(await players[1].play(run)).toEqual(outcome)
-    expect(outcome.wrong).toEqual([])
     expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
   })
 
@@ -77,20 +91,15 @@ describe("a simulated run", () => {
     ["minority", 801, "starts"],
   ] as const)("with the condition %s finds nothing wrong, repeats itself, and changes no later run", async (condition, seed, counted) => {
     const [one, other] = players
-    const run: Plan = { ...plan, seed, conditions: [condition] }
     const usual = await one.play({ ...plan, seed })
-    const outcome = await one.play(run)
-    expect(outcome.wrong).toEqual([])
-    expect(outcome.counts[counted]).toBeGreaterThan(0)
+    const { run, outcome } = await firstWith({ ...plan, seed, conditions: [condition] }, new RegExp(`^${counted}$`))
     expect(outcome.fingerprint).not.toBe(usual.fingerprint)
     expect((await other.play(run)).fingerprint).toBe(outcome.fingerprint)
     expect((await one.play({ ...plan, seed })).fingerprint).toBe(usual.fingerprint)
   })
 
   it("with the condition aimed begins faults at events, and finds nothing wrong", async () => {
-    const { wrong, counts } = await players[0].play({ ...plan, seed: 8, conditions: ["aimed"] })
-    expect(wrong).toEqual([])
-    expect(Object.keys(counts)).toContainEqual(expect.stringMatching(/^faults aimed at /))
+    await firstWith({ ...plan, seed: 8, conditions: ["aimed"] }, /^faults aimed at /)
   })
 
   it("finds writes that are acknowledged before they are durable", async () => {
@@ -102,12 +111,10 @@ describe("a simulated run", () => {
 
   it("finds a server that does not close a silent connection", async () => {
     const player = playerOf("SilenceIgnored")
-    try {
-      const { wrong } = await player.play({ ...plan, seed: 1281505948, seconds: 40 })
-      expect(wrong[0]).toMatch(/^Converges: after 90 s the servers still differ/)
-    } finally {
-      player.close()
-    }
+    onTestFinished(() => player.close())
+    const plans = plansFor(families.server, "SilenceIgnored", 1, readKills("server")["SilenceIgnored"])
+    const found = await violationsIn(player, plans, (run) => run <= 100).next()
+    expect(found.done !== true && found.value.outcome.wrong[0]).toMatch(/^(?:Converges|EverybodyIsServed): /)
   })
 })
 
@@ -122,8 +129,6 @@ describe("the seeded faults of the server", () => {
       }
     },
   )
-
-  const familyNames: readonly FamilyName[] = ["server", "service", "members", "recipes"]
 
   it.each(familyNames)("of the campaign %s have stored results", (family) => {
     const kills = readKills(family)

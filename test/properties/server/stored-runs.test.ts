@@ -1,18 +1,15 @@
-/** The simulation finds seeded faults again with their stored runs. Each fault needs a thread of its own. */
-import { expect, it } from "vitest"
-import { planOf } from "../../../properties/server/finding.ts"
-import { type FamilyName, readKills } from "../../../properties/server/mutants.ts"
-import { runSecondsOf } from "../../../properties/server/campaigns.ts"
+/** The simulation finds seeded faults again, also after changes that make their stored runs stale. Each fault needs a thread of its own. */
+import { afterAll, expect, it, onTestFinished } from "vitest"
+import { replayOf } from "../../../properties/server/finding.ts"
+import { families, familyNames, readKills } from "../../../properties/server/mutant-families.ts"
+import { plansFor, violationsIn } from "../../../properties/server/mutant-search.ts"
 import { playerOf } from "../../../properties/server/player.ts"
-import { runSeedOf } from "../../../properties/campaign/run-seed.ts"
 import { isDeep } from "../../deep.ts"
 
-/** The maximum number of further runs with a mutant. */
-const runsMax = 15
+/** More than ten times the runs that the rarest mutant has needed. Most need fewer than five. */
+const runsMax = 1500
 
-const storedOf = (family: FamilyName) => Object.entries(readKills(family)).map(([name, kill]) => ({ name, kill }))
-
-/** The mutants of these families in all suites but the deep one. A list keeps the sample, and its time, when a mutant is added. */
+/** Beside those of `members`, the mutants of all suites but the deep one. A list keeps the sample, and its time, when a mutant is added. */
 const sample: readonly string[] = [
   "EpochsUnsynced",
   "WriterKeptAfterSnapshot",
@@ -33,34 +30,32 @@ const sample: readonly string[] = [
   "SyncNotConfirmed",
   "LateLoginLosesEvents",
   "RepeatsWithLaterIdentities",
-  "ExpiresWithoutPoll",
   "TailAppliedAtOnce",
   "WatchesForgotten",
   "AbortEndsAll",
   "LostOnlyByTimer",
+  "UnfitVotesCount",
+  "ConnectIgnoresLastZxid",
+  "LocalSessionKeepsWrites",
 ]
-const stored = [...storedOf("server"), ...storedOf("service"), ...storedOf("recipes")]
+const stored = familyNames.flatMap((family) => Object.entries(readKills(family)).map(([name, kill]) => ({ family, name, kill })))
+
+const correct = playerOf(undefined)
+afterAll(() => correct.close())
 
 it("the sample has only mutants with a stored run", () => {
   expect(stored.map(({ name }) => name)).toEqual(expect.arrayContaining([...sample]))
 })
 
-it.each([...stored.filter(({ name }) => isDeep || sample.includes(name)), ...storedOf("members")])(
-  "$name is found by its stored run, or soon after",
-  async ({ name, kill }) => {
-    const run = kill && planOf(kill.replay, { seed: 0, seconds: 0, leftOut: [], skipsSyncs: false, subject: kill.campaign })
-    if (run === undefined) throw new Error(`${name} has no stored run`)
+it.each(stored.filter(({ family, name }) => isDeep || family === "members" || sample.includes(name)))(
+  "$name is found by its stored run, or by the search after it",
+  { timeout: 3_600_000 },
+  async ({ family, name, kill }) => {
     const player = playerOf(name)
-    try {
-      // Each change of the server can change what happens in a run, so the fault can need another one.
-      let isFound = (await player.play(run)).wrong.length > 0
-      for (let seed = 1; !isFound && seed <= runsMax; seed += 1) {
-        const other = { ...run, seed: runSeedOf(1, seed), seconds: runSecondsOf(run.subject ?? "server"), leftOut: [] }
-        isFound = (await player.play(other)).wrong.length > 0
-      }
-      expect(isFound).toBe(true)
-    } finally {
-      player.close()
-    }
+    onTestFinished(() => player.close())
+    const found = await violationsIn(player, plansFor(families[family], name, 1, kill), (run) => run <= runsMax).next()
+    if (found.done === true) return expect.fail(`${name} survives ${runsMax} runs`)
+    const { plan } = found.value
+    expect((await correct.play(plan)).wrong, `npm run campaign -- ${plan.subject} --replay ${replayOf(plan)}`).toEqual([])
   },
 )

@@ -1,11 +1,12 @@
 /** `npm run campaign -- mutants elections`: runs every mutant of the election until it violates its property. */
-import { type MutantRecords, readResults, walkMutants } from "../../../campaign/walk/mutants.ts"
+import { type MutantRecords, walkMutants } from "../../../campaign/walk/mutants.ts"
+import { readResults } from "../../../mutation-testing/runner.ts"
 import { type MutantName, mutantNamed, mutantNames } from "../../../mutants/registry.ts"
 import { electionWalk } from "./walk.ts"
 
-const results = new URL("../../../mutants/campaigns.json", import.meta.url)
+const results = "campaigns.json"
 
-export const readRecords = (): MutantRecords<MutantName> => readResults(results) as MutantRecords<MutantName>
+export const readRecords = (): MutantRecords<MutantName> => readResults(results)
 
 const runsInBatch = 480
 

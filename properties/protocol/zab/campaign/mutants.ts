@@ -1,12 +1,13 @@
 /** `npm run campaign -- mutants zab`: runs every mutant of Zab until it violates an invariant. */
 import { anySafety } from "../../../campaign/conformance.ts"
-import { type MutantRecords, readResults, walkMutants } from "../../../campaign/walk/mutants.ts"
+import { type MutantRecords, walkMutants } from "../../../campaign/walk/mutants.ts"
+import { readResults } from "../../../mutation-testing/runner.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../mutants/zab.ts"
 import { zabWalk } from "./walk.ts"
 
-const results = new URL("../../../mutants/zab-campaigns.json", import.meta.url)
+const results = "zab-campaigns.json"
 
-export const readZabRecords = (): MutantRecords<ZabMutantName> => readResults(results) as MutantRecords<ZabMutantName>
+export const readZabRecords = (): MutantRecords<ZabMutantName> => readResults(results)
 
 const isControl = (name: ZabMutantName): boolean => zabMutantNamed(name).breaks === undefined
 
