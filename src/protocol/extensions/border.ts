@@ -105,7 +105,7 @@ export type ViewOf<Own, Known extends keyof Facts> = Pick<Facts, Known> & { read
 
 /** The means of every extension. `state` shows each change at once. */
 export type Changes<Own, Output> = {
-  set(changed: Partial<Own>): void
+  set(changed: Partial<Own> & Apart): void
   emit(output: Output): void
 }
 
@@ -161,14 +161,17 @@ type Harmless =
         | "ReadyToStop"
     }
 
-/** Fields that replace none of the peer. */
-type Apart = object & { readonly [Field in keyof PeerView]?: never }
+/** Fields that replace none of the peer, and none of `Others`. */
+type Apart<Others extends string = never> = object & { readonly [Field in keyof PeerView | Others]?: never }
+
+/** The fields of the extensions that guard data. */
+type Guarding = "repair" | "knownCommit" | "identity" | "founding" | "confirmation" | "hasServed"
 
 /**
  * A step, for an extension that concerns only time. A bug in it can delay an election or end a
  * role, but it cannot lose a write.
  */
-export type TimingStep<Own extends Apart, Output extends Harmless> = Changes<Own, Output> & Commands
+export type TimingStep<Own extends Apart<Guarding>, Output extends Harmless> = Changes<Own, Output> & Commands
 
 /** A step, for an extension that guards data. With `peer`, it can also send packets and use the disk. */
 export type SafetyStep<Own extends Apart, Output> = Changes<Own, Output> & Commands & { readonly peer: Draft }

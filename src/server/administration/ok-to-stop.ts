@@ -51,11 +51,11 @@ export const indispensableAnswer: StopAnswer = {
 }
 export const standaloneAnswer: StopAnswer = { verdict: "no", reason: "no other server takes the clients of a standalone server" }
 
-const answerOf = ({ heartbeats }: State, { kind, server }: Finding): StopAnswer => {
+const answerOf = (state: () => State, { kind, server }: Finding): StopAnswer => {
   if (kind === "quorum") return { verdict: "yes", reason: "the other voters that are intact and up to date are a quorum" }
   if (kind === "indispensable") return indispensableAnswer
   if (kind === "changing") return { verdict: "not yet", reason: `wait for the next leader, because server ${server} ends its role` }
-  const told = kind === "not intact" ? availabilityTexts[linkOf(heartbeats, server).last?.availability ?? "intact"] : undefined
+  const told = kind === "not intact" ? availabilityTexts[linkOf(state().heartbeats, server).last?.availability ?? "intact"] : undefined
   return { verdict: "not yet", reason: `wait for server ${server}, which ${told ?? defectTexts[kind]}` }
 }
 
@@ -192,7 +192,7 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
   return {
     ask: async () => {
       const now = state()
-      if (leads(now)) return answerOf(state(), await examine(now.zab.settings.self))
+      if (leads(now)) return answerOf(state, await examine(now.zab.settings.self))
       if (servesInRole(now)) return askLeader()
       return { verdict: "not yet", reason: "this server follows no leader yet, so it cannot tell; check its status" }
     },
@@ -226,7 +226,7 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose }: StopCheck
       }
       const finding = body.valid ? decoded(packet.zxid) : undefined
       const reason = `the leader, server ${peer}, runs Apache ZooKeeper or another version of zoocheck`
-      if (open.has(sessionId)) open.set(sessionId, finding === undefined ? { verdict: "unknown", reason } : answerOf(state(), finding))
+      if (open.has(sessionId)) open.set(sessionId, finding === undefined ? { verdict: "unknown", reason } : answerOf(state, finding))
       return body.valid || open.has(sessionId)
     },
   }

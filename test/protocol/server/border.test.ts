@@ -17,7 +17,7 @@ it("its step has neither the peer's steps nor the fields of others", () => {
   expectTypeOf<Step>().not.toHaveProperty("peer")
   expectTypeOf<Step>().not.toHaveProperty("outputs")
   expectTypeOf<Step["state"]>().not.toHaveProperty("repair")
-  expectTypeOf<Parameters<Heartbeats["set"]>[0]>().not.toHaveProperty("zab")
+  expectTypeOf<Heartbeats["state"]>().not.toExtend<Parameters<Heartbeats["set"]>[0]>()
 })
 
 it.each<[string, Partial<State>, string]>([
