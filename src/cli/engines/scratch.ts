@@ -1,19 +1,22 @@
 /** The temporary folder of a run of TLC. */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
 import type { Job } from "./engine.ts"
-import { derivedFile, shellText } from "./tlc-command.ts"
+import { derivedFiles, shellText } from "./tlc-command.ts"
 
-/** The folder is private. The user of a container can read the configuration in it, if this file is mounted. */
-export const withScratch = <A>({ configText }: Job, run: (scratch: string) => Effect.Effect<A>): Effect.Effect<A> =>
+/** The folder is private. The user of a container can read the model in it, if its folder is mounted. */
+export const withScratch = <A>(job: Job, run: (scratch: string) => Effect.Effect<A>): Effect.Effect<A> =>
   Effect.acquireUseRelease(
     Effect.sync(() => mkdtempSync(join(tmpdir(), "zoocheck-tlc-"))),
     (scratch) => {
-      if (configText !== undefined) {
-        writeFileSync(join(scratch, derivedFile), configText)
-        chmodSync(join(scratch, derivedFile), 0o644)
+      if (job.configText !== undefined) {
+        const [config, module] = derivedFiles(job, scratch)
+        mkdirSync(dirname(config))
+        writeFileSync(config, job.configText)
+        copyFileSync(join(job.specDirectory, job.model.spec), module)
+        for (const path of [dirname(config), config, module]) chmodSync(path, 0o755)
       }
       return run(scratch)
     },
@@ -21,10 +24,14 @@ export const withScratch = <A>({ configText }: Job, run: (scratch: string) => Ef
   )
 
 /** The folder for printed commands, and the shell command that prepares it. */
-export const scratchInShell = ({ configText }: Job): { readonly scratch: string; readonly prepare: string } => {
+export const scratchInShell = (job: Job): { readonly scratch: string; readonly prepare: string } => {
   const scratch = join(tmpdir(), "zoocheck-tlc")
-  const make = shellText(["mkdir", "-p", scratch])
-  if (configText === undefined) return { scratch, prepare: make }
-  const print = shellText(["printf", String.raw`%s\n`, ...configText.trim().split(/\n\s*/)])
-  return { scratch, prepare: `${make} && ${print} > ${shellText([join(scratch, derivedFile)])}` }
+  if (job.configText === undefined) return { scratch, prepare: shellText(["mkdir", "-p", scratch]) }
+  const [config, module] = derivedFiles(job, scratch)
+  const steps = [
+    shellText(["mkdir", "-p", dirname(config)]),
+    `${shellText(["printf", String.raw`%s\n`, ...job.configText.trim().split(/\n\s*/)])} > ${shellText([config])}`,
+    shellText(["cp", join(job.specDirectory, job.model.spec), module]),
+  ]
+  return { scratch, prepare: steps.join(" && ") }
 }

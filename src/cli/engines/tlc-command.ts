@@ -3,8 +3,18 @@ import * as localPath from "node:path"
 import { type CommandLine } from "../child.ts"
 import { type Job, leastMemoryMiB, type Limits } from "./engine.ts"
 
-/** The file in the scratch folder that has the complete text of a derived configuration. */
-export const derivedFile = "derived.cfg"
+/**
+ * The files of a model with a derived configuration, in the scratch folder. TLC finds a configuration only in the folder of the root module,
+ * so this module is copied, too.
+ */
+export const derivedFiles = (
+  { model }: Job,
+  scratch: string,
+  path: Pick<localPath.PlatformPath, "join"> = localPath,
+): readonly [config: string, module: string] => [
+  path.join(scratch, "model", "derived.cfg"),
+  path.join(scratch, "model", localPath.basename(model.spec)),
+]
 
 /**
  * The arguments of TLC. TLC runs with a single worker, because with several workers, TLC's diameter and the length of its counterexamples
@@ -18,12 +28,15 @@ const tlcArguments = (job: Job, specDirectory: string, scratch: string, path: Pi
   "-metadir",
   path.join(scratch, "states"),
   "-config",
-  job.configText === undefined ? path.join(specDirectory, job.model.config) : path.join(scratch, derivedFile),
-  path.join(specDirectory, job.model.spec),
+  ...(job.configText === undefined
+    ? [job.model.config, job.model.spec].map((file) => path.join(specDirectory, file))
+    : derivedFiles(job, scratch, path)),
 ]
 
-const libraryOption = (job: Job, specDirectory: string, path: Pick<localPath.PlatformPath, "join" | "delimiter">): string =>
-  `-DTLA-Library=${job.library.map((folder) => path.join(specDirectory, folder)).join(path.delimiter)}`
+const libraryOption = (job: Job, specDirectory: string, path: Pick<localPath.PlatformPath, "join" | "delimiter">): string => {
+  const folders = new Set(job.configText === undefined ? job.library : [localPath.dirname(job.model.spec), ...job.library])
+  return `-DTLA-Library=${Array.from(folders, (folder) => path.join(specDirectory, folder)).join(path.delimiter)}`
+}
 
 /**
  * The command that runs TLC with a local Java. `scratch` must be an empty folder that no other run uses, because TLC unpacks its standard
@@ -76,7 +89,7 @@ export const dockerRunCommand = (job: Job, name: string, program: ContainerProgr
   "label=disable",
   "--volume",
   `${job.specDirectory}:/spec:ro`,
-  ...(job.configText === undefined ? [] : ["--volume", `${localPath.join(scratch, derivedFile)}:/tmp/${derivedFile}:ro`]),
+  ...(job.configText === undefined ? [] : ["--volume", `${localPath.join(scratch, "model")}:/tmp/model:ro`]),
   "--entrypoint",
   "java",
   dockerImage,

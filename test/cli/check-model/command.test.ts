@@ -241,14 +241,14 @@ describe("check:model in containers", () => {
     const log = join(directory, "log")
     program(
       join(directory, "docker"),
-      `for word; do case $word in *:/tmp/derived.cfg:ro) mount=\${word%%:*} ;; /tmp/derived.cfg) cat "$mount" >> ${log} ;; esac; done`,
+      `for word; do case $word in *:/tmp/model:ro) mount=\${word%%:*} ;; /tmp/model/*) cat "$mount/\${word##*/}" >> ${log} ;; esac; done`,
     )
     const env = { PATH: `${directory}:/usr/bin:/bin`, TMPDIR: directory }
     const args = ["--engine", "docker", "--model", "mutant-zab-never-refuses", "--manifest", join(specFolder, "manifest.json")]
     checkModel(args, env)
     execFileSync("sh", ["-c", checkModel([...args, "--dry-run"], env).stdout], { env })
-    const { configText } = inputOf(modelNamed("mutant-zab-never-refuses"))
-    expect(readFileSync(log, "utf8").split(/\s+/)).toEqual(configText.repeat(2).split(/\s+/))
+    const { configText, module } = inputOf(modelNamed("mutant-zab-never-refuses"))
+    expect(readFileSync(log, "utf8").split(/\s+/)).toEqual((configText + readFileSync(module, "utf8")).repeat(2).split(/\s+/))
   })
 
   it("prints the reason if the image cannot be built", () => {

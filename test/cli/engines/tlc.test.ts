@@ -141,6 +141,12 @@ describe("the command lines of TLC", () => {
     )
   })
 
+  it("has a derived configuration beside the root module, where TLC looks for it", () => {
+    const command = tlcCommand({ ...job(), configText: "SPECIFICATION Spec" }, "java", "tlc.jar", "/scratch")
+    expect(command.slice(-2)).toEqual(["/scratch/model/derived.cfg", "/scratch/model/MCElection.tla"])
+    expect(command).toContain("-DTLA-Library=/spec/models:/spec")
+  })
+
   it("run the container without network, with the specifications mounted read-only", () => {
     const text = shellText(dockerRunCommand(job(undefined, "docker", "/home/a/spec"), "name", "podman", "/scratch"))
     expect(text).toContain("--network none --security-opt label=disable --volume /home/a/spec:/spec:ro")
