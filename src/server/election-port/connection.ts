@@ -44,6 +44,8 @@ export const connectionOver = (socket: Socket, slices: TimeSlices, refused?: (wh
   const buffer = receiveBuffer()
   let phase: Phase | null = null
   let closedByUs = false
+  let isClosed = false
+  /** True when the socket is closed, and its messages are handled. */
   let hasEnded = false
   // Read now, because a closed socket has no address.
   const remote = formatAddress({ host: socket.remoteAddress ?? "unknown", port: socket.remotePort ?? 0 })
@@ -61,7 +63,8 @@ export const connectionOver = (socket: Socket, slices: TimeSlices, refused?: (wh
   }
   const reading = jobOf(() => {
     if (take()) return true
-    socket.resume()
+    if (isClosed) end()
+    else socket.resume()
     return false
   })
   socket.on("data", (bytes: Uint8Array) => {
@@ -79,10 +82,15 @@ export const connectionOver = (socket: Socket, slices: TimeSlices, refused?: (wh
   // All other errors are handled by the `close` event, which follows each of them.
   socket.on("error", (error) => ("library" in error ? refused?.(handshakeFailure(error)) : undefined))
   const reportEnd = (): void => phase?.closed(buffer.pending().length, !closedByUs)
-  socket.once("close", () => {
+  const end = (): void => {
     hasEnded = true
     slices.cancel(reading)
     reportEnd()
+  }
+  socket.once("close", () => {
+    isClosed = true
+    // A server with a lower id closes directly after its handshake, which may still wait for a time slice.
+    if (closedByUs || !reading.isWaiting) end()
   })
   // The TLS handshake or the login may have paused the socket.
   socket.resume()
