@@ -2,22 +2,12 @@
  * A map whose keys are paths, and which finds the keys above a path in linear time. Looking up each ancestor would hash
  * each of them from its beginning, which takes quadratic time for a deep path.
  */
+import { emptyHash, extendedHash, hashOf, TextMap } from "./text-map.ts"
 
 const slash = 0x2f
 
-/** One step of FNV-1a. The result has 30 bits, so that it is a small integer for V8. */
-const extended = (hash: number, unit: number): number => Math.imul(hash ^ unit, 0x0100_0193) & 0x3fff_ffff
-
-const emptyHash = 0x011c_9dc5
-
-const hashOf = (path: string): number => {
-  let hash = emptyHash
-  for (let at = 0; at < path.length; at += 1) hash = extended(hash, path.charCodeAt(at))
-  return hash
-}
-
 /** A map from paths to values. */
-export class PathMap<V> extends Map<string, V> {
+export class PathMap<V> extends TextMap<V> {
   /** The number of keys with each hash. */
   readonly #hashes = new Map<number, number>()
 
@@ -53,7 +43,7 @@ export class PathMap<V> extends Map<string, V> {
     if (this.size === 0) return found
     let hash = emptyHash
     for (let end = 1; end <= Math.min(path.length, this.#lengthMax); end += 1) {
-      hash = extended(hash, path.charCodeAt(end - 1))
+      hash = extendedHash(hash, path.charCodeAt(end - 1))
       if ((end < path.length && path.charCodeAt(end) !== slash) || !this.#hashes.has(hash)) continue
       const key = path.slice(0, end)
       if (this.has(key)) found.push(key)

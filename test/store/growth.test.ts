@@ -2,6 +2,7 @@
 import fc from "fast-check"
 import { expect, it, vi } from "vitest"
 import { PathMap } from "../../src/base/path-map.ts"
+import { hashOf, TextMap } from "../../src/base/text-map.ts"
 import { watchesOf as clientWatches } from "../../src/client/protocol/watches.ts"
 import { eventType } from "../../src/store/request/reply.ts"
 import { watchesOf } from "../../src/store/service/watch/watches.ts"
@@ -99,6 +100,33 @@ it("a map of paths finds exactly the keys at and above a path", () => {
       for (const [isSet, key] of changes) void (isSet ? map.set(key, true) : map.delete(key))
       const above = [...map.keys()].filter((key) => `${asked}/`.startsWith(`${key}/`))
       expect(map.keysAtOrAbove(asked)).toEqual(above.toSorted().reverse())
+    }),
+  )
+})
+
+const long = "/".padEnd(16_384, "x")
+
+it("no map gets a watch's path as its key if V8 hashes only the length", () => {
+  const [watches, watcher, notify] = [watchesOf(), {}, vi.fn<() => void>()]
+  const work = workOf(() => {
+    watches.add(watcher, long, "recursive")
+    watches.dataChanged(long, notify)
+    watches.forget(watcher)
+  })
+  expect(notify).toHaveBeenCalledOnce()
+  expect(work).toBeLessThan(long.length)
+})
+
+it("a map of long texts behaves like a plain one, also if hashes collide", () => {
+  const colliding = [`costarring${long}`, `liquid${long}`] as const
+  expect(hashOf(colliding[0])).toBe(hashOf(colliding[1]))
+  const keys = ["", "/a", long, ...colliding]
+  const viewOf = (map: Map<string, number>) => [[...map], [...map.keys()], keys.map((key) => [map.has(key), map.get(key)])]
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.constantFrom(...keys), fc.nat(2))), (changes) => {
+      const maps = [new TextMap<number>(), new Map<string, number>()] as const
+      for (const map of maps) for (const [key, value] of changes) void (value === 0 ? map.delete(key) : map.set(key, value))
+      expect(viewOf(maps[0])).toEqual(viewOf(maps[1]))
     }),
   )
 })

@@ -1,5 +1,6 @@
 /** A table of watches, by path and by watcher. (Apache: WatchManager, WatcherModeManager.) */
 import { PathMap } from "../../../base/path-map.ts"
+import { TextMap } from "../../../base/text-map.ts"
 
 /**
  * `once` ends with the first event. `persistent` receives all events of its path. `recursive`
@@ -54,7 +55,7 @@ const bytesOf = (path: string): number => watchBytes + (wide.test(path) ? 2 : 1)
 
 /** An empty table. */
 export const emptyTable = <W>(): Table<W> => ({
-  byPath: new Map(),
+  byPath: new TextMap(),
   byWatcher: new Map(),
   count: 0,
   recursive: new PathMap(),
@@ -77,7 +78,7 @@ const countRecursive = <W>(table: Table<W>, path: string, change: number): void 
 export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number): void => {
   const { byPath, byWatcher } = table
   let watches = byWatcher.get(watcher)
-  if (watches === undefined) byWatcher.set(watcher, (watches = new Map()))
+  if (watches === undefined) byWatcher.set(watcher, (watches = new TextMap()))
   const present = watches.get(path)
   if ((modes & ~(present?.modes ?? 0) & mode.recursive) !== 0) countRecursive(table, path, 1)
   if (present !== undefined) {
