@@ -15,7 +15,7 @@ export const realms = {
 } as const satisfies Readonly<Record<string, Realm>>
 
 /** Java's limit for the length of a response. */
-const responseBytesMax = 4096
+export const responseBytesMax = 4096
 
 /** Encodes each character as one byte. Text from the client was decoded in the same way, so that its bytes are hashed unchanged. */
 const bytesOf = (text: string): Buffer => Buffer.from(text, "latin1")

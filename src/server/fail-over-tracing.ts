@@ -231,6 +231,7 @@ const tracedClient = (recorder: Recorder, service: ExtendedService, transport: C
         received(Jute.readerOf(bytes, from, to))
         client.frame(bytes, from, to)
       }),
+    growthOf: client.growthOf,
     admits: client.admits,
     heard: () =>
       during("client", () => {

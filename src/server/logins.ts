@@ -9,7 +9,8 @@ import type * as Kerberos from "../platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../platform/kerberos/load.ts"
 import type { PeerLogins } from "./peer-security/peer-security.ts"
 import { type Log, warnOnce } from "./log/log.ts"
-import { Network, Randomness } from "./system/services.ts"
+import { budgetOf } from "./system/budget.ts"
+import { Machine, Network, Randomness } from "./system/services.ts"
 
 /** A keytab or the library for Kerberos cannot be used. The message is one line. */
 export class KerberosError extends Data.TaggedError("KerberosError")<{ readonly message: string }> {}
@@ -35,13 +36,16 @@ export const openAuthentication = Effect.fnUntraced(function* (
   { service: { authentication }, dataDir }: ServerSettings,
   keyNode: () => Uint8Array | null,
   log: Log,
-): Effect.fn.Return<Authentication, KerberosError, Network | Randomness> {
+): Effect.fn.Return<Authentication, KerberosError, Machine | Network | Randomness> {
+  const { cacheBytesMax } = budgetOf(yield* Machine)
   const network = yield* Network
   const randomness = yield* Randomness
   const { kerberos: settings, saslUsers } = authentication
   const hasPasswords = (saslUsers?.size ?? 0) > 0
   const kerberos =
-    settings === null ? undefined : yield* openKerberos((code) => code.openForClients(settings, dataDir, network), hasPasswords, log)
+    settings === null
+      ? undefined
+      : yield* openKerberos((code) => code.openForClients(settings, dataDir, network, cacheBytesMax), hasPasswords, log)
   return authenticationOf(authentication, { kerberos, randomness, warn: warnOnce(log) }, keyNode)
 })
 

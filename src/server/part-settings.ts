@@ -93,6 +93,7 @@ export const quorumPortSettings = (
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
     queueBytesMax: () => budget.queueBytesMax(treeBytesOf(tree())),
+    allQueuesBytesMax: () => budget.allQueuesBytesMax(treeBytesOf(tree())),
     treeBytes: () => contentBytesOf(tree()),
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }

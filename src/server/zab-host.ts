@@ -20,6 +20,7 @@ import type { ForwardedRequest } from "../store/wire/quorum-packet-data.ts"
 import { isFollowing } from "../protocol/zookeeper/zab/learner.ts"
 import type { Packet, Txn } from "../protocol/zookeeper/zab/packet.ts"
 import { above, lastZxidOf, upTo } from "../protocol/zookeeper/zab/state.ts"
+import { bytesIn } from "../protocol/zookeeper/zab/txn-list.ts"
 import { deliveriesOf } from "./deliveries.ts"
 import type { Database, DatabaseOptions } from "./disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "./quorum-port/connections.ts"
@@ -100,6 +101,9 @@ const emptyWrite = (self: ServerId): ForwardedRequest => ({
 const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
   Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
 
+/** The send queues copy only small packets, so each grows by at most a megabyte between two reviews. */
+const commitsPerReview = 64
+
 /** The transaction that a packet commits. */
 const committedBy = (packet: Packet): Zxid.Zxid | undefined => {
   if (packet._tag === "COMMIT" || packet._tag === "COMMITANDACTIVATE") return packet.zxid
@@ -159,6 +163,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       const applied = database.deliver(txn, isCommitted)
       incoming.applied(bytes.length)
       options.delivered(txn, applied, isCommitted)
+      if (txn.zxid.counter % commitsPerReview === 0) connections.limitQueues(bytesIn(state().zab.pending))
       if (isCommitted && collecting.size > 0) for (const recent of collecting) recent.push(txn)
     },
   })

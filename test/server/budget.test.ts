@@ -12,7 +12,7 @@ it.each([256, 384, 512, 1024, 4096, 16_384, 65_536])("the limits for %i MiB fit 
   const { outstandingBytesMax, waitingLogLengthMax, store } = sizesWithin(budget, usualServerSizes)
   const caches = waitingLogLengthMax + store.tree.parsedAclBytesMax + store.service.allWithheldBytesPaused
   for (const tree of [0, budget.tree.nodeBytesMax / 2, budget.tree.nodeBytesMax + budget.tree.heapBytesMax]) {
-    const queues = budget.windowBytesMax + outstandingBytesMax + budget.queueBytesMax(tree) + caches
+    const queues = budget.windowBytesMax + outstandingBytesMax + budget.allQueuesBytesMax(tree) + caches
     const connections = budget.connectionsMax(tree) * connectionBytes + budget.identitiesBytesMax(tree)
     const clients = connections + budget.watchBytesMax(tree) + 3 * budget.bufferBytesMax(tree)
     expect(tree + queues + clients).toBeLessThanOrEqual(budget.countedBytesMax)
@@ -47,6 +47,13 @@ it.each([16, 24, 32, 64, 256])("with %i GiB and a full tree, no limit is lower t
     watches: [budget.watchBytesMax(full), (512 * (208 + 5)) / (160 + 5)],
   } as const
   expect(Object.entries(limits).filter(([, [bytes, earlierMib]]) => bytes < earlierMib * mebibyte)).toEqual([])
+})
+
+it("connections, identities and further send queues get the memory that a large machine has left", () => {
+  const budget = budgetFor(16 * gibibyte, 4144 * mebibyte)
+  expect(budget.connectionsMax(gibibyte)).toBeGreaterThan(500_000)
+  expect(budget.identitiesBytesMax(gibibyte)).toBe(970 * mebibyte)
+  expect(budget.allQueuesBytesMax(gibibyte)).toBeGreaterThan(8 * budget.queueBytesMax(gibibyte))
 })
 
 it("the send queue gets memory that the tree does not use", () => {

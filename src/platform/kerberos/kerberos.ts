@@ -46,15 +46,21 @@ const acceptorOf = (
   { principal, keytab }: KerberosKeys,
   dataDir: string,
   policy: Pick<Acceptor, "identify" | "checksName">,
+  waitingBytesMax = Number.POSITIVE_INFINITY,
 ): (() => AcceptorExchange) => {
   const own = { principal, keytab, replayCache: resolve(dataDir, "kerberos.rcache") }
   let waiting = 0
+  let waitingBytes = 0
   const accept: Acceptor["accept"] = async (token) => {
     if (waiting >= waitingCallsMax)
       return { _tag: "Failed", cause: "interrupted", text: `${waitingCallsMax} other tickets wait for their check` }
+    if (waitingBytes >= waitingBytesMax)
+      return { _tag: "Failed", cause: "interrupted", text: `tickets of ${waitingBytesMax} bytes wait for their check` }
     waiting += 1
+    waitingBytes += token.length
     const result = await gss.accept({ ...own, token })
     waiting -= 1
+    waitingBytes -= token.length
     return result
   }
   return () => acceptorExchange({ ...gss, ...policy, accept, explain: (failure) => explainAccepting(gss, own, failure) })
@@ -65,6 +71,7 @@ export const openForClients = async (
   settings: KerberosSettings,
   dataDir: string,
   network: Network,
+  waitingBytesMax: number,
 ): Promise<Opened<() => AcceptorExchange> | string> => {
   const gss = network.openGss(settings.config)
   const keys = await checkKeys(gss, settings.keys)
@@ -80,7 +87,7 @@ export const openForClients = async (
   const host = principalOf(keys.principal)?.host
   const notes = [...(host === undefined ? [] : [`they must call this server ${host}`]), ...rules.flatMap(({ mistake }) => mistake ?? [])]
   return {
-    begin: acceptorOf(gss, keys, dataDir, { identify, checksName: false }),
+    begin: acceptorOf(gss, keys, dataDir, { identify, checksName: false }, waitingBytesMax),
     line: [`clients log in with Kerberos at ${keys.description}`, ...notes].join("; "),
   }
 }

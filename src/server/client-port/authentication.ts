@@ -9,7 +9,15 @@ import type { Identity } from "../../store/prepare/access.ts"
 import type { Authentication, SaslAnswer, SaslExchange } from "../../store/service/dependencies.ts"
 import type { AuthenticationSettings } from "../config/service-settings.ts"
 import type { AcceptorExchange } from "../../platform/kerberos/exchange.ts"
-import { challengeOf, isKerberos, kerberosRefusal, newNonce, passwordRefusal, verifyResponse } from "../../platform/digest-md5.ts"
+import {
+  challengeOf,
+  isKerberos,
+  kerberosRefusal,
+  newNonce,
+  passwordRefusal,
+  responseBytesMax,
+  verifyResponse,
+} from "../../platform/digest-md5.ts"
 import { subjectOf } from "../tls/certificate-names.ts"
 
 const superUser: Identity = { scheme: "super", id: "" }
@@ -76,6 +84,7 @@ const exchangeWith = (
   const over: SaslExchange["answer"] = () => refused("its SASL login is already over")
   const verify = (token: Uint8Array, nonce: string | undefined): SaslAnswer => {
     answer = over
+    if (token.length > responseBytesMax) return refused(`its SASL message is longer than ${responseBytesMax} bytes`)
     const verified = nonce === undefined ? undefined : verifyResponse(token, nonce, users)
     return verified === undefined ? refused("its SASL login has a wrong user or password") : loggedIn(verified.user, verified.proof)
   }

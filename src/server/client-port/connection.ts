@@ -19,6 +19,8 @@ import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 export type Client = {
   /** Handles a request: the bytes from `from` up to `to`, without the length prefix. The array is overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  /** The most bytes by which the transaction exceeds this frame, which has the operation `type`. */
+  readonly growthOf?: (type: number, bytes: Uint8Array, from: number, to: number) => number
   /** True if a large request for the leader may be read or handled now. Otherwise the service pauses the transport. */
   readonly admits?: (bytes: number, isComplete: boolean) => boolean
   /**
@@ -94,11 +96,12 @@ const wordOf = (length: number): string | undefined => {
  * True if the data is a single ping or small write. Handling it takes about as long as storing it. By its used time, a client that writes
  * steadily would wait behind thousands of others with one long answer each.
  */
-const isCheap = (bytes: Uint8Array, count: number, bytesMax: number): boolean => {
+const isCheap = (client: Client | undefined, bytes: Uint8Array, count: number, bytesMax: number): boolean => {
   if (count < headerBytes || count > bytesMax) return false
   const view = new DataView(bytes.buffer, bytes.byteOffset)
   const type = view.getInt32(headerBytes - lengthBytes)
-  return view.getInt32(0) === count - lengthBytes && (type === opCode.ping || writes.has(type))
+  if (view.getInt32(0) !== count - lengthBytes) return false
+  return type === opCode.ping || (writes.has(type) && count + (client?.growthOf?.(type, bytes, lengthBytes, count) ?? 0) <= bytesMax)
 }
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
@@ -157,8 +160,10 @@ export const connectionOver = ({
   const frames = framesOf({
     bytesMax: frameBytesMax,
     isHeld: () => isBlocked() || slices.isOver(),
-    lacksRoom: (length, type, isComplete) =>
-      length > smallWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(length, isComplete) === false,
+    lacksRoom: (type, bytes, from, to, isComplete) => {
+      const size = to - from + (isComplete ? (client?.growthOf?.(type, bytes, from, to) ?? 0) : 0)
+      return size > smallWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(size, isComplete) === false
+    },
     frame: (bytes, from, to) => {
       wasHeard = true
       client ??= serving.accept(transport)
@@ -335,7 +340,7 @@ export const connectionOver = ({
       if (isClosed || answer !== undefined) return
       if (job.isWaiting || isBlocked()) return keep(bytes, count)
       if (!slices.begin()) {
-        if (wasHeard && frames.length() === 0 && isCheap(bytes, count, Math.min(smallWriteBytes, frameBytesMax)))
+        if (wasHeard && frames.length() === 0 && isCheap(client, bytes, count, Math.min(smallWriteBytes, frameBytesMax)))
           client?.frame(bytes, lengthBytes, count)
         else keep(bytes, count)
         return

@@ -8,8 +8,10 @@ export type FramesOptions = {
   readonly bytesMax: number
   /** Called before each frame. Returns true if the frame must wait. */
   readonly isHeld: () => boolean
-  /** Called with the length and the operation of a request, also before it is complete. Returns true if it must wait. */
-  readonly lacksRoom?: (length: number, type: number, isComplete: boolean) => boolean
+  /**
+   * Called with the operation and the place of a request, also before its bytes up to `to` are complete. Returns true if it must wait.
+   */
+  readonly lacksRoom?: (type: number, bytes: Uint8Array, from: number, to: number, isComplete: boolean) => boolean
   /** Handles a request: the bytes from `from` up to `to`. The array may be overwritten after this call. */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
   /** Called if a length is invalid. The data after it, `rest`, cannot be split into frames. */
@@ -61,7 +63,11 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
         return to
       }
       const next = at + lengthBytes + length
-      if (to - at >= headerBytes && lacksRoom?.(length, intAt(bytes, at + headerBytes - lengthBytes), next <= to) === true) return at
+      if (
+        to - at >= headerBytes &&
+        lacksRoom?.(intAt(bytes, at + headerBytes - lengthBytes), bytes, at + lengthBytes, next, next <= to) === true
+      )
+        return at
       if (next > to) return at
       frame(bytes, at + lengthBytes, next)
       at = next

@@ -48,6 +48,10 @@ export type Channel = {
   readonly sendSnapshot: (pieces: SnapshotPieces) => void
   /** The number of bytes that wait to be sent. */
   readonly queued: () => number
+  /** The part of them that no other channel shares, and that exceeds the room for catching up. */
+  readonly copiedBytes: () => number
+  /** Ends the connection with the reason `slow`. */
+  readonly endSlow: (detail: string) => void
   /** Sets the size limits for all packets after the current one. */
   readonly limit: (limits: PacketLimits) => void
   /** Must be called when NEWLEADER is acknowledged. From then on, `silenceMs` is the longest allowed time without data. */
@@ -193,6 +197,8 @@ export const channelOver = ({
     else startSilenceTimer()
   }
 
+  const catchingUpBytes = (): number => (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
+
   const take = (): ReturnType<typeof stream.next> => (closed || paused || usedMs >= turnMs ? null : stream.next())
 
   let lastLargeZxid: Zxid.Zxid | undefined
@@ -284,11 +290,13 @@ export const channelOver = ({
       if (packet._tag === "NEWLEADER") isSynchronizing = false
       // Computing the limit takes longer than sending a small packet.
       if (queue.length() <= sizes.caughtUpBytes) return
-      const bytesMax = queueBytesMax() + (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
+      const bytesMax = queueBytesMax() + catchingUpBytes()
       if (queue.length() > bytesMax) end("slow", `more than ${bytesMax} bytes wait to be sent`)
     },
     sendSnapshot: queue.putSnapshot,
     queued: queue.length,
+    copiedBytes: () => Math.max(queue.copiedBytes() - catchingUpBytes(), 0),
+    endSlow: (detail) => end("slow", detail),
     limit: stream.limit,
     synchronized: (milliseconds) => {
       isSynchronized = true

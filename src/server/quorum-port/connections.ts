@@ -14,7 +14,7 @@ import { listenerOf } from "../election-port/listener.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import { type ChannelCounters, type Connection, type ConnectionEvent, newChannelCounters } from "./connection.ts"
 import { connectToLeader } from "./leader-connection.ts"
-import { learnerConnections } from "./learner-connections.ts"
+import { type LearnerConnections, learnerConnections } from "./learner-connections.ts"
 import { defaultSettings, type Settings, tcpOptions } from "./settings.ts"
 import { tryConnection } from "./trial.ts"
 
@@ -68,6 +68,7 @@ export type Connections = {
   readonly established: () => void
   /** The connection to an accepted learner, or to the leader, even while that connection is still being opened. */
   readonly with: (peer: ServerId) => Connection | undefined
+  readonly limitQueues: LearnerConnections["limitQueues"]
   /** Replaces the members. Existing connections stay open, and the port continues to listen on the same address. */
   readonly configure: (members: readonly QuorumServer[]) => void
   /** Live counters. */
@@ -180,6 +181,7 @@ export const open = Effect.fnUntraced(function* ({
     look,
     established: learners.established,
     with: (peer) => (leader?.peer === peer ? leader : learners.of(peer)),
+    limitQueues: learners.limitQueues,
     configure: (now) => {
       addresses = addressesOf(now)
     },

@@ -33,6 +33,11 @@ export type LearnerConnections = {
   readonly setRole: (role: PortRole) => void
   /** From now on, a new connection waits at most `callerWaitMs` until this server leads, instead of `firstCallerWaitMs`. */
   readonly established: () => void
+  /**
+   * Disconnects the slowest learner if all queues together exceed their limit. The size of the uncommitted transactions does not count
+   * in any queue, so the learners that are part of the quorum stay.
+   */
+  readonly limitQueues: (uncommittedBytes: number) => void
   /** The connection of a learner; undefined if the learner is not connected. */
   readonly of: (sid: ServerId) => Connection | undefined
 }
@@ -288,5 +293,14 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     callerWaitMs = settings.callerWaitMs
   }
 
-  return { accept, setRole, established, of: (sid) => learners.get(sid)?.connection }
+  const limitQueues = (uncommittedBytes: number): void => {
+    const slow = Array.from(learners.values(), ({ channel }) => ({ channel, bytes: channel.copiedBytes() - uncommittedBytes }))
+      .filter(({ bytes }) => bytes > 0)
+      .sort((one, other) => other.bytes - one.bytes)
+    const bytesMax = settings.allQueuesBytesMax()
+    if (slow.reduce((sum, { bytes }) => sum + bytes, 0) > bytesMax)
+      slow[0]?.channel.endSlow(`more than ${bytesMax} bytes wait for all learners, and most of them for this one`)
+  }
+
+  return { accept, setRole, established, limitQueues, of: (sid) => learners.get(sid)?.connection }
 }

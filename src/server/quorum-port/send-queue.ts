@@ -31,11 +31,15 @@ export type SendQueue = {
    * this buffer.
    */
   readonly length: () => number
+  /** The part of them in blocks, which no other queue shares. */
+  readonly copiedBytes: () => number
   /** Drops the queue and stops reading snapshots. */
   readonly close: () => void
 }
 
-type Item = { readonly _tag: "Bytes"; readonly bytes: Uint8Array } | { readonly _tag: "Snapshot"; readonly pieces: SnapshotPieces }
+type Item =
+  | { readonly _tag: "Block" | "Packet"; readonly bytes: Uint8Array }
+  | { readonly _tag: "Snapshot"; readonly pieces: SnapshotPieces }
 
 const noBlock = Buffer.alloc(0)
 
@@ -47,13 +51,17 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
   let block: Uint8Array = noBlock
   let filled = 0
   let waiting = 0
+  let copied = 0
   let scheduled = false
   let sending = false
   let closed = false
   let wake = (): void => undefined
 
   const endBlock = (): void => {
-    if (filled > 0) items.push({ _tag: "Bytes", bytes: block.subarray(0, filled) })
+    const bytes = block.subarray(0, filled)
+    // A view keeps its whole block in memory, so one that must wait is copied if it leaves much unused.
+    if (filled > 0) items.push({ _tag: "Block", bytes: items.length > 0 && filled < 0.75 * block.length ? Buffer.from(bytes) : bytes })
+    copied += filled
     block = noBlock
     filled = 0
   }
@@ -92,6 +100,7 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
       if (item._tag === "Snapshot") await sendPieces(item.pieces)
       else {
         waiting -= item.bytes.length
+        if (item._tag === "Block") copied -= item.bytes.length
         await write(item.bytes)
         if (!closed) progressed(0, items.length > 0 || filled > 0)
       }
@@ -115,7 +124,7 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
       if (closed) return
       waiting += bytes.length
       if (filled + bytes.length > blockBytes) endBlock()
-      if (bytes.length >= blockBytes) items.push({ _tag: "Bytes", bytes })
+      if (bytes.length >= blockBytes) items.push({ _tag: "Packet", bytes })
       else {
         if (filled + bytes.length > block.length) {
           const isFirst = !sending && items.length === 0 && filled + bytes.length <= firstBlockBytes
@@ -136,12 +145,14 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
       schedule()
     },
     length: () => waiting + socket.writableLength,
+    copiedBytes: () => copied,
     close: () => {
       closed = true
       for (const item of items) if (item._tag === "Snapshot") item.pieces.return?.(undefined)
       items.length = 0
       filled = 0
       waiting = 0
+      copied = 0
       wake()
     },
   }

@@ -49,6 +49,8 @@ export type Settings = {
   readonly limits: PacketLimits
   /** Returns the limit for the bytes that wait to be sent on one connection. */
   readonly queueBytesMax: () => number
+  /** Returns the limit for the small packets that wait for all learners together. Each queue has its own copy of them. */
+  readonly allQueuesBytesMax: () => number
   /**
    * Returns the current size of the tree, in bytes. Until a learner has caught up, its send queue may exceed `queueBytesMax` by this size.
    * If the leader closed the connection at a lower limit, the learner would have to synchronize again, probably with a snapshot of the
@@ -79,6 +81,7 @@ export const defaultSettings = {
   nonMembersMax: 0,
   limits: defaultLimits,
   queueBytesMax: () => queueBytesMax,
+  allQueuesBytesMax: () => Number.POSITIVE_INFINITY,
   treeBytes: () => 0,
   security: null,
 }

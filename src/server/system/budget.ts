@@ -42,7 +42,7 @@ const copyingBytes = 6 * 1024 * mebibyte
 /** The maximum size of V8's young generation. The heap limit includes it, but it contains only short-lived objects. */
 const youngGenerationBytes = 192 * mebibyte
 
-/** The memory of an idle client connection, with its socket. */
+/** The memory of an idle client connection, with its socket. Two thirds of it are on the heap. */
 export const connectionBytes = 12 * 1024
 
 /** A limit, given the bytes that the tree uses. */
@@ -63,11 +63,13 @@ export type Budget = {
   readonly outstandingBytesMax: number
   /** Data that waits for another server, or for a leader's disk. The send queues share their large packets. */
   readonly queueBytesMax: LimitByTree
+  /** The small packets in the send queues of all learners, which each queue copies. */
+  readonly allQueuesBytesMax: LimitByTree
   /** Transactions that wait for a learner's disk. */
   readonly waitingTxnBytesMax: number
   /** Uncommitted transactions of a learner. Only its leader can slow them down, so this limit is the last resort. */
   readonly heldBytesMax: number
-  /** Each of: parsed access control lists, waiting log lines, and the withheld output at which reading stops. */
+  /** Each of: parsed access control lists, waiting log lines, waiting Kerberos tickets, and the withheld output at which reading stops. */
   readonly cacheBytesMax: number
   /** The withheld output at which connections are closed. */
   readonly withheldBytesMax: number
@@ -97,21 +99,30 @@ export const budgetFor = (memoryBytes: number, heapLimitBytes: number, frameByte
   const free: LimitByTree = (treeBytes) => shared + unused(treeBytes) - queue(treeBytes)
   const forFrames = (bytes: number, mebibytesMax: number): number =>
     Math.floor(Math.min(Math.max(bytes, 4 * frameBytesMax), mebibytesMax * mebibyte))
+  const watchHeapBytes = Math.min(heapBytes / 2, 1024 * mebibyte)
+  const watchBytesMax: LimitByTree = (treeBytes) => Math.min((free(treeBytes) * 5) / 16, watchHeapBytes)
+  const bufferBytesMax: LimitByTree = (treeBytes) => forFrames(free(treeBytes) / 8, 256)
+  const queueBytesMax: LimitByTree = (treeBytes) => forFrames(queue(treeBytes), 256)
+  // On a large machine, watches and buffers reach their maximum, and leave a part of their shares to the limits that have none.
+  const surplus: LimitByTree = (treeBytes) => Math.max((free(treeBytes) * 11) / 16 - (1024 + 3 * 256) * mebibyte, 0)
+  // Connections need the other half of the remaining heap.
+  const identityHeapBytes = (heapBytes - heapBytesMax - watchHeapBytes) / 2
   return {
     memoryBytes,
     countedBytesMax: counted,
     tree: { nodesMax: memoryBytes - nodeBytesMax < copyingBytes ? nodesInPlaceMax : largestTree.nodesMax, nodeBytesMax, heapBytesMax },
     windowBytesMax,
     outstandingBytesMax: Math.floor(reserve / 32),
-    queueBytesMax: (treeBytes) => forFrames(queue(treeBytes), 256),
+    queueBytesMax,
+    allQueuesBytesMax: (treeBytes) => queueBytesMax(treeBytes) + Math.floor(surplus(treeBytes) / 4),
     waitingTxnBytesMax: Math.floor(reserve / 16),
     heldBytesMax: forFrames(counted / 2, 1000),
     cacheBytesMax: Math.floor(reserve / 32),
     withheldBytesMax: forFrames(reserve / 8, 64),
-    watchBytesMax: (treeBytes) => Math.min((free(treeBytes) * 5) / 16, heapBytes / 2, 1024 * mebibyte),
-    bufferBytesMax: (treeBytes) => forFrames(free(treeBytes) / 8, 256),
-    identitiesBytesMax: (treeBytes) => Math.min(free(treeBytes), heapBytes) / 16,
-    connectionsMax: (treeBytes) => Math.floor(free(treeBytes) / 4 / connectionBytes),
+    watchBytesMax,
+    bufferBytesMax,
+    identitiesBytesMax: (treeBytes) => Math.min(Math.min(free(treeBytes), heapBytes) / 16 + surplus(treeBytes) / 4, identityHeapBytes),
+    connectionsMax: (treeBytes) => Math.floor(Math.min(free(treeBytes) / 4 + surplus(treeBytes) / 2, 1.5 * heapBytes) / connectionBytes),
   }
 }
 

@@ -26,6 +26,8 @@ export type Pending = {
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
   readonly length: number
+  /** See growth.ts. */
+  readonly growth: number
   /** The size for flow control. It includes many identities, because each request to the leader repeats them. */
   readonly bytes: number
   /**

@@ -121,7 +121,7 @@ export const admits = (
   const reserved = flow.invited.get(connection)
   // The reserved room can belong to slow clients, so a complete write does not wait for them.
   const isAdmitted = isComplete
-    ? (reserved ?? 0) > 0 || roomOf(context) >= 0
+    ? (reserved ?? 0) >= bytes || roomOf(context) >= 0
     : reserved !== undefined || (flow.waiting.size === 0 && roomOf(context) >= flow.invitedBytes)
   if (isComplete) endInvitation(flow, connection)
   if (isAdmitted) return true
@@ -131,8 +131,8 @@ export const admits = (
 }
 
 /** True for a request that has asked for room. Others take none, or they could keep the window full. */
-const isInWindow = ({ sizes }: ServiceContext, { length, awaits, type }: Pending): boolean =>
-  length > sizes.smallWriteBytes && (awaits === "commit" || type === opCode.sync)
+const isInWindow = ({ sizes }: ServiceContext, { length, growth, awaits, type }: Pending): boolean =>
+  length + growth > sizes.smallWriteBytes && (awaits === "commit" || type === opCode.sync)
 
 /** Counts a request that must wait for its answer. */
 export const addOutstanding = (context: ServiceContext, connection: Connection, pending: Pending): void => {

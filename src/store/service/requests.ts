@@ -10,6 +10,7 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
+import { growthOf } from "./growth.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import { addOutstanding, removeOutstanding, resumeReading } from "./flow.ts"
@@ -174,6 +175,7 @@ export const receivePing = (
     identities: connection.identities,
     awaits: "turn",
     length: 0,
+    growth: 0,
     bytes: 0,
     copy: undefined,
     from: 0,
@@ -258,7 +260,8 @@ export const receiveRequest = (
     return closeConnection(context, connection, "unknown_operation")
   }
   const length = reader.end - reader.at
-  const bytes = waitsFor === "turn" ? length : length + connection.identitiesBytes
+  const growth = waitsFor === "commit" ? growthOf(context, connection, type, reader.bytes, reader.at, reader.end) : 0
+  const bytes = waitsFor === "turn" ? length : length + growth + connection.identitiesBytes
   const { identities } = connection
   if (waitsFor === "turn" && isIdle(connection))
     return answerRequest(
@@ -271,6 +274,7 @@ export const receiveRequest = (
         identities,
         awaits: waitsFor,
         length,
+        growth,
         bytes,
         copy: undefined,
         from: 0,
@@ -287,6 +291,7 @@ export const receiveRequest = (
     identities,
     awaits: waitsFor,
     length,
+    growth,
     bytes,
     copy,
     from: copy.at,

@@ -34,6 +34,7 @@ import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { expireGlobal, expireSessions, heard, noExpiry } from "./expiring.ts"
+import { growthOf } from "./growth.ts"
 import { type MoveAnswer, passThrough } from "./guard.ts"
 import { answerLearnerSyncs, syncLearner } from "./learner-syncs.ts"
 import { countLoad, type Load } from "./load.ts"
@@ -65,6 +66,8 @@ export type Client = {
    * not keep the array.
    */
   readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  /** The most bytes by which the transaction exceeds this frame, which has the operation `type`. */
+  readonly growthOf: (type: number, bytes: Uint8Array, from: number, to: number) => number
   /** True if a large write of this size may be read or handled now. Otherwise the transport is paused. */
   readonly admits: (bytes: number, isComplete: boolean) => boolean
   /**
@@ -333,6 +336,7 @@ export const serviceOver = (context: ServiceContext): Service => {
       context.connections.add(connection)
       return {
         frame: (bytes, from, to) => frame(connection, bytes, from, to),
+        growthOf: (type, bytes, from, to) => growthOf(context, connection, type, bytes, from, to),
         admits: (bytes, isComplete) => admits(context, connection, bytes, isComplete),
         heard: () => {
           if (connection.phase === "open") heard(context, connection)

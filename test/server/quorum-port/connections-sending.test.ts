@@ -16,6 +16,7 @@ import {
   type Hooks,
   leaderWithLearner,
   rawLeader,
+  rawLearner,
   type OpenConnections,
   openConnections,
   proposal,
@@ -176,6 +177,26 @@ describe("a peer that does not read", () => {
     expect(ending).toEqual({ reason: "slow", detail: "more than 1000000 bytes wait to be sent" })
     expect(leader.with(2)).toBeUndefined()
     expect(connection.queued()).toBe(0)
+    expect(leader.ended()).toEqual({ slow: 1 })
+  })
+
+  it("is disconnected if it has the most of too many small packets that are committed", async () => {
+    const { leader, connection } = await leaderWithLearner({ allQueuesBytesMax: () => 1_000_000 })
+    await rawLearner(leader, followerInfo(3))
+    const { connection: slowest } = await leader.event("Connected", 2)
+    for (const [one, count] of [
+      [connection, 60],
+      [slowest, 70],
+    ] as const) {
+      one.send({ _tag: "NEWLEADER", epoch: 1, config: "" })
+      for (let sent = 0; sent < count; sent += 1) one.send(proposal(1, 10_000))
+    }
+    connection.send(proposal(2, 500_000))
+    leader.limitQueues(200_000)
+    expect(leader.ended()).toEqual({})
+    leader.limitQueues(0)
+    leader.limitQueues(0)
+    expect((await leader.event("Disconnected")).connection).toBe(slowest)
     expect(leader.ended()).toEqual({ slow: 1 })
   })
 

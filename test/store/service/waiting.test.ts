@@ -41,6 +41,22 @@ it("the identities that each write carries count as its size", () => {
   expect(client.isPaused()).toBe(false)
 })
 
+it.each([
+  ["auth", true],
+  ["world", false],
+])("a list with the scheme %s counts with its size in the transaction", (scheme, isPaused) => {
+  const authentication = { authenticate: () => [{ scheme: "digest", id: "a".repeat(500) }], sasl: undefined }
+  const { connect, flush } = alone({ holds: true, authentication, settings: { outstandingBytesMax: 10_000 } })
+  const client = connect()
+  client.say(connecting())
+  flush()
+  client.say(asking(-4, { _tag: "auth", scheme: "digest", auth: new Uint8Array(1) }))
+  client.say(asking(1, { ...create("/a", 0), acl: Array.from({ length: 20 }, (_, perms) => ({ perms, scheme, id: "anyone" })) }))
+  expect(client.isPaused()).toBe(isPaused)
+  flush()
+  expect(client.isPaused()).toBe(false)
+})
+
 it("a client with large writes is paused before it delays the others much", () => {
   const { connect, flush } = alone({ holds: true })
   const [greedy, modest] = [connect(), connect()]
