@@ -21,8 +21,10 @@ export type Load = {
   readonly start: (server: Server, note: Note) => () => void
   /** True if the server, or the notes of this load's clients, show that the limit is reached. */
   readonly isReached: (server: Server, notes: ReadonlySet<number | string>) => boolean
-  /** The only server that gets this load. Such a follower may lose its leader. */
-  readonly only?: "leader" | "follower"
+  /** The only servers that get this load. The followers are a minority, and may lose their leader. */
+  readonly only?: "leader" | "followers"
+  /** True if the leader resigns at this limit. */
+  readonly endsLead?: boolean
 }
 
 type Sign = Load["isReached"]
@@ -94,12 +96,15 @@ const smallWrites = requests(500, () => ({ _tag: "setData", path: "/", data: nul
 const ephemeral = 1
 const refused = noted(errorCode.marshallingError)
 
-/** Each entry with the scheme `auth` stands for all identities of the client. Each answer to a login adds an unanswered request. */
+/** Each entry with the scheme `auth` stands for all identities of the client. */
+const authEntries = (length: number) => Array.from({ length }, (_, perms) => ({ perms, scheme: "auth", id: "" }))
+
+/** Each answer to a login adds an unanswered request. */
 const expandedLists =
   (entries: number, identities: number, nameLength: number): Use =>
   (session, answered) => {
     for (let count = 0; count < identities; count += 1) session.send(frameOf(1, login(nameLength)))
-    const acl = Array.from({ length: entries }, (_, perms) => ({ perms, scheme: "auth", id: "" }))
+    const acl = authEntries(entries)
     requests(1, () => creation(0, acl))(session, answered)
   }
 
@@ -126,6 +131,48 @@ const idleHttp = (port: "admin" | "metrics"): Load =>
 const strangerId = (): number => 100 + (serial += 1)
 const fullQueue = logged(/bytes wait to be sent/)
 
+/** Far less than syncLimit, so the disk does not count as hanging; and far more. */
+const slowFlushMs = 4000
+const hungFlushMs = 25_000
+
+const countedMib = ({ metric }: Server): number => metric("memory_counted_bytes") / 2 ** 20
+
+/** After 100 large writes, the server keeps about as many as its budget allows. The tree and the writes on their way take the rest. */
+const keepsRecent: Sign = (server) => {
+  const limitMib = Number(/recent transactions (\d+)/.exec(server.log())?.[1])
+  return server.metric("commit_count") >= 100 && countedMib(server) > limitMib - 1 && countedMib(server) < limitMib + 5
+}
+
+/** The client has sent 20 MB of requests. The server has neither handled nor stored many of them, and keeps the connection. */
+const stopsReading: Sign = (server, notes) =>
+  notes.has("waited") &&
+  server.metric("max_client_response_size") > largeValue.length &&
+  server.metric("packets_received") < 1000 &&
+  countedMib(server) < 8 &&
+  !closed("too_slow")(server, notes)
+
+const token = (bytes: number, first = 0): Uint8Array => frameOf(1, { _tag: "sasl", token: Buffer.alloc(bytes, first) })
+
+/** The first byte of a ticket. The rest does not matter before its check. */
+const kerberos = 0x60
+
+/** The checks hang. Each client leaves while its ticket waits, and returns with another one. */
+const tickets = (bytes: number, isReached: Sign): Load => ({
+  only: "leader",
+  isReached,
+  start: (server) => {
+    const endHang = server.hangTicketChecks()
+    const endSessions = startSessions(server.ports.client, 400, (session) => {
+      session.send(token(bytes, kerberos))
+      setTimeout(session.close, 100)
+    })
+    return () => {
+      endSessions()
+      endHang()
+    }
+  },
+})
+
 export const loads = {
   writes: sessions(
     50,
@@ -140,6 +187,38 @@ export const loads = {
   "small-writes": sessions(20, readsOnly(1000, 20 * 500), smallWrites),
   // Beside large writes, the limit for bytes can come before the one for the number.
   "further-writes": sessions(20, readsOnly(20, 20 * 500), smallWrites),
+  "medium-writes": sessions(
+    2,
+    readsOnly(100, 2 * 1000),
+    requests(1000, () => ({ _tag: "setData", path: "/", data: largeValue.subarray(0, 4000), version: -1 })),
+  ),
+  // Each request has less than 4 KiB, and its transaction more than a megabyte.
+  "growing-writes": sessions(
+    100,
+    (server, notes) => server.metric("max_proposal_size") > largeValue.length && readsOnly(1, 100)(server, notes),
+    (session, answered) => {
+      session.send(frameOf(1, { _tag: "auth", scheme: "digest", auth: Buffer.from(`${"x".repeat(8000)}:x`) }))
+      const acl = [anyone, ...authEntries(200)]
+      requests(1, () => ({ _tag: "setACL", path: largePath, acl, version: -1 }))(session, answered)
+    },
+  ),
+  recent: {
+    only: "leader",
+    ...sessions(
+      1,
+      keepsRecent,
+      repeat(1, () => largeWrite),
+    ),
+  },
+  "slow-reader": sessions(1, stopsReading, (session, note) => {
+    unreadAnswers(900_000)(session, note)
+    setTimeout(note, 3000, "waited")
+  }),
+  "multi-read": sessions(
+    1,
+    logged(/multiRead has more than \d+ bytes/),
+    requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 100 }, () => largeRead) })),
+  ),
   unread: sessions(100, closed("too_slow"), unreadAnswers(10_000)),
   incomplete: sessions(100, closed("too_slow"), (session) => session.send(incomplete)),
   answers: sessions(1, refused, (session, answered) => {
@@ -159,6 +238,12 @@ export const loads = {
     closed("too_many_watches"),
     requests(20, () => ({ _tag: "addWatch", path: `/ж${newName(5000)}`, mode: 1 })),
   ),
+  // V8 hashes only the length of such a string, and these differ only at their ends.
+  "huge-watches": sessions(
+    2,
+    closed("too_many_watches"),
+    requests(20, () => ({ _tag: "exists", path: `/${"x".repeat(16_384)}${newName(10)}`, watch: true })),
+  ),
   "own-identities": sessions(
     1,
     noted(errorCode.authFailed),
@@ -169,10 +254,14 @@ export const loads = {
     session.onAnswer = (_xid, code) => answered(code)
     for (let count = 0; count < 100; count += 1) session.send(frameOf(1, login(500)))
   }),
-  sasl: sessions(20, noted(errorCode.authFailed), (session, answered) => {
-    session.send(frameOf(1, { _tag: "sasl", token: new Uint8Array(0) }))
-    requests(1, () => ({ _tag: "sasl", token: largeValue.subarray(0, 100_000) }))(session, answered)
+  sasl: sessions(20, logged(/SASL message is longer/), (session, answered) => {
+    session.send(token(0))
+    // Beside other loads, a much longer message can fall under the limit for incomplete requests first.
+    repeat(1, () => token(5000))(session, answered)
   }),
+  "ticket-size": sessions(20, logged(/token is longer/), (session) => session.send(token(100_000, kerberos))),
+  tickets: tickets(1000, logged(/other tickets wait/)),
+  "large-tickets": tickets(65_000, logged(/tickets of \d+ bytes wait/)),
   "list-entries": sessions(1, noted(errorCode.invalidACL), expandedLists(201, 500, 8)),
   transaction: sessions(1, refused, expandedLists(10_000, 1, 50_000)),
   ephemerals: sessions(
@@ -211,10 +300,17 @@ export const loads = {
       encodePacket({ _tag: "OBSERVERINFO", acceptedEpoch: 0, serverId: strangerId(), protocolVersion: 0x1_0000, configVersion: zero }),
     )
   }),
-  "paused-follower": { only: "follower", start: (server) => server.pause(), isReached: fullQueue },
+  "paused-follower": { only: "followers", start: (server) => server.pause(), isReached: fullQueue },
   // The leader's queue fills only because the follower has stopped reading.
-  "follower-disk": { only: "follower", start: (server) => server.slowDisk(), isReached: fullQueue },
-  "leader-disk": { only: "leader", start: (server) => server.slowDisk(), isReached: logged(/disk is behind its followers/) },
+  "follower-disk": { only: "followers", start: (server) => server.slowDisk(slowFlushMs), isReached: fullQueue },
+  "leader-disk": { only: "leader", start: (server) => server.slowDisk(slowFlushMs), isReached: logged(/disk is behind its followers/) },
+  "paused-followers": { only: "followers", start: (server) => server.pause(), isReached: logged(/for all learners/) },
+  "hung-disk": {
+    only: "leader",
+    endsLead: true,
+    start: (server) => server.slowDisk(hungFlushMs),
+    isReached: logged(/bytes wait for its disk/),
+  },
 } satisfies Record<string, Load>
 
 export type LoadName = keyof typeof loads

@@ -8,9 +8,10 @@ import { frameOf, tryToOpenSession } from "../../../bench/service/connection.ts"
 import { connect } from "../../../src/client/index.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { loopback } from "../../../src/testing/local-layout.ts"
+import { missingKerberos } from "../../../test/kerberos/kdc.ts"
 import { integer, jsonFlag, runCommand, someOf, UsageError } from "../../options.ts"
 import { largePath, largeValue, type Load, type LoadName, loads } from "./loads.ts"
-import { type Server, startServers } from "./servers.ts"
+import { type Server, type Setup, startServers } from "./servers.ts"
 
 const mebibyte = 2 ** 20
 const containerMib = 384
@@ -28,17 +29,23 @@ const together: readonly Stage[] = [
   ["answers", "watches", "long-watches"],
   ["writes"],
   ["further-writes"],
-  ["unread", "incomplete", "identities", "sasl"],
+  ["identities", "sasl"],
+  ["unread", "incomplete"],
 ]
 const alone: Stage = [
   "writes",
   "one-writer",
   "small-writes",
+  "growing-writes",
+  "recent",
+  "slow-reader",
+  "multi-read",
   "unread",
   "incomplete",
   "answers",
   "watches",
   "long-watches",
+  "huge-watches",
   "identities",
   "connections",
   "lists",
@@ -50,14 +57,27 @@ const alone: Stage = [
 const rows: Readonly<Record<string, readonly Stage[]>> = {
   ...Object.fromEntries(alone.map((name) => [name, [[name]]])),
   refusals: [["own-identities", "sasl", "list-entries", "transaction", "ephemerals"]],
+  tickets: [["ticket-size"], ["tickets"]],
+  "large-tickets": [["large-tickets"]],
   ports: [ports],
   "paused-follower": [["writes"], ["paused-follower"]],
   "follower-disk": [["writes"], ["follower-disk"]],
   "leader-disk": [["writes"], ["leader-disk"]],
+  "two-followers": [["medium-writes"], ["paused-followers"]],
+  "hung-disk": [["writes"], ["hung-disk"]],
   together,
   "full-tree": [["nodes"], ...together],
   // Under all loads, a slow machine accepts too few connections to reach their limit.
   "full-port": [["nodes"], ["long-watches"], ["connections"]],
+}
+
+const setups: Readonly<Record<string, Setup>> = {
+  // With the default, the limit for an answer comes first.
+  "multi-read": { config: { "multiRead.maxResponseBytes": 8 * mebibyte } },
+  tickets: { hasKerberos: true },
+  "large-tickets": { hasKerberos: true },
+  // The queues must be full before the leader gives up its silent followers.
+  "two-followers": { size: 5, config: { syncLimit: 30 } },
 }
 
 const waitFor = async (isOver: () => boolean | Promise<boolean>): Promise<boolean> => {
@@ -79,11 +99,11 @@ const takesWrite = async (server: Server): Promise<boolean> => {
 const playStages = async (servers: readonly Server[], stages: readonly Stage[], seconds: number) => {
   const wrong = new Set<string>()
   const reached: LoadName[] = []
-  const follower = servers.find(({ isLeader }) => !isLeader)
+  const followers = servers.filter(({ isLeader }) => !isLeader).slice(0, servers.length >> 1)
   const targetsOf = ({ only }: Load) =>
-    servers.filter((server) => only === undefined || (only === "leader" ? server.isLeader : server === follower))
-  const disturbsFollower = stages.flat().some((name) => loads[name].only === "follower")
-  const steady = servers.filter((server) => server !== follower || !disturbsFollower)
+    servers.filter((server) => only === undefined || (only === "leader" ? server.isLeader : followers.includes(server)))
+  const all = stages.flat().map((name): Load => loads[name])
+  const steady = servers.filter((server) => !followers.includes(server) || all.every(({ only }) => only !== "followers"))
   await Promise.all(servers.map((server) => server.readMetrics()))
   const looked = steady.map(({ metric }) => metric("looking_count"))
 
@@ -122,15 +142,15 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
   }
   for (const { id, peakMib } of servers) if (peakMib() > containerMib) wrong.add(`server ${id} has exceeded its memory`)
   for (const [at, { id, metric, log }] of steady.entries())
-    if (metric("looking_count") !== looked[at])
+    if (metric("looking_count") !== looked[at] && !all.some(({ endsLead }) => endsLead))
       wrong.add(`server ${id} has looked for a leader: ${/(?:lost its|resigned).*/.exec(log())?.[0] ?? ""}`)
   return { peakMib: servers.map(({ peakMib }) => peakMib()), countedMib, mntrMs, reached, wrong: [...wrong] }
 }
 
 /** Plays one row with a new ensemble. */
-const playRow = async (stages: readonly Stage[], seconds: number) => {
+const playRow = async (stages: readonly Stage[], setup: Setup, seconds: number) => {
   const dataDir = mkdtempSync(join(tmpdir(), "zoocheck-memory-"))
-  const { servers, stop } = await startServers(dataDir)
+  const { servers, stop } = await startServers(dataDir, setup)
   try {
     const client = await connect(servers.map((server) => `${loopback}:${server.ports.client}`).join(","))
     await client.create(largePath, largeValue)
@@ -179,7 +199,7 @@ fails if a server needs more memory, ends, or looks for a leader, or if a load d
     seconds: integer("time for which a load continues at its limit", 1, 5),
     json: jsonFlag,
   },
-  notes: `Needs Linux with user namespaces, and 13,000 open files.
+  notes: `Needs Linux with user namespaces, and 13,000 open files. The rows with tickets need a KDC of MIT Kerberos.
 Exit codes: 0 no violation; 1 a violation; 2 invalid usage.`,
 }
 
@@ -188,7 +208,13 @@ export const memory = (args: readonly string[]): Promise<number> =>
     if (process.constrainedMemory() !== containerMib * mebibyte) return repeatWithLimit()
     let code = 0
     for (const row of names) {
-      const report = await playRow(rows[row] ?? [], seconds)
+      const setup = setups[row] ?? {}
+      const skipped = setup.hasKerberos === true ? missingKerberos() : undefined
+      if (skipped !== undefined) {
+        process.stdout.write(`${json ? JSON.stringify({ row, skipped }) : `${row.padEnd(15)} skipped: ${skipped}`}\n`)
+        continue
+      }
+      const report = await playRow(rows[row] ?? [], setup, seconds)
       const figures = `${row.padEnd(15)} peaks of ${report.peakMib.join(", ")} MiB; counted up to ${report.countedMib} MiB; mntr within ${report.mntrMs} ms; limits reached: ${report.reached.length}`
       const text = [figures, ...report.wrong.map((what) => `WRONG: ${what}`)].join("\n")
       process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : text}\n`)

@@ -1,10 +1,15 @@
-/** Three real servers with all their ports, and the views of them that the campaign needs. */
+/** Real servers with all their ports, and the views of them that the campaign needs. */
+import { execFileSync } from "node:child_process"
 import { randomInt } from "node:crypto"
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { ask } from "../../../src/audit/live/clients/status.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { loopback } from "../../../src/testing/local-layout.ts"
+import { realm, section, startKdc } from "../../../test/kerberos/kdc.ts"
+
+/** The differences from the usual ensemble of three servers. */
+export type Setup = { readonly size?: number; readonly config?: Readonly<Record<string, number>>; readonly hasKerberos?: boolean }
 
 export type Server = {
   readonly id: number
@@ -18,22 +23,40 @@ export type Server = {
   readonly log: () => string
   /** The highest resident memory, without the files that the system can read again; 0 if the process has ended. */
   readonly peakMib: () => number
-  /** These two return the function that ends the fault. */
+  /** These return the function that ends the fault. */
   readonly pause: () => () => void
-  readonly slowDisk: () => () => void
+  readonly slowDisk: (flushMs: number) => () => void
+  readonly hangTicketChecks: () => () => void
 }
 
 const slowDisk = new URL("slow-disk.ts", import.meta.url).href
 const nodeOptions = `${process.env["NODE_OPTIONS"] ?? ""} --import=${slowDisk}`
 
+/** Replaces a file by a pipe, so that its readers wait until the returned function is called. */
+const hangReaders = (file: string): (() => void) => {
+  rmSync(file)
+  execFileSync("mkfifo", [file])
+  return () => {
+    const pipe = openSync(file, "r+")
+    rmSync(file)
+    closeSync(pipe)
+  }
+}
+
 /** Starts the servers with their files in `dataDir`. */
-export const startServers = async (dataDir: string): Promise<{ servers: readonly Server[]; stop: () => Promise<void> }> => {
+export const startServers = async (
+  dataDir: string,
+  { size = 3, config, hasKerberos = false }: Setup,
+): Promise<{ servers: readonly Server[]; stop: () => Promise<void> }> => {
   Object.assign(process.env, { NODE_OPTIONS: nodeOptions, ZOOCHECK_SLOW_DISKS: dataDir })
   const logins = join(dataDir, "jaas.conf")
-  writeFileSync(logins, 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_test="test"; };\n')
+  const kdc = hasKerberos ? await startKdc() : undefined
+  const keytab = kdc?.add("zookeeper/localhost") ?? ""
+  if (hasKerberos) writeFileSync(logins, section("Server", `zookeeper/localhost@${realm}`, keytab))
+  else writeFileSync(logins, 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_test="test"; };\n')
   // The ensemble chooses its other ports above these.
   const httpPort = randomInt(10_000, 10_200)
-  const running = await ensemble(3, {
+  const running = await ensemble(size, {
     config: {
       dataDir,
       tickTime: 2000,
@@ -46,7 +69,9 @@ export const startServers = async (dataDir: string): Promise<{ servers: readonly
       "admin.serverPort": httpPort + 1,
       "metricsProvider.className": "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
       "metricsProvider.httpHost": loopback,
-      "metricsProvider.httpPort": httpPort + 4,
+      "metricsProvider.httpPort": httpPort + size + 1,
+      ...(kdc && { "java.security.krb5.conf": kdc.config }),
+      ...config,
     },
   })
   const leader = await running.leader()
@@ -61,7 +86,7 @@ export const startServers = async (dataDir: string): Promise<{ servers: readonly
     return {
       id,
       isLeader: id === leader,
-      ports: { client, quorum: portOf("quorum"), election: portOf("election"), admin: httpPort + id, metrics: httpPort + 3 + id },
+      ports: { client, quorum: portOf("quorum"), election: portOf("election"), admin: httpPort + id, metrics: httpPort + size + id },
       metric: (name) => metrics.get(name) ?? 0,
       readMetrics: async () => {
         const answer = await ask(client, "mntr", 10_000)
@@ -74,11 +99,12 @@ export const startServers = async (dataDir: string): Promise<{ servers: readonly
         void running.pause(id)
         return () => running.resume(id)
       },
-      slowDisk: () => {
-        writeFileSync(join(dataDir, pid), "")
+      hangTicketChecks: () => hangReaders(keytab),
+      slowDisk: (flushMs) => {
+        writeFileSync(join(dataDir, pid), String(flushMs))
         return () => rmSync(join(dataDir, pid))
       },
     }
   })
-  return { servers: await Promise.all(servers), stop: running.stop }
+  return { servers: await Promise.all(servers), stop: () => running.stop().finally(kdc?.stop) }
 }
