@@ -206,5 +206,7 @@ export const extendedServiceOf = (
   const { shut, open, of } = leases.gate
   const holds: Holds = holdsOf(context, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
   context.guard = guardOf(leases, holds)
-  return entryPoints(context, withExtensions(context, leases, holds))
+  const service = withExtensions(context, leases, holds)
+  // A trace asks `isHolding` within other calls, which must not cause further readings of the clock.
+  return { ...entryPoints(context, service), isHolding: service.isHolding }
 }
