@@ -117,7 +117,7 @@ export const channelOver = ({
   let paused = false
   let delivering = false
   let finished = false
-  /** The time for packets since the channel has last waited for another turn, in ms. */
+  /** The time for packets in this turn of the event loop, in ms. */
   let usedMs = 0
   let silence: NodeJS.Timeout | undefined
   /** The number of signs of life from the other side. */
@@ -235,12 +235,14 @@ export const channelOver = ({
       count += 1
       if (!isTimed && count % packetsPerReading !== 0) continue
       const nowMs = clock.now()
-      usedMs += nowMs - (readAtMs ?? nowMs)
+      const tookMs = nowMs - (readAtMs ?? nowMs)
+      // A sum over several turns would interrupt short batches, and each part would need a flush of its own.
+      if (usedMs === 0 && tookMs > 0) clock.setImmediate(nextTurn)
+      usedMs += tookMs
       readAtMs = nowMs
     }
     delivering = false
-    if (usedMs >= turnMs) return void clock.setImmediate(nextTurn)
-    if (closed || paused) return
+    if (closed || paused || usedMs >= turnMs) return
     if (finished) {
       if (stream.atBoundary()) end("ended", "the other side closed the connection")
       else end("truncated", "the other side closed the connection within a packet or a snapshot")
