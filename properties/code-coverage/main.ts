@@ -63,7 +63,7 @@ const campaigns: readonly CampaignName[] = ["server", "service", "server", "memb
 const conditionRounds = 4
 
 /** The conditions that get further runs of their own, because they would replace the others. */
-const replacingConditions: readonly string[] = ["sessions", "names", "successors", "changes"]
+const replacingConditions: readonly string[] = ["sessions", "disturbances", "neighbours", "overload", "names", "successors", "changes"]
 
 /** The conditions that `service` has only for its model of replies. They enter the same code as in `server`. */
 const repeatedConditions: readonly string[] = ["outages", "scrubbing", "losses", "shortages", "failover", "names", "successors"]
@@ -99,7 +99,8 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
         .filter((one) => one !== "operator" && one !== "aimed" && !alone.includes(one))
         .filter((_, index) => index % conditionRounds === round)
       const conditions = round < conditionRounds ? shared : [alone[round - conditionRounds]!]
-      const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions }
+      const tracesFailOver = campaign === "service" && round === 0
+      const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions, tracesFailOver }
       const [violation] = await thread.call("servers", plan)
       if (violation !== undefined) console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${violation}`)
       const counted = await thread.call("counted", undefined)

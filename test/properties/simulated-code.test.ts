@@ -113,10 +113,10 @@ import type { State } from "../../../src/server/types-only.ts"`
 })
 
 describe("the modules of the server and the client", () => {
-  /** Enough runs for each condition of each campaign. The test ends as soon as all modules are entered. */
-  const runsMax = 40
+  /** Some modules need a setting or a recipe that few runs draw. The test ends as soon as all modules are entered. */
+  const runsMax = 150
 
-  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 1_800_000 }, async () => {
+  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 3_600_000 }, async () => {
     const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
     expect(unexplainedIn(measured.coverage)).toEqual([])
     const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
