@@ -20,6 +20,11 @@ export type SourceMutant = {
   readonly isInApache?: true
   /** The conditions of the runs that search for the fault, if they are not those of its family. */
   readonly conditions?: readonly Condition[]
+  /**
+   * For a wrong decision that hardly delays complete servers: the rule that refuses it in the runs of the campaign `invariants`. Such a
+   * mutant has one passage, and no stored run.
+   */
+  readonly refusedBy?: string
   /** For faults of the storage, the test that finds them. If undefined, a test with a single crash finds them. */
   readonly kind?: "two crashes" | "damage"
 }

@@ -290,7 +290,7 @@ server/known-hosts.ts
 protocol/extensions/hand-over/trial.ts
 -const awaited = untried(step, trial)
 +const awaited = []`,
-  UnfitVotesCount: mutant("votes count for a server that hears nobody", withFailOvers)`
+  UnfitVotesCount: mutant("votes count for a server that hears nobody", { ...withFailOvers, refusedBy: "VotesCount" })`
 protocol/extensions/heartbeats/candidates.ts
 -isUnelectable(view.state, leader)
 +false`,

@@ -74,11 +74,11 @@ const kindOf = (what: string): string =>
 export const mutantTable = (family: FamilyName, kills: Kills): Listing => ({
   about: `Changes of ${families[family].about}, with the campaigns of complete servers`,
   titles: ["source", "first problem", "shortest run"],
-  rows: Object.entries(families[family].mutants).map(([name, { edits, description }]) => {
+  rows: Object.entries(families[family].mutants).map(([name, { edits, description, refusedBy }]) => {
     const kill = kills[name]
     const found =
       kill === undefined
-        ? ["not found"]
+        ? [refusedBy === undefined ? "not found" : `${refusedBy}, in the runs of state machines with a clock`]
         : [`${kindOf(kill.what)}, after ${kill.seconds} s`, `${kill.simulatedSeconds} s, ${kill.campaign} --replay ${kill.replay}`]
     return [name, description, `src/${edits[0]?.file}`, ...found]
   }),

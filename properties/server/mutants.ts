@@ -80,7 +80,9 @@ const searchAll = async (some: readonly FamilyName[], options: Options): Promise
   let code = 0
   try {
     for (const family of some) {
-      const names = namesIn(family).filter((name) => options.mutant?.includes(name) ?? true)
+      const names = namesIn(family).filter(
+        (name) => options.mutant?.includes(name) ?? families[family].mutants[name]?.refusedBy === undefined,
+      )
       code |= await runMutants(names, (name) => search(family, name, healthy, options), options.record ? families[family].file : undefined)
     }
     return healthy.wrong.size === 0 ? code : 1

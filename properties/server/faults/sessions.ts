@@ -68,12 +68,36 @@ const shortSessions = async (scene: Scene, member: SimulatedMember): Promise<voi
   }
 }
 
+/**
+ * A client leaves a write behind just before its server loses the leader, and returns with another one. It is alone, because the server
+ * waits anyway if a held connection has a write.
+ */
+const abandonedWrite = async (scene: Scene, member: SimulatedMember): Promise<void> => {
+  const { ensemble, leader, tickMs } = scene
+  const [former, later] = failingWrites
+  const first = await scene.open(member, longTicks * tickMs)
+  if (typeof first !== "object") return
+  void first.ask(former.request)
+  await sleep(10)
+  first.close()
+  await sleep(10)
+  ensemble.cut(member.id, leader.id)
+  for (const untilMs = performance.now() + 2 * tickMs; performance.now() < untilMs;) {
+    await sleep(20)
+    const second = await scene.open(member, longTicks * tickMs, first.session)
+    if (typeof second !== "object") continue
+    await expectAnswer(scene, second, later.request, later.err)
+    return second.close()
+  }
+}
+
 /** A learner reconnects to its leader again and again, while the writes of its clients wait for a slow quorum. */
 const slowQuorum = async (scene: Scene): Promise<void> => {
   const { random, ensemble, leader, learners, tickMs } = scene
   // The last server is the observer, if there is one.
   const victim = learners.at(-1)!
   for (const other of learners.slice(0, -1)) setDelay(scene, leader, other, random.between(tickMs / 2, tickMs))
+  for (let left = 2; left > 0; left -= 1) await abandonedWrite(scene, victim)
   for (const client of [reconnectingClient, reconnectingClient, shortSessions]) void client(scene, victim)
   for (let left = 5; left > 0; left -= 1) {
     await sleep(random.between(tickMs, 3 * tickMs))

@@ -132,7 +132,7 @@ describe("the seeded faults of the server", () => {
 
   it.each(familyNames)("of the campaign %s have stored results", (family) => {
     const kills = readKills(family)
-    const names = Object.keys(families[family].mutants)
+    const names = Object.entries(families[family].mutants).flatMap(([name, { refusedBy }]) => (refusedBy === undefined ? name : []))
     // An outdated mutant fails before it has shown its fault.
     expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
     expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())

@@ -1,5 +1,8 @@
 /** The simulation finds seeded faults again, also after changes that make their stored runs stale. Each fault needs a thread of its own. */
+import { readFileSync } from "node:fs"
 import { afterAll, expect, it, onTestFinished } from "vitest"
+import { tryMutant } from "../../../properties/mutation-testing/generated.ts"
+import { propertyNames } from "../../../properties/protocol/timed/judge.ts"
 import { replayOf } from "../../../properties/server/finding.ts"
 import { families, familyNames, readKills } from "../../../properties/server/mutant-families.ts"
 import { plansFor, violationsIn } from "../../../properties/server/mutant-search.ts"
@@ -34,7 +37,6 @@ const sample: readonly string[] = [
   "WatchesForgotten",
   "AbortEndsAll",
   "LostOnlyByTimer",
-  "UnfitVotesCount",
   "ConnectIgnoresLastZxid",
   "LocalSessionKeepsWrites",
 ]
@@ -57,5 +59,17 @@ it.each(stored.filter(({ family, name }) => isDeep || family === "members" || sa
     if (found.done === true) return expect.fail(`${name} survives ${runsMax} runs`)
     const { plan } = found.value
     expect((await correct.play(plan)).wrong, `npm run campaign -- ${plan.subject} --replay ${replayOf(plan)}`).toEqual([])
+  },
+)
+
+// The rule refuses about every tenth run with a clock, but another property can fail before it.
+it.each(Object.entries(families.server.mutants).filter(([, { refusedBy }]) => refusedBy !== undefined))(
+  "%s is found by the properties of the campaign invariants",
+  { timeout: 3_600_000 },
+  async (_, { edits: [edit] }) => {
+    const file = `src/${edit!.file}`
+    const start = readFileSync(file, "utf8").indexOf(edit!.from)
+    const { found } = await tryMutant({ file, line: 0, start, end: start + edit!.from.length, replacement: edit!.to }, 1, 900)
+    expect(propertyNames).toContain(found)
   },
 )
