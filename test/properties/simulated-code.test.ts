@@ -45,7 +45,7 @@ const server = loadedFrom(fromDisk, "src/cli/zk-server/fast-start.ts")
 const client = loadedFrom(fromDisk, "src/client/index.ts")
 
 /** These parts of src/ check or show results. They are not simulated. */
-const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/engines))\//.test(module)
+const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/(?:engines|spec)))\//.test(module)
 
 /** Functions that prepare a simulation or read its result. No server needs them. */
 const instruments = new Set([
