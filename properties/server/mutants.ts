@@ -91,8 +91,14 @@ const searchAll = async (some: readonly FamilyName[], options: Options): Promise
   }
 }
 
+/** More names would hide the other options in the help. */
+const listedMax = 30
+
 const optionsFor = (names: readonly string[], seconds: number) => ({
-  mutant: { ...someOf("mutants", names), help: "runs only these mutants, separated by commas; npm run campaign -- faults lists them" },
+  mutant: {
+    ...someOf("runs only these mutants", names),
+    ...(names.length > listedMax && { help: "runs only these mutants, separated by commas; npm run campaign -- faults lists them" }),
+  },
   seconds: decimal("processor time for each mutant, in seconds", 0.1, seconds),
   runs: integer("limit of runs for each mutant (default: no limit)", 1, Number.POSITIVE_INFINITY),
   seed: integer("seed of the campaign", 0, 1),
