@@ -38,8 +38,8 @@ Further campaigns with real servers:
 
 For contributors, the tests of the checks and tools themselves:
 
-  mutants NAME    each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it
-  mutants renew   replaces the stored runs of complete servers that no longer find their seeded faults
+  mutants NAME    each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it;
+                  the name renew replaces the stored runs of complete servers that no longer find their seeded faults
   faults          lists the seeded faults, with the results of the checks that find them
   coverage        lists the functions of the server and the client that no simulated run enters, or only without faults
   audit           the audit of healthy and damaged data directories
