@@ -43,6 +43,6 @@ protocol/zookeeper/peer/steps.ts
 +false`,
   NewMembersNotGreeted: mutant("servers announce no heartbeats to a member that joins during their role", withChanges)`
 protocol/extensions/heartbeats/heartbeats.ts
--connection === "open" || (connection === "none" && next !== undefined)
+-connection === "open" || next !== undefined
 +connection === "open" && next === undefined`,
 }

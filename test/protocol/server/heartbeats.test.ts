@@ -105,3 +105,11 @@ it("a server whose role has ended is not intact while its disk hangs", () => {
   expect(lastSent(hung)).toMatchObject({ state: "LEADING", isIntact: false })
   expect(lastSent(run(hung.state, logged({ epoch: 3, counter: 1 })))).toMatchObject({ state: "LOOKING", isIntact: true })
 })
+
+it("a server greets a new member again if their connection ends before any notification", () => {
+  const changed = { ...leading, peers: {}, next: { ensemble: leading.zab.settings.ensemble, text: "" } }
+  const greetings = (...inputs: readonly Input[]): number =>
+    run(changed, ...inputs).outputs.filter((one) => one._tag === "Election" && one.output._tag === "Send" && one.output.to === 3).length
+  expect(greetings(beat, beat)).toBe(1)
+  expect(greetings(beat, { _tag: "PeerConnected", peer: 3 }, { _tag: "PeerDisconnected", peer: 3 }, beat, beat)).toBe(2)
+})

@@ -139,7 +139,7 @@ const needsGreeting = (state: State, id: ServerId): boolean => {
   const { connection } = peerOf(peers, id)
   if (election.state === "LOOKING") return connection === "open" && !isVoter(election.settings.ensemble, id)
   // The greeting opens the connection to a new member.
-  return connection === "open" || (connection === "none" && next !== undefined)
+  return connection === "open" || next !== undefined
 }
 
 /** Sends the present vote once to such partners, and to those that have missed it because of pacing.ts. */
