@@ -329,7 +329,9 @@ type Drawing = Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">
 
 const firstShapeOf = ({ seed, subject: campaign = "server", tickTimeMs, conditions = [] }: Drawing): Shape => {
   const random = new Random(seed * 10_000 + 4)
-  const ofCampaign = { ...shapes[campaign](new Random(seed), tickTimeMs), ...sizeIn(new Random(seed * 10_000 + 9400), conditions) }
+  // `zones` sets the tick later, but the drawn settings and their expected limits depend on it.
+  const tickMs = conditions.includes("zones") && conditions.includes("settings") ? defaultTickMs : tickTimeMs
+  const ofCampaign = { ...shapes[campaign](new Random(seed), tickMs), ...sizeIn(new Random(seed * 10_000 + 9400), conditions) }
   const withRecipes = { ...ofCampaign, ...recipesShape(new Random(seed * 10_000 + 9), ofCampaign) }
   const hasRecipes = conditions.includes("recipes") || conditions.includes("pauses")
   const usual = conditions.includes("races") ? racesShape(withRecipes) : hasRecipes ? withRecipes : ofCampaign
