@@ -169,7 +169,7 @@ type Guarding = "repair" | "knownCommit" | "identity" | "founding" | "confirmati
 
 /**
  * A step, for an extension that concerns only time. A bug in it can delay an election or end a
- * role, but it cannot lose a write.
+ * role, but it can neither use the disk nor send a promise or an acknowledgement.
  */
 export type TimingStep<Own extends Apart<Guarding>, Output extends Harmless> = Changes<Own, Output> & Commands
 
