@@ -7,7 +7,7 @@ import { readFileSync, renameSync } from "node:fs"
 import { createRequire } from "node:module"
 import { promisify } from "node:util"
 import { defineConfig, type Plugin } from "rolldown"
-import { builtins, commandNames, others, references, view } from "./rolldown.plugins.ts"
+import { builtins, commandNames, others, plainExports, references, view } from "./rolldown.plugins.ts"
 import { simulation } from "./rolldown.simulation.ts"
 import { writeCopies } from "./src/cli/spec/copies.ts"
 
@@ -110,7 +110,7 @@ export default defineConfig([
     // web-tree-sitter calls `eval`, and a plugin waits for the compiler. Users can change neither.
     checks: { bundlerTimings: false },
     onLog: (level, log, print) => (log.code === "EVAL" && log.message.includes("web-tree-sitter") ? undefined : print(level, log)),
-    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, specification],
+    plugins: [types, references(root, find, "zoocheck"), commands, others(find), modules, builtins, plainExports, specification],
     output: {
       dir: "dist",
       format: "cjs",

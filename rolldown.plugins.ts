@@ -150,6 +150,27 @@ export const builtins: Plugin = {
     })),
 }
 
+const getter = /^Object\.defineProperty\(exports, ["']([\w$]+)["'], \{\s*enumerable: true,\s*get: function\s*\(\) \{\s*return ([\w$]+);/
+
+/**
+ * Exports the constants of shared chunks as values. Rolldown defines a getter for each export, so every call into another chunk would be two
+ * calls, and the speed of the server would depend on the division into chunks.
+ */
+export const plainExports: Plugin = {
+  name: "plain-exports",
+  renderChunk: (code, { fileName }) =>
+    edited(fileName, code, (replace) => ({
+      Program: ({ body }) => {
+        const declared = body.flatMap((node) => (node.type === "VariableDeclaration" && node.kind === "const" ? node.declarations : []))
+        const ends = new Map(declared.map(({ id, end }) => [code.slice(id.start, id.end), end]))
+        for (const node of body) {
+          const [, name, local = ""] = getter.exec(code.slice(node.start, node.end)) ?? []
+          if ((ends.get(local) ?? Number.POSITIVE_INFINITY) < node.start) replace(node, `exports.${name} = ${local};`)
+        }
+      },
+    })),
+}
+
 /** Files of other projects, and the licenses of all code that comes from them. */
 export const others = (find: Find): Plugin => ({
   name: "others",
