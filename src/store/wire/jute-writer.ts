@@ -9,12 +9,14 @@ export type Writer = {
   view: DataView
   /** The number of bytes written. */
   at: number
+  /** The last result of `writtenView`, unless the buffer has grown since. */
+  lastView: Uint8Array | undefined
 }
 
 /** Creates a writer with space for this many bytes before it must grow. */
 export const writerOf = (bytesExpected = 256): Writer => {
   const bytes = new Uint8Array(Math.max(bytesExpected, 16))
-  return { bytes, view: new DataView(bytes.buffer), at: 0 }
+  return { bytes, view: new DataView(bytes.buffer), at: 0, lastView: undefined }
 }
 
 /** Discards the content, and keeps the buffer. */
@@ -25,8 +27,9 @@ export const clear = (writer: Writer): void => {
 /** A copy of the written bytes. */
 export const written = (writer: Writer): Uint8Array => writer.bytes.slice(0, writer.at)
 
-/** A view of the written bytes, valid until the next write. */
-export const writtenView = (writer: Writer): Uint8Array => writer.bytes.subarray(0, writer.at)
+/** A view of the written bytes, valid until the next write. Successive records often have one length, and then share the view. */
+export const writtenView = (writer: Writer): Uint8Array =>
+  writer.lastView?.length === writer.at ? writer.lastView : (writer.lastView = writer.bytes.subarray(0, writer.at))
 
 /** Reserves `count` bytes. Returns their position. */
 const take = (writer: Writer, count: number): number => {
@@ -37,6 +40,7 @@ const take = (writer: Writer, count: number): number => {
     bytes.set(writer.bytes.subarray(0, at))
     writer.bytes = bytes
     writer.view = new DataView(bytes.buffer)
+    writer.lastView = undefined
   }
   writer.at = end
   return at
@@ -87,7 +91,7 @@ export const writeBytes = (writer: Writer, bytes: Uint8Array, from = 0, to = byt
   const at = take(writer, to - from)
   const into = writer.bytes
   // For a few bytes, a loop is faster than creating a view.
-  if (to - from > 48) into.set(bytes.subarray(from, to), at)
+  if (to - from > 48) into.set(to - from === bytes.length ? bytes : bytes.subarray(from, to), at)
   else for (let index = from; index < to; index += 1) into[at + index - from] = bytes[index] as number
 }
 

@@ -119,10 +119,11 @@ export const packetStream = (given: PacketSource, { keptBufferBytes } = usualSiz
       if (wrong !== null) return stop(wrong)
     }
     if (!extent.known || buffered < extent.end) return null
-    const packetBytes = buffer.subarray(0, buffered)
+    const arrival = arrived(buffer.subarray(0, buffered))
     buffered = 0
-    if (buffer.length > keptBufferBytes) buffer = empty
-    return arrived(packetBytes)
+    // A request is a view of the buffer, which the next packet must not overwrite.
+    if (buffer.length > keptBufferBytes || (arrival._tag === "Packet" && arrival.packet._tag === "REQUEST")) buffer = empty
+    return arrival
   }
 
   const nextPiece = (scanPiece: (piece: Uint8Array) => Scanned): Arrival | Violated | null => {

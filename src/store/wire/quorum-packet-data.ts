@@ -31,11 +31,11 @@ export type ForwardedRequest = {
 /** A transaction in the format of the log: header, record, and an optional digest (TxnHeader, Record, TxnDigest). */
 export type TxnBytes = { readonly zxid: Zxid; readonly payload: Uint8Array }
 
-/** Reads the remaining bytes as a copy. */
+/** Reads the remaining bytes as a view. */
 const readRest = (reader: Reader): Uint8Array => {
   const from = reader.at
   reader.at = reader.end
-  return reader.bytes.slice(from, reader.end)
+  return reader.bytes.subarray(from, reader.end)
 }
 
 /** Reads the remaining bytes as a string. */
@@ -95,7 +95,7 @@ export const writeRevalidation = (writer: Writer, revalidation: Revalidation): v
   writeBoolean(writer, revalidation.valid)
 }
 
-/** Reads a forwarded request from all remaining bytes. The credentials are a separate field of the packet. */
+/** Reads a forwarded request as a view of all remaining bytes. The credentials are a separate field of the packet. */
 export const readForwardedRequest = (reader: Reader, authinfo: readonly Credential[] | null): ForwardedRequest => ({
   sessionId: readLong(reader, "sessionId"),
   cxid: readInt(reader, "cxid"),
@@ -129,7 +129,7 @@ export const readTxn = (reader: Reader, zxid: Zxid): TxnBytes => {
       fail(reader, at + zxidInHeader, "zxid", `the transaction has the zxid ${format(inHeader)}, but the packet has ${format(zxid)}`)
     } else reader.at = at
   }
-  return { zxid, payload: readRest(reader) }
+  return { zxid, payload: readRest(reader).slice() }
 }
 
 /**

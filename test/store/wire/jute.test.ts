@@ -162,6 +162,16 @@ describe("a writer", () => {
     expect(() => Write.writeLong(writer, 2n ** 63n)).toThrow(InvariantViolation)
   })
 
+  it("shows the present bytes in its view, also after it has grown", () => {
+    const writer = Write.writerOf(16)
+    Write.writeInt(writer, 1)
+    expect([...Write.writtenView(writer)]).toEqual([0, 0, 0, 1])
+    Write.writeBytes(writer, new Uint8Array(100))
+    Write.clear(writer)
+    Write.writeInt(writer, 2)
+    expect([...Write.writtenView(writer)]).toEqual([0, 0, 0, 2])
+  })
+
   it("writes the length before the content", () => {
     const writer = Write.writerOf()
     Write.writeSized(writer, () => Write.writeText(writer, "x".repeat(1000)))

@@ -45,6 +45,18 @@ describe("a stream", () => {
     )
   })
 
+  it("of a learner keeps each request intact while later pieces arrive", () => {
+    const packets = fc.array(
+      arbitraryPacket.filter(({ _tag }) => _tag === "REQUEST"),
+      { maxLength: 8 },
+    )
+    fc.assert(
+      fc.property(packets, arbitraryLengths, (sent, lengths) => {
+        expect(arrivals("learner", cut(bytesOf(sent), lengths)).arrived).toEqual(sent)
+      }),
+    )
+  })
+
   it("that ends within a packet or a snapshot yields everything before it, and reports the incomplete end", () => {
     fc.assert(
       fc.property(arbitraryTalk, fc.nat(), (talk, where) => {
