@@ -22,6 +22,7 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/platform/bind-failure.ts": "only words an error; each simulated server has a machine of its own, on which its ports are free",
   "src/server/config/client-address.ts": "belongs to commands such as status, and not to the server process",
   "src/server/config/keys.ts": "handles unknown keys and Java properties once at the start, where no fault has an effect",
+  "src/server/quorum-port/settings.ts": "most of its functions are default limits for the audit; a server takes them from its budget",
   "src/platform/kerberos/load.ts": "only imports a module, which the simulation has loaded before a run",
   "src/platform/kerberos/system/binding.ts": systemLibrary,
   "src/platform/kerberos/system/labels.ts": systemLibrary,
