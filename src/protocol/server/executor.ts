@@ -244,14 +244,12 @@ export const driverOf = ({ server, settings, recovered, host: hostOf, onStep, on
     if (input !== undefined) done(state, input, server.step(state, input))
   }
 
-  /** Calls `first`, and then processes all queued inputs. */
-  const run = (first: () => void): void => {
-    // If `stepping` is true, `feed` was called during a step. The running call of `run` then also
-    // processes the new input.
-    if (stepping) return
+  /** Takes the step for `first`, or else that of the start. Then processes all queued inputs. */
+  const run = (first?: Input | Prepare): void => {
     stepping = true
     try {
-      first()
+      if (first === undefined) done(undefined, undefined, server.start(settings, recovered))
+      else take(first)
       for (let input = inputs.shift(); input !== undefined; input = inputs.shift()) take(input)
     } catch (defect) {
       stop()
@@ -264,12 +262,12 @@ export const driverOf = ({ server, settings, recovered, host: hostOf, onStep, on
   return {
     start: () => {
       assert(state === undefined && !stopped, "a server starts once")
-      run(() => done(undefined, undefined, server.start(settings, recovered)))
+      run()
     },
     feed: (input) => {
       if (stopped) return
-      inputs.push(input)
-      if (state !== undefined) run(() => undefined)
+      if (stepping || state === undefined) inputs.push(input)
+      else run(input)
     },
     stop,
     state: () => {

@@ -21,8 +21,18 @@ import type { Input, Recovered, Server, Settings, State, StepResult } from "./st
 /** The state of a server that has read its disk, before its first election round. */
 export const initial = (settings: Settings, recovered: Recovered): State => {
   const peer = Peer.initial(settings, recovered)
+  // Each step copies the state. V8 would store the fields after a spread in a second object.
   return {
-    ...peer,
+    election: peer.election,
+    zab: peer.zab,
+    unfinishedTasks: peer.unfinishedTasks,
+    rolePhase: peer.rolePhase,
+    isAppointed: peer.isAppointed,
+    next: peer.next,
+    members: peer.members,
+    reader: peer.reader,
+    held: peer.held,
+    isReadOnly: peer.isReadOnly,
     end: { ...peer.end, settings: settings.role },
     peers: {},
     hasPausedWrites: false,

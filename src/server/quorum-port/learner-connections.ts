@@ -294,12 +294,15 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
   }
 
   const limitQueues = (uncommittedBytes: number): void => {
-    const slow = Array.from(learners.values(), ({ channel }) => ({ channel, bytes: channel.copiedBytes() - uncommittedBytes }))
-      .filter(({ bytes }) => bytes > 0)
-      .sort((one, other) => other.bytes - one.bytes)
+    let sum = 0
+    let slowest: Channel | undefined
+    for (const { channel } of learners.values()) {
+      sum += Math.max(channel.copiedBytes() - uncommittedBytes, 0)
+      if (channel.copiedBytes() > (slowest?.copiedBytes() ?? uncommittedBytes)) slowest = channel
+    }
+    if (slowest === undefined) return
     const bytesMax = settings.allQueuesBytesMax()
-    if (slow.reduce((sum, { bytes }) => sum + bytes, 0) > bytesMax)
-      slow[0]?.channel.endSlow(`more than ${bytesMax} bytes wait for all learners, and most of them for this one`)
+    if (sum > bytesMax) slowest.endSlow(`more than ${bytesMax} bytes wait for all learners, and most of them for this one`)
   }
 
   return { accept, setRole, established, limitQueues, of: (sid) => learners.get(sid)?.connection }

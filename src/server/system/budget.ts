@@ -48,6 +48,15 @@ export const connectionBytes = 12 * 1024
 /** A limit, given the bytes that the tree uses. */
 type LimitByTree = (treeBytes: number) => number
 
+/** Computes a limit again only if the size of the tree has changed. */
+const remembered = (limit: LimitByTree): LimitByTree => {
+  let last = { treeBytes: Number.NaN, bytes: 0 }
+  return (treeBytes) => {
+    if (treeBytes !== last.treeBytes) last = { treeBytes, bytes: limit(treeBytes) }
+    return last.bytes
+  }
+}
+
 /** The size of a tree that leaves no memory unused. */
 const full = Number.POSITIVE_INFINITY
 
@@ -101,7 +110,8 @@ export const budgetFor = (memoryBytes: number, heapLimitBytes: number, frameByte
     Math.floor(Math.min(Math.max(bytes, 4 * frameBytesMax), mebibytesMax * mebibyte))
   const watchHeapBytes = Math.min(heapBytes / 2, 1024 * mebibyte)
   const watchBytesMax: LimitByTree = (treeBytes) => Math.min((free(treeBytes) * 5) / 16, watchHeapBytes)
-  const bufferBytesMax: LimitByTree = (treeBytes) => forFrames(free(treeBytes) / 8, 256)
+  // Each read asks for this limit.
+  const bufferBytesMax = remembered((treeBytes) => forFrames(free(treeBytes) / 8, 256))
   const queueBytesMax: LimitByTree = (treeBytes) => forFrames(queue(treeBytes), 256)
   // On a large machine, watches and buffers reach their maximum, and leave a part of their shares to the limits that have none.
   const surplus: LimitByTree = (treeBytes) => Math.max((free(treeBytes) * 11) / 16 - (1024 + 3 * 256) * mebibyte, 0)

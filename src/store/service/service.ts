@@ -56,7 +56,7 @@ import {
 import { sessionRegistryOf } from "./session-registry.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import { throttleOf } from "./throttle.ts"
-import { entryPoint, entryPoints, readTime } from "./time.ts"
+import { entryPoints, readTime } from "./time.ts"
 import { limitWatches, sendEvents } from "./watching.ts"
 
 /** The callbacks of one client's transport. */
@@ -222,7 +222,9 @@ export const serviceOver = (context: ServiceContext): Service => {
   /** One reader is reused for all frames of a buffer. */
   let reader = Jute.readerOf(new Uint8Array(0), 0, 0, settings.lengthMax)
 
-  const frame = entryPoint(context, (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
+  const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
+    // The wrapper `entryPoint` would slow each request down.
+    context.nowMs = undefined
     if (connection.phase === "closed") return
     counters.received += 1
     counters.bytesReceived += to - from
@@ -238,7 +240,7 @@ export const serviceOver = (context: ServiceContext): Service => {
     return context.load === undefined
       ? request(connection, reader)
       : context.load.countRequest(connection, reader, request)
-  })
+  }
 
   const addSession = (session: bigint, timeoutMs: number): void => {
     sessions.add(session, timeoutMs, dependencies.elapsedMs())

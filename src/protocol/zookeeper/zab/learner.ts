@@ -163,7 +163,8 @@ export const createLearner = (rules: Rules, hooks: ZabHooks) => {
     const rest = { ...state, pending: withoutFirst(state.pending, 1) }
     if (state.phase !== "BROADCAST")
       return { state: { ...rest, commitQueue: appended(state.commitQueue, [txn]) }, outputs: [], action: "HearCommit" }
-    return { ...applied(rest, [txn]), action: "HearCommit" }
+    const now = applied(rest, [txn])
+    return { state: now.state, outputs: now.outputs, action: "HearCommit" }
   }
 
   const inform = (state: State, txn: Txn): StepResult => {

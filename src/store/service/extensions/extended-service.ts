@@ -142,9 +142,7 @@ const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): 
     treeReplaced: () => (holds.hold === undefined ? undefined : giveUp(holds)),
     leadConfirmed: () => leadConfirmed(leases),
     committing: (zxid) => committing(leases, zxid),
-    applying: (txn) => {
-      if (holds.hold !== undefined) answerSyncsBefore(context, txn)
-    },
+    applying: (txn) => answerSyncsBefore(context, txn),
     applied: (result) => {
       if (context.mode !== undefined) lease.contactAtMs = readTime(context)
       plain.applied(result)
@@ -207,6 +205,13 @@ export const extendedServiceOf = (
   const holds: Holds = holdsOf(context, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
   context.guard = guardOf(leases, holds)
   const service = withExtensions(context, leases, holds)
-  // A trace asks `isHolding` within other calls, which must not cause further readings of the clock.
-  return { ...entryPoints(context, service), isHolding: service.isHolding }
+  const entries = entryPoints(context, service)
+  return {
+    ...entries,
+    // A trace asks this within other calls, which must not cause further readings of the clock.
+    isHolding: service.isHolding,
+    // Each write causes several of these calls, and they rarely have work.
+    committing: (zxid) => (leases.confirmations.answers.length === 0 ? undefined : entries.committing(zxid)),
+    applying: (txn) => (holds.hold === undefined ? undefined : entries.applying(txn)),
+  }
 }
