@@ -30,7 +30,7 @@ const slow = [
   "test/properties/campaign/{command,mutants}.test.ts",
   "test/properties/protocol/{elections,machine}/conformance.test.ts",
   "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",
-  "test/properties/protocol/machine/{campaign/run,exploration/exploration,observed-steps}.test.ts",
+  "test/properties/protocol/machine/{campaign/run,commands,exploration/exploration,observed-steps}.test.ts",
   "test/properties/protocol/zab/{go-follower,hosting}.test.ts",
   "test/properties/protocol/zab/campaign/{command,mutants,twins}.test.ts",
   "test/properties/protocol/zab/explorer/{bounds,command,mutants,search}.test.ts",

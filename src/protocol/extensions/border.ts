@@ -120,7 +120,7 @@ export type Decision = "Report" | "LeaveRole" | "HandOver" | "HearHandOver" | "G
 export type Commands = {
   /** Ends the role of this server. `reason` is a name for programs, and `why` a text for the log. */
   endRole(reason: string, why: string): void
-  /** Begins an election round. The server must have no role. */
+  /** Begins an election round, unless the server has a role. */
   newRound(): void
   /** Ends the election without a quorum of votes. This server leads only if repair and bootstrap agree. */
   appoint(leader: ServerId): void

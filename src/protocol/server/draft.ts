@@ -7,7 +7,7 @@ import { isRemembered, type Peer, withPeer } from "../extensions/peers.ts"
 import type { RepairRules } from "../extensions/repair/state.ts"
 import { standing } from "../zookeeper/election/election.ts"
 import type { Draft as PeerDraft, Parts as PeerParts } from "../zookeeper/peer/draft.ts"
-import { active } from "../zookeeper/peer/roles.ts"
+import { active, hasEnded } from "../zookeeper/peer/roles.ts"
 import { type Action, electionTimer, type ReceivedVote, sendPacket } from "../zookeeper/peer/state.ts"
 import * as Steps from "../zookeeper/peer/steps.ts"
 import { View } from "./facts.ts"
@@ -41,7 +41,7 @@ export class Draft extends View implements PeerDraft, Commands {
     Steps.endRole(this, reason, why)
   }
   newRound(): void {
-    Steps.startRound(this)
+    if (this.state.zab.role === "LOOKING") Steps.startRound(this)
   }
   appoint(leader: ServerId): void {
     if (this.#mayAppoint(leader)) Steps.elect(this, { _tag: "Appointed", leader })
@@ -53,7 +53,7 @@ export class Draft extends View implements PeerDraft, Commands {
     if (!this.state.hasPausedWrites) this.set({ hasPausedWrites: true })
   }
   resignSoon(why: string): void {
-    Steps.awaitLastPackets(this, why)
+    if (this.state.zab.role === "LEADING" && !hasEnded(this.state)) Steps.awaitLastPackets(this, why)
   }
   stay(): void {
     if (this.state.rolePhase._tag === "HandingOver") this.set({ rolePhase: active, hasPausedWrites: true })

@@ -337,7 +337,7 @@ export class CoreRun {
 
   /** A leader can commit transactions and stop leading in the same step, and nothing in its state then shows these commits. (Spec: Commit.) */
   #ofFormerLeader(was: Peer, peer: Peer): void {
-    if (was?.role !== "LEADING" || was.phase !== "BROADCAST" || peer?.role === "LEADING") return
+    if (was?.role !== "LEADING" || was.phase !== "BROADCAST" || (peer?.role === "LEADING" && peer.epoch === was.epoch)) return
     const epoch = this.#epoch(was.epoch)
     const { committed } = epoch
     while (epoch.committed < epoch.log.length && this.#hasQuorum(epoch, epoch.committed + 1)) epoch.committed += 1

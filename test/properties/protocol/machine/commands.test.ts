@@ -1,0 +1,77 @@
+/** An extension that concerns only time can have any bug. So these servers get its commands at random moments, and must stay safe. */
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { anySafety } from "../../../../properties/campaign/conformance.ts"
+import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
+import { machineWalk, untimedScenarios } from "../../../../properties/protocol/machine/campaign/walk.ts"
+import { partOf } from "../../../../properties/protocol/machine/world.ts"
+import type { Commands } from "../../../../src/protocol/extensions/border.ts"
+import type { Draft } from "../../../../src/protocol/server/draft.ts"
+import { take } from "../../../../src/protocol/server/order.ts"
+import { rules } from "../../../../src/protocol/server/rules.ts"
+import { createZab, machineOf } from "../../../../src/protocol/server/server.ts"
+import type { Input } from "../../../../src/protocol/server/state.ts"
+import { isDeep } from "../../../deep.ts"
+
+/** `other` is never the server itself. */
+type Give = (step: Draft, any: number, other: number) => void
+
+const commands: Record<Exclude<keyof Commands, "record">, Give> = {
+  endRole: (step) => step.endRole("Test", "a test"),
+  newRound: (step) => step.newRound(),
+  appoint: (step, any) => step.appoint(any),
+  nameSuccessor: (step, any) => step.nameSuccessor(any),
+  pauseWrites: (step) => step.pauseWrites(),
+  resignSoon: (step) => step.resignSoon("a test"),
+  stay: (step) => step.stay(),
+  greet: (step, _, other) => step.greet(other),
+  setElectionTimer: (step) => step.setElectionTimer(1),
+  resetVoteInterval: (step) => step.resetVoteInterval(),
+  tell: (step, any, other) => step.tell(other, "HandOver", any),
+  note: (step, any, other) => step.note(other, { isAnswered: any === other, isCallDue: true }),
+}
+
+/** Plays runs with these commands. Returns the number of runs that have committed in a later epoch than their first. */
+const check = async (kind: keyof typeof untimedScenarios, given: Record<string, Give>, numRuns: number): Promise<number> => {
+  const call = fc.record({ name: fc.constantFrom(...Object.keys(given)), pause: fc.nat(60), any: fc.nat(11), other: fc.nat(11) })
+  let committing = 0
+  const property = fc.asyncProperty(untimedScenarios[kind], fc.array(call, { maxLength: 40, size: "max" }), async (scenario, calls) => {
+    const due = calls.flatMap((one) => [...Array.from({ length: one.pause }, () => undefined), one])
+    const machine = machineOf(rules, createZab(rules.zab), (step, input: Input) => {
+      const { phase } = step.state.zab
+      take(step, input)
+      // The checks learn of an epoch from the state of its leader, so they would miss one that ends in its first step.
+      if (step.state.zab.role === "LEADING" && step.state.zab.phase === "BROADCAST" && phase !== "BROADCAST") return
+      const next = due.shift()
+      if (next === undefined) return
+      const { ensemble, self } = step.state.zab.settings
+      const ids = ensemble.members.map(({ id }) => id)
+      const others = ids.filter((id) => id !== self)
+      if (others.length > 0) given[next.name]!(step, ids[next.any % ids.length]!, others[next.other % others.length]!)
+    })
+    const beginning: typeof machineWalk.beginning = (constants, options) => {
+      const world = machineWalk.beginning(constants, options)
+      return { ...world, stage: { ...world.stage, machine } }
+    }
+    let epochs = 0
+    let last
+    const options = { only: anySafety, mutant: undefined, validate: 0 }
+    const { violated } = await runScenario({ ...machineWalk, beginning }, options, scenario, ({ after, action }) => {
+      last = action
+      epochs = new Set(partOf(after, after.stage.layout.ghosts).committed.map(({ zxid }) => zxid.epoch)).size
+    })
+    expect(violated, `after ${last}`).toBeUndefined()
+    if (epochs > 1) committing += 1
+  })
+  await fc.assert(property, { seed: 1, numRuns, endOnFailure: true })
+  return committing
+}
+
+it.each(["usual", "losses", "identities"] as const)("no sequence of commands breaks a property of safety: %s", async (kind) => {
+  expect(await check(kind, commands, isDeep ? 1500 : 110)).toBeGreaterThan(5)
+})
+
+it("these runs find a command that ends a repair", async () => {
+  const endRepair: Give = (step) => step.set({ repair: undefined })
+  await expect(check("losses", { ...commands, endRepair }, 500)).rejects.toThrow("Property failed")
+})
