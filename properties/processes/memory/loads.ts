@@ -151,6 +151,19 @@ const stopsReading: Sign = (server, notes) =>
   countedMib(server) < 8 &&
   !closed("too_slow")(server, notes)
 
+/** Sends a large write in pieces, as over a slow link. */
+const pacedWrite: Use = (session) => {
+  const pieceBytes = 50_000
+  for (let piece = 0; piece * pieceBytes < largeWrite.length; piece += 1)
+    setTimeout(session.send, 100 * piece, largeWrite.subarray(piece * pieceBytes, (piece + 1) * pieceBytes))
+}
+
+/** The server has answered this number of writes or reads, which exceed a buffer several times, and has kept their clients. */
+const servesAll =
+  (kind: "update" | "read", count: number): Sign =>
+  (server, notes) =>
+    server.metric(`cnt_${kind}latency`) >= count && !closed("too_slow")(server, notes)
+
 const token = (bytes: number, first = 0): Uint8Array => frameOf(1, { _tag: "sasl", token: Buffer.alloc(bytes, first) })
 
 /** The first byte of a ticket. The rest does not matter before its check. */
@@ -218,6 +231,10 @@ export const loads = {
     1,
     logged(/multiRead has more than \d+ bytes/),
     requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 100 }, () => largeRead) })),
+  ),
+  "paced-writes": sessions(60, servesAll("update", 60), pacedWrite),
+  "waiting-reads": sessions(1, servesAll("read", 100), (session) =>
+    session.send(Buffer.concat([frameOf(1, creation(0)), ...Array.from({ length: 100 }, () => frameOf(1, largeRead))])),
   ),
   unread: sessions(100, closed("too_slow"), unreadAnswers(10_000)),
   incomplete: sessions(100, closed("too_slow"), (session) => session.send(incomplete)),

@@ -40,6 +40,8 @@ const alone: Stage = [
   "recent",
   "slow-reader",
   "multi-read",
+  "paced-writes",
+  "waiting-reads",
   "unread",
   "incomplete",
   "answers",

@@ -12,7 +12,7 @@ import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import type { System } from "../system/system.ts"
 import type { Reason } from "./connections.ts"
 import { framesOf, headerBytes, lengthBytes } from "./frames.ts"
-import { updateUsage, type MemoryBudget } from "./limits.ts"
+import type { RequestMemory, Sender } from "./request-memory.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 
 /** The functions with which the service handles one client connection. */
@@ -59,8 +59,7 @@ export type ConnectionOptions = {
   readonly outgoing: Outgoing
   /** Shares the processing time between all clients. */
   readonly slices: TimeSlices
-  /** The memory budget that all clients share for incomplete and waiting requests. */
-  readonly incoming: MemoryBudget
+  readonly incoming: RequestMemory
   /**
    * Called when the time limit for creating a session no longer applies: when the service sends its first answer, which confirms or refuses
    * the session, or when a long answer to a four-letter word begins.
@@ -166,6 +165,7 @@ export const connectionOver = ({
     },
     frame: (bytes, from, to) => {
       wasHeard = true
+      leaveRoom()
       client ??= serving.accept(transport)
       if (client === undefined) close("not_serving")
       else client.frame(bytes, from, to)
@@ -213,18 +213,40 @@ export const connectionOver = ({
     return false
   }
 
-  /** The part of the budget `incoming` that this client uses, in bytes. */
+  /** The part of `incoming` that this client uses, in bytes. */
   let usedBytes = 0
-  /** Updates `incoming`. Closes the connection if the budget is exceeded and this client uses too much of it. */
-  const updateMemory = (): void => {
-    const now = isClosed ? 0 : frames.length()
-    if (now === usedBytes) return
-    const isTooMuch = updateUsage(incoming, usedBytes, now)
-    usedBytes = now
-    if (!isTooMuch) return
+  /** Defined while a large request arrives, or waits for room in `incoming`. */
+  let sender: Sender | undefined
+  const leaveRoom = (): void => {
+    if (sender === undefined) return
+    incoming.leave(sender)
+    sender = undefined
+    if (isSocketPaused) wake()
+  }
+  const closeAsSlow = (): void => {
     close("too_slow")
     frames.drop()
     updateMemory()
+  }
+  /** Updates `incoming`. Stops reading a request that lacks room there, and closes the connection if this client uses too much. */
+  const updateMemory = (): void => {
+    const before = usedBytes
+    usedBytes = isClosed ? 0 : frames.length()
+    if (usedBytes !== before && incoming.update(before, usedBytes)) return closeAsSlow()
+    const missing = isBlocked() ? 0 : frames.missing()
+    // A request keeps its room until its last byte, or a client could stall shortly before that.
+    if (missing <= (sender === undefined ? smallWriteBytes : 0) || missing > frameBytesMax) return leaveRoom()
+    sender ??= {
+      admitted: wake,
+      waits: () => client?.heard(),
+      stalled: () => (isBlocked() || job.isWaiting ? updateMemory() : closeAsSlow()),
+    }
+    if (!incoming.admits(sender, missing)) pauseSocket()
+  }
+
+  const pauseSocket = (): void => {
+    if (!isSocketPaused) socket.pause()
+    isSocketPaused = true
   }
 
   /** Continues a long answer, or handles waiting requests. Returns true if the time slice is over, and work is left. */
@@ -267,9 +289,7 @@ export const connectionOver = ({
    * socket is not paused, because pausing and resuming it are system calls.
    */
   const limitReading = (): void => {
-    if (isSocketPaused || (frames.length() < sizes.waitingRequestBytesMax && frames.missing() <= smallWriteBytes)) return
-    isSocketPaused = true
-    socket.pause()
+    if (frames.length() >= sizes.waitingRequestBytesMax || frames.missing() > smallWriteBytes) pauseSocket()
   }
 
   /** Stores requests that must wait. */

@@ -7,7 +7,8 @@ import type { TimeSlices } from "../../platform/time-slices.ts"
 import { connectionBytes } from "../system/budget.ts"
 import type { System } from "../system/system.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"
-import { admissionOf, deadlinesOf, memoryBudget } from "./limits.ts"
+import { admissionOf, deadlinesOf } from "./limits.ts"
+import { requestMemoryOf } from "./request-memory.ts"
 import { sharedOutgoing } from "./write-buffer.ts"
 
 /** The reasons for which the port closes a connection. The service has reasons and counters of its own. */
@@ -110,10 +111,10 @@ export const clientConnections = ({
   slices,
 }: ConnectionsOptions): Connections => {
   const { clock, sizes } = system
-  const counters = newCounters((): number => served.size * connectionBytes + outgoing.behindBytes + incoming.bytes)
+  const counters = newCounters((): number => served.size * connectionBytes + outgoing.behindBytes + incoming.bytes())
   const admission = admissionOf(settings, affordable)
   const outgoing = sharedOutgoing(behindBytesMax, sizes)
-  const incoming = memoryBudget(behindBytesMax)
+  const incoming = requestMemoryOf(behindBytesMax, system)
   /** The open sockets. Each has a function that removes its connection from the counts in `admission`. */
   const sockets = new Map<Socket, () => void>()
   const served = new Set<Connection>()

@@ -28,6 +28,8 @@ export type Pending = {
   readonly length: number
   /** See growth.ts. */
   readonly growth: number
+  /** The expected size of a read's answer, unless it is small. */
+  readonly answerBytes: number
   /** The size for flow control. It includes many identities, because each request to the leader repeats them. */
   readonly bytes: number
   /**
@@ -84,6 +86,10 @@ export type Connection = {
   touchedTick: number
   /** The size of the unanswered requests. */
   outstandingBytes: number
+  /** The sum of their `answerBytes`. */
+  answerBytes: number
+  /** The longest write since all requests were answered. */
+  longestWrite: number
   /** The first request, until the session is confirmed. */
   greeting: ConnectRequest | undefined
   /** The last time at which the client has shown that it is alive. */
@@ -122,6 +128,8 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pendingFrom: 0,
   touchedTick: -1,
   outstandingBytes: 0,
+  answerBytes: 0,
+  longestWrite: 0,
   identitiesBytes: 0,
   greeting: undefined,
   heardAtMs: Number.NEGATIVE_INFINITY,
@@ -154,6 +162,7 @@ export const shiftPending = (connection: Connection, { answeredMin } = usualSize
   connection.pendingFrom += 1
   if (connection.pendingFrom === connection.pending.length) {
     connection.pending = []
+    connection.longestWrite = 0
     connection.pendingFrom = 0
   } else if (connection.pendingFrom >= answeredMin && 2 * connection.pendingFrom >= connection.pending.length) {
     connection.pending = connection.pending.slice(connection.pendingFrom)

@@ -8,6 +8,7 @@
  * its room. (Apache counts only the requests.)
  */
 import { opCode } from "../request/request.ts"
+import { treeBytesOf } from "../tree/limits.ts"
 import type { Connection, Pending } from "./connection.ts"
 import type { ServiceContext } from "./service-context.ts"
 
@@ -15,7 +16,9 @@ export type Flow = {
   /** The number and the size of the unanswered requests of all connections. */
   count: number
   bytes: number
-  /** The part of that size in the window. */
+  /** The expected size of their large answers. */
+  answerBytes: number
+  /** The part of `bytes` in the window. */
   largeBytes: number
   /** The size of the recently answered requests. Older ones count less. */
   answeredBytes: number
@@ -33,6 +36,7 @@ export type Flow = {
 export const noFlow = (): Flow => ({
   count: 0,
   bytes: 0,
+  answerBytes: 0,
   largeBytes: 0,
   answeredBytes: 0,
   reviewedAtMs: 0,
@@ -53,9 +57,14 @@ const roomOf = ({ flow, sizes, settings }: ServiceContext): number =>
 const exceeds = ({ flow, settings }: ServiceContext, share: number): boolean =>
   flow.count > share * settings.outstandingMax || flow.bytes > share * settings.outstandingBytesMax
 
-/** A connection with large writes must slow down only itself. */
-const isOverShare = ({ flow, sizes }: ServiceContext, connection: Connection): boolean =>
-  connection.outstandingBytes > sizes.outstandingShareBytes && flow.bytes > sizes.busyOutstandingBytes
+/**
+ * A connection with large writes must slow down only itself. So must one with large reads behind a
+ * write: they are all answered at its commit, and must then fit into the buffer for answers.
+ */
+const isOverShare = ({ flow, sizes, settings, dependencies }: ServiceContext, connection: Connection): boolean =>
+  (connection.outstandingBytes > sizes.outstandingShareBytes && flow.bytes > sizes.busyOutstandingBytes) ||
+  (connection.answerBytes > sizes.outstandingShareBytes &&
+    flow.answerBytes > settings.answerBytesMax(treeBytesOf(dependencies.tree())) / 4)
 
 /** True while a connection is not read because of its own requests. Its pings may wait behind them. */
 export const isThrottled = (context: ServiceContext, connection: Connection): boolean =>
@@ -137,11 +146,14 @@ const isInWindow = ({ sizes }: ServiceContext, { length, growth, awaits, type }:
 /** Counts a request that must wait for its answer. */
 export const addOutstanding = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   const { flow } = context
-  const { bytes } = pending
+  const { bytes, answerBytes } = pending
   flow.count += 1
   flow.bytes += bytes
+  flow.answerBytes += answerBytes
   if (isInWindow(context, pending)) flow.largeBytes += bytes
   connection.outstandingBytes += bytes
+  connection.answerBytes += answerBytes
+  if (pending.awaits === "commit") connection.longestWrite = Math.max(connection.longestWrite, pending.length)
   const isBeyondLimits = exceeds(context, 1)
   if (isBeyondLimits) flow.paused.add(connection)
   if (isBeyondLimits || isOverShare(context, connection)) connection.transport.pause()
@@ -150,14 +162,17 @@ export const addOutstanding = (context: ServiceContext, connection: Connection, 
 /** Frees the room of a request that is answered or dropped. `connection` is undefined if it is closed. */
 export const removeOutstanding = (context: ServiceContext, pending: Pending, connection?: Connection): void => {
   const { flow, sizes } = context
-  const { bytes } = pending
+  const { bytes, answerBytes } = pending
   flow.count -= 1
   flow.bytes -= bytes
+  flow.answerBytes -= answerBytes
   if (isInWindow(context, pending)) flow.largeBytes -= bytes
   if (connection === undefined) return
   flow.answeredBytes += bytes
   connection.outstandingBytes -= bytes
-  if (connection.outstandingBytes + bytes > sizes.outstandingShareBytes) continueReading(context, connection)
+  connection.answerBytes -= answerBytes
+  if (answerBytes > 0 || connection.outstandingBytes + bytes > sizes.outstandingShareBytes)
+    continueReading(context, connection)
 }
 
 /** Forgets a closed connection. */

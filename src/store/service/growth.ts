@@ -1,9 +1,16 @@
 /**
- * A transaction can be far larger than its request: the leader replaces each entry with the scheme
- * `auth` in an access control list by all identities of the client. Flow control counts that size.
+ * Flow control counts the bytes that a request causes. A transaction can be far larger than its
+ * request: the leader replaces each entry with the scheme `auth` in an access control list by all
+ * identities of the client. So can the answer to a read.
  */
+import { intAt } from "../../base/int-bytes.ts"
 import { bytesIn } from "../prepare/path.ts"
+import { readRequest } from "../request/reading.ts"
 import { opCode } from "../request/request.ts"
+import { findPath, findText } from "../tree/reading.ts"
+import * as Row from "../tree/row.ts"
+import type { Tree } from "../tree/tree.ts"
+import { type Reader, readerOf } from "../wire/jute.ts"
 import type { Connection } from "./connection.ts"
 import type { ServiceContext } from "./service-context.ts"
 
@@ -52,4 +59,36 @@ export const growthOf = (
   if (count === 0) return 0
   const each = identities.reduce((sum, { scheme, id }) => sum + entryBytes + scheme.length + bytesIn(id), 0)
   return Math.min(count * each, settings.prepare.txnBytesMax)
+}
+
+/** The size of a node's data, or of its children's names, of which the first stands for all. */
+const contentBytes = ({ table: { rows } }: Tree, { longestWrite }: Connection, type: number, row: number): number => {
+  // An unanswered write of the same client may replace the data.
+  if (type === opCode.getData)
+    return Math.max(row === Row.none ? 0 : (rows[row + Row.dataLength] as number), longestWrite)
+  const child = row === Row.none ? Row.none : (rows[row + Row.firstChild] as number)
+  if (child === Row.none) return 0
+  const nameLength = (rows[child + Row.pathLength] as number) - (rows[row + Row.pathLength] as number)
+  return (rows[row + Row.childCount] as number) * (4 + nameLength)
+}
+
+/** Estimates the answer to a request from the present tree; 0 if it is small. The reader does not move. */
+export const expectedAnswerBytes = (
+  { dependencies, settings, sizes }: ServiceContext,
+  connection: Connection,
+  type: number,
+  { bytes, at, end }: Reader,
+): number => {
+  let sum = 0
+  const tree = dependencies.tree()
+  if (type === opCode.getData || type === opCode.getChildren || type === opCode.getChildren2) {
+    const to = at + 4 + intAt(bytes, at)
+    if (to > at + 4 && to <= end) sum = contentBytes(tree, connection, type, findPath(tree, bytes, at + 4, to))
+  } else if (type === opCode.multiRead) {
+    const request = readRequest(readerOf(bytes, at, end, settings.lengthMax), type)
+    if (request?._tag === "multiRead")
+      for (const { _tag, path } of request.operations)
+        sum += contentBytes(tree, connection, opCode[_tag], findText(tree, path))
+  }
+  return sum > sizes.smallWriteBytes ? sum : 0
 }

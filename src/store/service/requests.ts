@@ -10,7 +10,7 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
-import { growthOf } from "./growth.ts"
+import { expectedAnswerBytes, growthOf } from "./growth.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
 import { addOutstanding, removeOutstanding, resumeReading } from "./flow.ts"
@@ -176,6 +176,7 @@ export const receivePing = (
     awaits: "turn",
     length: 0,
     growth: 0,
+    answerBytes: 0,
     bytes: 0,
     copy: undefined,
     from: 0,
@@ -275,6 +276,7 @@ export const receiveRequest = (
         awaits: waitsFor,
         length,
         growth,
+        answerBytes: 0,
         bytes,
         copy: undefined,
         from: 0,
@@ -282,6 +284,7 @@ export const receiveRequest = (
       },
       reader,
     )
+  const answerBytes = expectedAnswerBytes(context, connection, type, reader)
   const copy = context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
   const pending: Pending = {
@@ -292,6 +295,7 @@ export const receiveRequest = (
     awaits: waitsFor,
     length,
     growth,
+    answerBytes,
     bytes,
     copy,
     from: copy.at,

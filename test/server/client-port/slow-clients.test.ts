@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from "node:timers/promises"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { call, framed, openPort } from "./harness.ts"
 
@@ -98,5 +100,44 @@ describe("a client that does not read", () => {
     const { frames } = await port.guest(0)
     await frames.until((all) => all.length === 1)
     await port.close()
+  })
+})
+
+describe("large requests that exceed the memory together", () => {
+  const behindBytesMax = 4096 * kib
+  const large = (kibs: number): Uint8Array => framed(new Uint8Array(kibs * kib))
+
+  it("all arrive, with any sizes and speeds", async () => {
+    const sender = fc.record({
+      kibs: fc.array(fc.integer({ min: 1, max: 1000 }), { minLength: 1, maxLength: 3 }),
+      pieceKibs: fc.integer({ min: 8, max: 60 }),
+    })
+    const property = fc.asyncProperty(fc.array(sender, { minLength: 15, maxLength: 20 }), async (senders) => {
+      const port = await openPort({ behindBytesMax, answer: (line, frame) => line.send(framed(new Uint8Array(frame.length / kib))) })
+      const sending = senders.map(async ({ kibs, pieceKibs }) => {
+        const client = call(port)
+        const bytes = Buffer.concat(kibs.map(large))
+        for (let at = 0; at < bytes.length; at += pieceKibs * kib) {
+          client.send(bytes.subarray(at, at + pieceKibs * kib))
+          await nextTurn()
+        }
+        for (const length of kibs) expect(await client.frame()).toHaveLength(length)
+      })
+      await Promise.all(sending)
+    })
+    await fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true })
+  })
+
+  it("get the room of clients that stall, and keep their sessions meanwhile", async () => {
+    const port = await openPort({ ...answering, behindBytesMax })
+    for (let client = 0; client < 6; client += 1) call(port).send(large(1000).subarray(0, -1))
+    await port.refusals.until((all) => all.length > 0)
+    expect(port.guests.entries.some(({ signs }) => signs.entries.length > 0)).toBe(true)
+    const friend = call(port)
+    // The first answer ends the time limit for new connections.
+    friend.send(request(1))
+    await friend.frame()
+    friend.send(large(1000))
+    expect(await friend.frame()).toHaveLength(0)
   })
 })

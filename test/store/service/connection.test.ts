@@ -15,6 +15,7 @@ it("unanswered requests are removed in order, and each one is copied at most onc
     length: 0,
     bytes: 0,
     growth: 0,
+    answerBytes: 0,
     copy: undefined,
     from: 0,
     create2Parts: [],

@@ -28,6 +28,29 @@ it("outstanding requests are limited by their size, too", () => {
   expect(service.status.outstanding()).toBe(0)
 })
 
+it.each([
+  ["data", { _tag: "getData", path: "/large", watch: false }, 0, true],
+  ["children", { _tag: "getChildren", path: "/", watch: false }, 0, true],
+  ["a multiRead", { _tag: "multiRead", operations: [{ _tag: "getData", path: "/large", watch: false }] }, 0, true],
+  ["the data of that write", { _tag: "getData", path: "/new", watch: false }, 50_000, true],
+  ["small data", { _tag: "getData", path: "/new", watch: false }, 100, false],
+] as const)("reads behind a write wait before their answers exceed the buffer: %s", (_, read, written, isPaused) => {
+  const { connect, flush } = alone({ holds: true, settings: { answerBytesMax: () => 1_000_000 } })
+  const client = connect()
+  client.say(connecting())
+  flush()
+  client.say(asking(1, create("/large", 50_000)))
+  for (let child = 10_000; child < 15_000; child += 1) client.say(asking(1, create(`/${child}`, 0)))
+  flush()
+  client.heard()
+  client.say(asking(2, create("/new", written)))
+  for (let xid = 3; xid < 100 && !client.isPaused(); xid += 1) client.say(asking(xid, read))
+  expect(client.isPaused()).toBe(isPaused)
+  flush()
+  expect(Buffer.concat(client.heard()).length).toBeLessThan(1_000_000)
+  expect(client.isPaused()).toBe(false)
+})
+
 it("the identities that each write carries count as its size", () => {
   const authentication = { authenticate: () => [{ scheme: "digest", id: "a".repeat(20_000) }], sasl: undefined }
   const { connect, flush } = alone({ holds: true, authentication, settings: { outstandingBytesMax: 10_000 } })
