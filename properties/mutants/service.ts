@@ -17,8 +17,8 @@ store/service/watching.ts
 +const sendEvent = (...event): void => void (event[1].late ??= []).push(() => sendLate(...event))
 +const sendLate = (
 store/service/service-context.ts
--  stats.lastResponseAtMs = context.dependencies.wallClockMs()
-+  stats.lastResponseAtMs = context.dependencies.wallClockMs()
+-  stats.lastResponseAtMs = context.answered.wallMs
++  stats.lastResponseAtMs = context.answered.wallMs
 +  for (const sendLate of connection.late?.splice(0) ?? []) sendLate()`,
   WatchesOnlyRegistered: mutant("after a reconnection, missed watch events are not sent")`
 store/service/watching.ts

@@ -32,6 +32,8 @@ export type ServiceContext = {
   guard: Guard
   /** See time.ts. */
   nowMs: number | undefined
+  /** The time of the last answer. All answers of a millisecond share one reading of the wall clock. */
+  answered: { readonly atMs: number; readonly wallMs: number }
   /** The reasons for which no connection is read. */
   readonly pauses: Set<PauseReason>
   /** On a learner: the time of the leader's last PING, or of the role's beginning. */
@@ -213,7 +215,9 @@ export const countAnswer = (
   receivedAtMs: number,
   isWrite: boolean,
 ): void => {
-  const tookMs = Math.round(context.dependencies.elapsedMs() - receivedAtMs)
+  const nowMs = context.dependencies.elapsedMs()
+  if (nowMs !== context.answered.atMs) context.answered = { atMs: nowMs, wallMs: context.dependencies.wallClockMs() }
+  const tookMs = Math.round(nowMs - receivedAtMs)
   const { stats } = connection
   countLatency(context.counters.latency, tookMs)
   countLatency(isWrite ? context.counters.updateLatency : context.counters.readLatency, tookMs)
@@ -221,5 +225,5 @@ export const countAnswer = (
   stats.lastCxid = xid
   stats.lastZxidHigh = tree.zxidHigh
   stats.lastZxidLow = tree.zxidLow
-  stats.lastResponseAtMs = context.dependencies.wallClockMs()
+  stats.lastResponseAtMs = context.answered.wallMs
 }

@@ -174,6 +174,7 @@ export const contextOf = (
     epoch: 0,
     guard: passThrough,
     nowMs: undefined,
+    answered: { atMs: Number.NaN, wallMs: 0 },
     pauses: new Set(),
     pingedAtMs: 0,
     expiry: noExpiry(),

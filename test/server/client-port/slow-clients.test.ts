@@ -73,7 +73,7 @@ describe("a client that does not read", () => {
   })
 
   it("cannot exhaust the memory with incomplete requests", async () => {
-    const port = await openPort({ ...answering, behindBytesMax: 1_000_000 })
+    const port = await openPort({ ...answering, behindBytesMax: 1_000_000, settings: { sessionlessTimeoutMs: 300_000 } })
     const begun = (count: number): Uint8Array => {
       const bytes = Buffer.alloc(count)
       bytes.writeInt32BE(1_000_000)
