@@ -232,16 +232,18 @@ export const connectionOver = ({
   const updateMemory = (): void => {
     const before = usedBytes
     usedBytes = isClosed ? 0 : frames.length()
-    if (usedBytes !== before && incoming.update(before, usedBytes)) return closeAsSlow()
+    if (usedBytes !== before && incoming.update(before, usedBytes, sender)) return closeAsSlow()
     const missing = isBlocked() ? 0 : frames.missing()
     // A request keeps its room until its last byte, or a client could stall shortly before that.
     if (missing <= (sender === undefined ? smallWriteBytes : 0) || missing > frameBytesMax) return leaveRoom()
     sender ??= {
+      bytes: frames.length,
       admitted: wake,
-      waits: () => client?.heard(),
-      stalled: () => (isBlocked() || job.isWaiting ? updateMemory() : closeAsSlow()),
+      isDelayed: () => job.isWaiting,
+      stalled: () => (isBlocked() ? updateMemory() : closeAsSlow()),
     }
     if (!incoming.admits(sender, missing)) pauseSocket()
+    else if (isSocketPaused) wake()
   }
 
   const pauseSocket = (): void => {

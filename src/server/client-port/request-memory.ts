@@ -2,116 +2,139 @@
  * The memory for the incomplete and waiting requests of all clients.
  *
  * Many large requests that arrive at the same time could fill it before one is complete. So above half of the limit, a request is only read
- * if there is room for all its missing bytes, and the others wait in their sockets. Below that, nothing is reserved, so that a client that
- * only announces a request delays nobody.
+ * if there is room for all its missing bytes, and the others wait in their sockets. A silent client loses its room. Waiting renews no
+ * session, because the client may be dead.
  */
 import type { System } from "../system/system.ts"
 
-/** The connection of a client. */
+/** The connection on which a large request arrives. */
 export type Sender = {
+  /** The bytes that the client uses. */
+  readonly bytes: () => number
   /** Called when the waiting request has room. */
   readonly admitted: () => void
-  /** Called regularly while the request waits. The client's pings are behind it. */
-  readonly waits: () => void
-  /** Called if the client does not use its room while others wait. */
+  /** True while the server is too busy to read. That time is no silence. */
+  readonly isDelayed: () => boolean
+  /** Called if the client stays silent with at least an average share, while the limit is exceeded. */
   readonly stalled: () => void
 }
 
 export type RequestMemory = {
   /** The bytes that all clients use. */
   readonly bytes: () => number
-  /** Updates the bytes of one client. Returns true if it must be disconnected: they have grown beyond the limit, and are at least the average. */
-  readonly update: (before: number, after: number) => boolean
+  /**
+   * Updates the bytes of one client. Returns true if it must be disconnected: they have grown beyond the limit without room, and are at least
+   * the average.
+   */
+  readonly update: (before: number, after: number, sender: Sender | undefined) => boolean
   /** True if the server may read a large request that lacks this many bytes. Otherwise `admitted` follows. */
   readonly admits: (sender: Sender, missing: number) => boolean
   /** Must be called when such a request is complete, or is not read for another reason. */
   readonly leave: (sender: Sender) => void
 }
 
-const reviewMs = 1000
-const idleReviewsMax = 3
+const reviewMs = 100
+
+/**
+ * The silence after which a request loses its claim. `free`: it is read without room, and claims only its next piece. `offered`: it has
+ * just got room. `reserved`: it has used that room. `silent`: it has lost its claim, and is still read.
+ */
+const patienceMs = { free: 2 * reviewMs, offered: 2 * reviewMs, reserved: 3000, silent: 3000 }
+
+type Phase = keyof typeof patienceMs
+type Arrival = { readonly phase: Phase; readonly missing: number; silentMs: number }
 
 /** Creates an unused memory. */
 export const requestMemoryOf = (bytesMax: () => number, { clock, sizes }: System): RequestMemory => {
-  /** While others wait, an admitted client must send this much between two reviews. */
-  const progressBytesMin = sizes.store.service.smallWriteBytes
   let bytes = 0
   let clients = 0
-  /** The requests that are read without room. Each one can only be stopped after its next piece. */
-  const unreserved = new Set<Sender>()
-  /** The missing bytes of the requests with room, and their sum. */
-  const reserved = new Map<Sender, { missing: number; missingAtReview: number }>()
-  let reservedBytes = 0
-  /** The missing bytes of the requests without room, oldest first. */
-  const waiting = new Map<Sender, number>()
-  /** The number of reviews since a request with room has ended. */
-  let idleReviews = 0
+  /** The requests that are read, the bytes that they claim, and the number of those with room. */
+  const arrivals = new Map<Sender, Arrival>()
+  let claimedBytes = 0
+  let rooms = 0
+  /** The other requests, oldest first, and the bytes that they use. */
+  const waiting = new Map<Sender, { readonly missing: number; readonly used: number }>()
+  let waitingBytes = 0
   let timer: NodeJS.Timeout | undefined
 
-  const expectedBytes = (): number => bytes + reservedBytes + unreserved.size * sizes.waitingRequestBytesMax
+  const hasRoom = (arrival?: Arrival): boolean => arrival?.phase === "offered" || arrival?.phase === "reserved"
 
-  /**
-   * An eighth remains for small requests. A single request may use it, too. If nothing frees memory for long, that request continues in any
-   * case, so that either it or its connection ends.
-   */
-  const hasRoom = (missing: number): boolean =>
-    reserved.size === 0 ? bytes + missing <= bytesMax() || idleReviews >= idleReviewsMax : expectedBytes() + missing <= (7 / 8) * bytesMax()
-
-  const reserve = (sender: Sender, missing: number): void => {
-    const former = reserved.get(sender)
-    reservedBytes += missing - (former?.missing ?? 0)
-    reserved.set(sender, { missing, missingAtReview: former?.missingAtReview ?? Number.POSITIVE_INFINITY })
+  const count = (arrival: Arrival | undefined, sign: 1 | -1): void => {
+    if (arrival === undefined || arrival.phase === "silent") return
+    claimedBytes += sign * (hasRoom(arrival) ? arrival.missing : Math.min(arrival.missing, sizes.waitingRequestBytesMax))
+    if (hasRoom(arrival)) rooms += sign
+  }
+  const enter = (sender: Sender, phase: Phase, missing: number, silentMs = 0): void => {
+    count(arrivals.get(sender), -1)
+    arrivals.set(sender, { phase, missing, silentMs })
+    count(arrivals.get(sender), 1)
+  }
+  const forget = (sender: Sender): void => {
+    count(arrivals.get(sender), -1)
+    arrivals.delete(sender)
+    waitingBytes -= waiting.get(sender)?.used ?? 0
+    waiting.delete(sender)
   }
 
+  /** True if the limit is exceeded, and this client uses at least the average. */
+  const isTooMuch = (used: number): boolean => bytes > bytesMax() && used * clients >= bytes
+
+  /**
+   * A request leaves twice its size for smaller ones. A single one may exceed the limit, because the beginnings of the waiting requests can
+   * fill the memory, and only their ends free it.
+   */
+  const fits = (missing: number): boolean =>
+    rooms === 0 ? bytes <= bytesMax() || bytes - waitingBytes <= bytesMax() / 2 : bytes + claimedBytes + 3 * missing <= bytesMax()
+
   const admitWaiting = (): void => {
-    for (const [sender, missing] of waiting) {
-      if (!hasRoom(missing)) return
-      waiting.delete(sender)
-      reserve(sender, missing)
+    for (const [sender, { missing }] of waiting) {
+      if (!fits(missing)) continue
+      forget(sender)
+      enter(sender, "offered", missing)
       sender.admitted()
     }
-    clock.clearTimeout(timer)
-    timer = undefined
   }
 
   const review = (): void => {
-    timer = clock.setTimeout(review, reviewMs)
-    idleReviews += 1
-    for (const sender of waiting.keys()) sender.waits()
-    for (const [sender, room] of Array.from(reserved)) {
-      if (waiting.size > 0 && room.missingAtReview - room.missing < progressBytesMin) sender.stalled()
-      room.missingAtReview = room.missing
+    for (const [sender, arrival] of arrivals) {
+      if (!sender.isDelayed()) arrival.silentMs += reviewMs
+      const { phase, missing, silentMs } = arrival
+      if (silentMs < patienceMs[phase]) continue
+      if (phase !== "silent") enter(sender, "silent", missing, silentMs)
+      else if (isTooMuch(sender.bytes())) sender.stalled()
     }
     admitWaiting()
+    timer = undefined
+    planReview()
+  }
+  const planReview = (): void => {
+    if (waiting.size > 0 || bytes > bytesMax()) timer ??= clock.setTimeout(review, reviewMs)
   }
 
   return {
     bytes: () => bytes,
-    update: (before, after) => {
+    update: (before, after, sender) => {
       bytes += after - before
       clients += Number(after > 0) - Number(before > 0)
-      if (after < before && waiting.size > 0) admitWaiting()
-      return after > before && bytes > bytesMax() && after * clients >= bytes
+      return after > before && isTooMuch(after) && !hasRoom(sender && arrivals.get(sender))
     },
     admits: (sender, missing) => {
-      if (!reserved.has(sender)) {
-        unreserved.add(sender)
-        if (waiting.size === 0 && expectedBytes() <= bytesMax() / 2) return true
-        unreserved.delete(sender)
-        if (waiting.size > 0 || !hasRoom(missing)) {
-          waiting.set(sender, missing)
-          timer ??= clock.setTimeout(review, reviewMs)
-          return false
-        }
+      const former = arrivals.get(sender)
+      if (former?.missing === missing) return true
+      forget(sender)
+      const phase = hasRoom(former) ? "reserved" : bytes + claimedBytes <= bytesMax() / 2 ? "free" : fits(missing) ? "offered" : undefined
+      if (phase !== undefined) enter(sender, phase, missing)
+      else {
+        waiting.set(sender, { missing, used: sender.bytes() })
+        waitingBytes += sender.bytes()
       }
-      reserve(sender, missing)
-      return true
+      planReview()
+      return phase !== undefined
     },
     leave: (sender) => {
-      unreserved.delete(sender)
-      if (reserved.has(sender)) idleReviews = 0
-      reservedBytes -= reserved.get(sender)?.missing ?? 0
-      if (reserved.delete(sender) || waiting.delete(sender)) admitWaiting()
+      const hadRoom = hasRoom(arrivals.get(sender))
+      forget(sender)
+      if (hadRoom) admitWaiting()
     },
   }
 }

@@ -128,15 +128,12 @@ describe("large requests that exceed the memory together", () => {
     await fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true })
   })
 
-  it("get the room of clients that stall, and keep their sessions meanwhile", async () => {
-    const port = await openPort({ ...answering, behindBytesMax })
+  it("get the room of clients that stall, which keep no session by waiting", async () => {
+    const port = await openPort({ ...answering, behindBytesMax, settings: { sessionlessTimeoutMs: 300_000 } })
     for (let client = 0; client < 6; client += 1) call(port).send(large(1000).subarray(0, -1))
     await port.refusals.until((all) => all.length > 0)
-    expect(port.guests.entries.some(({ signs }) => signs.entries.length > 0)).toBe(true)
+    expect(port.guests.entries.some(({ signs }) => signs.entries.length > 0)).toBe(false)
     const friend = call(port)
-    // The first answer ends the time limit for new connections.
-    friend.send(request(1))
-    await friend.frame()
     friend.send(large(1000))
     expect(await friend.frame()).toHaveLength(0)
   })
