@@ -64,6 +64,16 @@ export const workingLeader = remembered((world): Position | undefined =>
 
 export const isAvailable = (world: World): boolean => workingLeader(world) !== undefined
 
+/** True if a leader's quorum lacks only hung disks, and no write waits for them. Clients cannot notice that before their next write. */
+export const seemsAvailable = (world: World): boolean => {
+  const surroundings = surroundingsOf(world)
+  const leader = workingLeader({
+    ...world,
+    parts: world.parts.map((part) => (part === surroundings ? { ...surroundings, hung: 0 } : part)),
+  })
+  return leader !== undefined && serverAt(world, leader).peer?.zab.pending.length === 0
+}
+
 /**
  * True if a server has promised a later epoch than its leader's, and may have to wait for the next election: it has a newer history, or an epoch
  * that the members cannot have reached by failed attempts. A backup has no such promise.

@@ -34,7 +34,7 @@ export const progressMs = ({ role, count, constants }: Stage): number =>
 const progress: Property = {
   whenQuiet: ({ world, calmMs, leader }) => {
     if (calmMs <= progressMs(world.stage)) return true
-    if (Is.hasFaults(world)) return leader !== undefined || !Is.canCommunicate(world)
+    if (Is.hasFaults(world)) return leader !== undefined || !Is.canCommunicate(world) || Is.seemsAvailable(world)
     return Is.isSettled(world) || (Is.awaitsOperator(world) && !Is.needsNoOperator(world) && Is.hasCertainLoss(world))
   },
 }
