@@ -1,7 +1,7 @@
 /**
  * Flow control counts the bytes that a request causes. A transaction can be far larger than its
  * request: the leader replaces each entry with the scheme `auth` in an access control list by all
- * identities of the client. So can the answer to a read.
+ * identities of the client. An answer can be far larger than its read, too.
  */
 import { intAt } from "../../base/int-bytes.ts"
 import { bytesIn } from "../prepare/path.ts"

@@ -67,7 +67,7 @@ const check = async (kind: keyof typeof untimedScenarios, given: Record<string, 
   return committing
 }
 
-it.each(["usual", "losses", "identities"] as const)("no sequence of commands breaks a property of safety: %s", async (kind) => {
+it.each(["usual", "losses", "identities"] as const)("random commands break no property of safety: %s", async (kind) => {
   expect(await check(kind, commands, isDeep ? 1500 : 110)).toBeGreaterThan(5)
 })
 
