@@ -27,12 +27,16 @@ type Watch<W> = {
   older: Watch<W> | undefined
 }
 
+class OwnWatches<W> extends TextMap<Watch<W>> {
+  bytes = 0
+}
+
 /** A table of watches, which the functions of this file change in place. */
 export type Table<W> = {
   /** The newest watch of each path. */
   readonly byPath: Map<string, Watch<W>>
   /** The watches of each watcher, by path. */
-  readonly byWatcher: Map<W, Map<string, Watch<W>>>
+  readonly byWatcher: Map<W, OwnWatches<W>>
   /** The number of watches. */
   count: number
   /** The number of recursive watches at each path that has some. */
@@ -78,7 +82,7 @@ const countRecursive = <W>(table: Table<W>, path: string, change: number): void 
 export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number): void => {
   const { byPath, byWatcher } = table
   let watches = byWatcher.get(watcher)
-  if (watches === undefined) byWatcher.set(watcher, (watches = new TextMap()))
+  if (watches === undefined) byWatcher.set(watcher, (watches = new OwnWatches()))
   const present = watches.get(path)
   if ((modes & ~(present?.modes ?? 0) & mode.recursive) !== 0) countRecursive(table, path, 1)
   if (present !== undefined) {
@@ -98,6 +102,7 @@ export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number)
   if (older !== undefined) older.newer = watch
   byPath.set(watch.path, watch)
   watches.set(watch.path, watch)
+  watches.bytes += watch.bytes
   table.count += 1
   table.bytes += watch.bytes
 }
@@ -116,6 +121,7 @@ const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
 const removeWatch = <W>(table: Table<W>, watch: Watch<W>): void => {
   unlink(table, watch)
   const watches = table.byWatcher.get(watch.watcher)
+  if (watches !== undefined) watches.bytes -= watch.bytes
   // Most watchers have one watch, and deleting the last entry of a map takes longer than creating a
   // new map.
   if (watches?.size === 1) table.byWatcher.delete(watch.watcher)
@@ -149,11 +155,7 @@ export const forget = <W>(table: Table<W>, watcher: W): void => {
 }
 
 /** The memory of a watcher's watches, in bytes. */
-export const bytesFor = <W>({ byWatcher }: Table<W>, watcher: W): number => {
-  let bytes = 0
-  for (const watch of byWatcher.get(watcher)?.values() ?? []) bytes += watch.bytes
-  return bytes
-}
+export const bytesFor = <W>({ byWatcher }: Table<W>, watcher: W): number => byWatcher.get(watcher)?.bytes ?? 0
 
 /** The watchers of a path, the newest first. */
 export const watchersAt = <W>({ byPath }: Table<W>, path: string): readonly W[] => {

@@ -50,6 +50,10 @@ export type Watches<W> = {
   readonly isEmpty: boolean
   /** An estimate of the memory of all watches, in bytes. */
   readonly bytes: number
+  /** The part of `bytes` that is on the JavaScript heap. */
+  readonly heapBytes: number
+  /** The memory that a watcher's watches would need if they shared no path with others. Takes constant time. */
+  readonly bytesFor: (watcher: W) => number
   /** The watchers, sorted by the memory of their watches. */
   readonly largestFirst: () => readonly W[]
   /**
@@ -79,6 +83,8 @@ export const watchesOf = <W extends object>(): Watches<W> => {
   const child = Table.emptyTable<W>()
   const withheld = { data: Table.emptyTable<W>(), exist: Table.emptyTable<W>(), child: Table.emptyTable<W>() }
   const tables = [data, child, ...Object.values(withheld)]
+
+  const bytesFor = (watcher: W): number => tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0)
 
   const takeAbove = (path: string): { readonly parent: string; readonly watchers: ReadonlySet<W> } => {
     const parent = path.slice(0, Math.max(path.lastIndexOf("/"), 1))
@@ -130,9 +136,13 @@ export const watchesOf = <W extends object>(): Watches<W> => {
     get bytes() {
       return data.bytes + child.bytes + withheld.data.bytes + withheld.exist.bytes + withheld.child.bytes
     },
+    get heapBytes() {
+      return this.bytes
+    },
+    bytesFor,
     largestFirst: () =>
       [...new Set(tables.flatMap(({ byWatcher }) => [...byWatcher.keys()]))]
-        .map((watcher) => ({ watcher, bytes: tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0) }))
+        .map((watcher) => ({ watcher, bytes: bytesFor(watcher) }))
         .sort((one, other) => other.bytes - one.bytes)
         .map(({ watcher }) => watcher),
     counts: () => ({
