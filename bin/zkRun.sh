@@ -5,7 +5,7 @@
 if [ "$(readlink -f "$0" 2>/dev/null || echo "$0")" != "$ZOOBINDIR/$zkscript" ]; then
   zkrun() {
     export ZOOCFGDIR ZOOCFG ZOO_LOG_DIR ZOO_LOG_FILE ZOO_LOG4J_PROP ZOOPIDFILE ZOO_DATADIR_AUTOCREATE_DISABLE
-    export SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS JMXDISABLE JMXPORT
+    export SERVER_JVMFLAGS CLIENT_JVMFLAGS JVMFLAGS JMXDISABLE JMXPORT ZK_SERVER_HEAP
     exec "$ZOOBINDIR/$zkscript" "$@"
   }
   case " $* " in *" start-foreground "*) if [ -z "${ZOO_NOEXEC-}" ]; then zkrun "$@"; fi ;; esac

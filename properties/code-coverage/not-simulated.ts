@@ -17,6 +17,7 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/platform/flush-thread.ts": ofNode,
   "src/platform/flush-thread-program.ts": ofNode,
   "src/platform/machine.ts": ofNode,
+  "src/platform/memory-limits.ts": ofNode,
   "src/platform/network.ts": ofNode,
   "src/platform/randomness.ts": ofNode,
   "src/platform/bind-failure.ts": "only words an error; each simulated server has a machine of its own, on which its ports are free",

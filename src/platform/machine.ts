@@ -1,18 +1,32 @@
 /** The facts that a server learns from its machine and its process, and those of Node.js. */
+import { readFileSync } from "node:fs"
 import { hostname, totalmem, userInfo } from "node:os"
 import { getHeapStatistics, type HeapInfo } from "node:v8"
+import { groupLimitBytes, oldGenerationBytesOf, type ReadText } from "./memory-limits.ts"
 
 export type Machine = {
   readonly hostName: () => string
   /** Undefined if the user's id has no name, as in many containers. */
   readonly userName: () => string | undefined
-  /** The memory of the machine, or the limit of the container, in bytes. */
+  /** The memory of the machine, or the limit of the container, in bytes. It does not change while the process runs. */
   readonly memoryBytes: () => number
+  /** The limit for long-lived objects on the JavaScript heap, in bytes. */
+  readonly oldGenerationBytes: () => number
   /** The sizes of the JavaScript heap, in bytes. */
   readonly heap: () => Pick<HeapInfo, "heap_size_limit" | "total_heap_size" | "used_heap_size">
   /** Handles a signal until the returned function is called. */
   readonly onSignal: (signal: NodeJS.Signals, handle: () => void) => () => void
 }
+
+const readText: ReadText = (path) => {
+  try {
+    return readFileSync(path, "utf8")
+  } catch {
+    return ""
+  }
+}
+
+let memoryBytes: number | undefined
 
 export const nodeMachine: Machine = {
   hostName: () => hostname(),
@@ -23,8 +37,9 @@ export const nodeMachine: Machine = {
       return undefined
     }
   },
-  // constrainedMemory returns 0 if the limit is unknown.
-  memoryBytes: () => Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+  memoryBytes: () => (memoryBytes ??= Math.min(totalmem(), groupLimitBytes(readText, process.constrainedMemory()))),
+  oldGenerationBytes: () =>
+    oldGenerationBytesOf(getHeapStatistics().heap_size_limit, [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ")),
   heap: () => getHeapStatistics(),
   onSignal: (signal, handle) => {
     process.on(signal, handle)

@@ -142,6 +142,7 @@ describe("the server", () => {
     await server.untilOutput(`the AdminServer answers at http://0.0.0.0:${admin}/commands-of-test`)
     expect(await statusOf(container)).toEqual({ code: 0, out: expect.stringContaining("Mode: standalone") })
     expect(await fourLetters(client ?? 0, "ruok")).toBe("imok")
+    expect(server.out()).toContain("-Xmx64m: has no effect; the key memoryLimitMb")
     // Tests with Testcontainers wait for these words.
     for (const words of [`binding to port 0.0.0.0/0.0.0.0:${client}`, "ZooKeeper audit is disabled", "Started AdminServer"])
       expect(server.out()).toContain(words)

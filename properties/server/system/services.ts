@@ -59,6 +59,7 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
       hostName: () => world.current()?.machine.host ?? "",
       userName: () => "root",
       memoryBytes: () => world.current()?.machine.memoryBytes ?? memoryBytes,
+      oldGenerationBytes: () => heap.heap_size_limit,
       heap: () => heap,
       // Faults end and pause a process without signals.
       onSignal: () => () => undefined,

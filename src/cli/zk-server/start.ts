@@ -4,7 +4,6 @@ import { memoryUsage, resourceUsage, uptime, version } from "node:process"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { InvariantViolation } from "../../base/assert.ts"
-import type { Machine } from "../../platform/machine.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { loadServerConfig } from "../../server/config/load.ts"
 import { type Log, logTo } from "../../server/log/log.ts"
@@ -12,8 +11,8 @@ import { descriptorWriter, type LogWriter } from "../../server/log/log-files.ts"
 import { open, type Server } from "../../server/server.ts"
 import { errorLine, type ServerError } from "../../server/server-error.ts"
 import { openStandalone } from "../../server/standalone.ts"
-import { readSystem, type Services } from "../../server/system/services.ts"
-import { nodeSystem } from "../../server/system/system.ts"
+import { Machine, readSystem, type Services } from "../../server/system/services.ts"
+import { nodeSystem, type System } from "../../server/system/system.ts"
 import type { StopPolicy } from "../process.ts"
 import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
@@ -61,6 +60,9 @@ const notifyParent = (): void => {
   if (process.connected) process.send?.("listens", () => undefined)
 }
 
+const limitedTo = (bytes: number | null, machine: System["machine"]): System["machine"] =>
+  bytes === null ? machine : { ...machine, memoryBytes: () => Math.min(bytes, machine.memoryBytes()) }
+
 /**
  * Runs a server until it is interrupted, which shuts it down cleanly. If the server cannot run, prints one line for each reason and returns
  * the exit code.
@@ -83,7 +85,7 @@ export const startServer = Effect.fnUntraced(function* (
     loadServerConfig(file, environment).pipe(
       Effect.flatMap((config) =>
         Effect.acquireUseRelease(
-          Effect.promise(() => openLogOutputs(config.settings, console, environment, system)),
+          Effect.flatMap(readSystem, (limited) => Effect.promise(() => openLogOutputs(config.settings, console, environment, limited))),
           ({ outputs, audit, warnings, flush }) => {
             const log = logTo(outputs, config.own?.id ?? null, audit, system.clock)
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
@@ -105,7 +107,7 @@ export const startServer = Effect.fnUntraced(function* (
             )
           },
           ({ close }) => Effect.promise(close),
-        ),
+        ).pipe(Effect.provideService(Machine, limitedTo(config.settings.memoryLimitBytes, system.machine))),
       ),
       Effect.catch(({ lines }) => fail(refusedCode, lines)),
     )
@@ -154,7 +156,7 @@ const stateText = (): string => {
  * Writes a line to the log for each SIGQUIT and SIGHUP, until the returned function is called. These signals end Node.js by default, but not
  * ZooKeeper: Java handles SIGQUIT itself, and zkServer.sh starts the server with `nohup`.
  */
-const logSignals = (log: Log, { onSignal }: Machine): (() => void) => {
+const logSignals = (log: Log, { onSignal }: System["machine"]): (() => void) => {
   const logState = (): void => log("INFO", stateText(), "Process")
   const logHangup = (): void => log("INFO", "SIGHUP: the terminal is closed; the server continues", "Process")
   const handlers = [onSignal("SIGQUIT", logState), onSignal("SIGHUP", logHangup)]

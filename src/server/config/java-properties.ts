@@ -83,7 +83,7 @@ const loggingFiles = ["logback.xml", "log4j.properties", "log4j2.xml", "log4j2.p
 
 /**
  * Warns about settings of Java and of its logging libraries, with one line each. They have no effect here, but operators rely on them: on a port
- * for JMX, on an agent that exports metrics, or on a log level. Nobody relies on other flags, such as those for Java's memory.
+ * for JMX, on an agent that exports metrics, or on a log level.
  */
 export const javaWarnings = (file: string, environment: Environment, { fs }: Files): readonly string[] => {
   const valueOf = (name: string): string => environment[name] ?? ""
@@ -103,3 +103,10 @@ export const javaWarnings = (file: string, environment: Environment, { fs }: Fil
       .map((path) => `${path}: has no effect; ${logging}`),
   ]
 }
+
+/** Warns about each size of Java's heap. It is no limit here, because a Java process needs much more memory than its heap. */
+export const heapWarnings = (environment: Environment): readonly string[] =>
+  [
+    ...["ZK_SERVER_HEAP", "ZOO_HEAP_SIZE"].filter((name) => (environment[name] ?? "") !== ""),
+    ...serverVariables.flatMap((name) => (environment[name]?.match(/(?<!\S)-Xmx\S+/g) ?? []).map((flag) => `${name}: ${flag}`)),
+  ].map((setting) => `${setting}: has no effect; the key memoryLimitMb limits the memory of the whole process`)

@@ -87,6 +87,7 @@ const propertyKeys = [
   "txnLogSizeLimitInKb",
   "preAllocSize",
   "scrub.intervalMs",
+  "memoryLimitMb",
   "datadir.autocreate",
   "snapshot.trust.empty",
   "maxCnxns",

@@ -9,7 +9,7 @@ import type { System } from "../system/system.ts"
 import { type FoundFile, initialize, readMyId, roleWarning, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, textOf, textReaderOf } from "../../platform/small-files.ts"
 import { readSystem, type Services } from "../system/services.ts"
-import { type Environment, javaWarnings, propertiesOf } from "./java-properties.ts"
+import { type Environment, heapWarnings, javaWarnings, propertiesOf } from "./java-properties.ts"
 import type { Address, ServerLine } from "./server-line.ts"
 import type { ServiceSettings } from "./service-settings.ts"
 import { type Problem, problemLine } from "./settings-reader.ts"
@@ -129,6 +129,18 @@ const missingDatabase = (
   ]
 }
 
+const memoryWarnings = (
+  file: string,
+  { memoryLimitBytes }: ServerSettings,
+  environment: Environment,
+  { machine }: System,
+): readonly string[] => {
+  if (memoryLimitBytes === null) return heapWarnings(environment)
+  if (memoryLimitBytes <= machine.memoryBytes()) return []
+  const right = `using ${Math.floor(machine.memoryBytes() / 2 ** 20)}`
+  return [problemLine({ file, line: null, key: "memoryLimitMb", wrong: "exceeds the memory of this machine or container", right })]
+}
+
 /** Reads the configuration file. `byBytes` is its content decoded as ISO-8859-1, as in ZooKeeper. */
 const readConfiguration = (
   file: string,
@@ -157,7 +169,13 @@ export const loadServerConfig = Effect.fnUntraced(function* (
   const parsed = parseZooCfg(file, text, { properties, readFile: textReaderOf(system), systemProperties })
   if (parsed.config === undefined) return yield* refusedFor(parsed.problems)
   const { settings, warnings: aboutFolders } = withMisnamedFolders(parsed.config, byBytes, system.files)
-  const warnings = [...aboutProperties, ...javaWarnings(file, environment, system.files), ...parsed.warnings, ...aboutFolders]
+  const warnings = [
+    ...aboutProperties,
+    ...javaWarnings(file, environment, system.files),
+    ...memoryWarnings(file, settings, environment, system),
+    ...parsed.warnings,
+    ...aboutFolders,
+  ]
   const folders = foldersOf(settings.dataDir, settings.dataLogDir)
   const missing = missingFolders(file, settings, folders, system.files)
   if (missing.length > 0) return yield* refusedFor(missing)

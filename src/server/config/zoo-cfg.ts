@@ -42,6 +42,8 @@ export type ServerSettings = {
   readonly logSizeLimitBytes: number
   /** The number of bytes by which a log file is extended before they are needed. (The key preAllocSize is in KiB.) */
   readonly preallocBytes: number
+  /** The memory of the whole process; null for all memory of the machine or container. */
+  readonly memoryLimitBytes: number | null
   /** True if missing data folders are created. */
   readonly createsFolders: boolean
   /** True if a server without a database starts with an empty one. */
@@ -286,6 +288,7 @@ const readServerSettings = (
     logSizeLimitBytes: get("txnLogSizeLimitInKb", sizeLimit, 0) * 1024,
     preallocBytes: get("preAllocSize", property({ what: "KiB", from: 0, to: preAllocSizeMax }), 65_536) * 1024,
     scrubIntervalMs: get("scrub.intervalMs", int({ what: "milliseconds, or 0 for never,", from: 0, to: maxInt }), 86_400_000),
+    memoryLimitBytes: get("memoryLimitMb", int({ what: "MiB", from: 192, to: 2 ** 24 }), 0) * 2 ** 20 || null,
     createsFolders: get("datadir.autocreate", flag(true), true),
     createsDatabase: get("db.autocreate", flag(true), true),
     trustsEmpty: get("snapshot.trust.empty", flag(false), false),

@@ -179,8 +179,19 @@ describe("the configuration of a standalone server", () => {
     })
     expect(warnings).toEqual([
       "JVMFLAGS: -Dzookeeper.tickTime: has no effect; write tickTime=1 into the configuration",
+      "SERVER_JVMFLAGS: -Xmx1g: has no effect; the key memoryLimitMb limits the memory of the whole process",
       "JVMFLAGS: -Dzookeeper.colour: is not a key of ZooKeeper and has no effect",
     ])
+  })
+
+  it("has a limit for the memory in place of Java's heap", async () => {
+    write({ "zoo.cfg": `dataDir=${folder}/data\nclientPort=2181` })
+    const limited = (value: string) => load({ ZK_SERVER_HEAP: "500", JVMFLAGS: `-Dzookeeper.memoryLimitMb=${value}` })
+    expect((await alone({ ZK_SERVER_HEAP: "500" })).warnings).toEqual([expect.stringMatching(/^ZK_SERVER_HEAP: .* memoryLimitMb /)])
+    expect(await limited("256")).toMatchObject({ settings: { memoryLimitBytes: 2 ** 28 }, warnings: [] })
+    expect(await limited("16000000")).toMatchObject({ warnings: [expect.stringContaining("memoryLimitMb: exceeds the memory")] })
+    for (const value of ["1g", "4", "0"])
+      expect(await limited(value)).toEqual([expect.stringContaining("write MiB as a whole number from 192")])
   })
 
   it("is rejected if a folder is missing and must not be created", async () => {

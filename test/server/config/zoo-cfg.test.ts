@@ -36,6 +36,7 @@ describe("parseZooCfg", () => {
       standalone: false,
       createsFolders: true,
       createsDatabase: true,
+      memoryLimitBytes: null,
       trustsEmpty: false,
       scrubIntervalMs: 86_400_000,
       autoRepair: true,
