@@ -104,6 +104,16 @@ export type Summary = {
   readonly json: object
 }
 
+/** A kind of step in which another implementation differs from the specification, with a run that ends with it. It is no violation. */
+export type DifferingStep = { readonly action: string; readonly again: string; readonly lines: readonly string[] }
+
+const differingText = ({ action, again, lines }: DifferingStep): readonly string[] => [
+  "",
+  `DIFFERENT: ${action}. This is no fault: the runs went on, and their properties were checked`,
+  `  repeat with: ${again}`,
+  ...shortened(lines).map((line) => `  ${line}`),
+]
+
 type Basics = { runs: number; steps: number; cpuMs: number }
 
 /** A campaign: what a protocol adds to the search and to the report. */
@@ -123,7 +133,14 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
   readonly instead?: (options: Options) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
-  readonly replay: (options: Options, tally: Tally) => Promise<{ readonly run: string; readonly finding: Finding | undefined }> | undefined
+  readonly replay: (
+    options: Options,
+    tally: Tally,
+  ) => Promise<{ readonly run: string; readonly finding: Finding | undefined; readonly noted?: readonly Finding[] }> | undefined
+  /** Describes the runs that the search has noted. */
+  readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
+  /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
+  readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
   /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
   readonly keep: (finding: Finding) => string | undefined
   readonly traceOf: (finding: Finding) => string
@@ -149,7 +166,9 @@ export const violationText = (
 ): readonly string[] => [
   "",
   `VIOLATED: ${property}${mutant === undefined ? "" : ` by the mutant ${mutant}`}${subject === undefined ? "" : ` by ${subject}`}`,
-  ...violatedIn(property).flatMap(({ promise }) => (promise === undefined ? [] : [`  promise: ${promise}`])),
+  ...violatedIn(property).flatMap(({ promise }) =>
+    promise === undefined ? [] : [`  ${subject === undefined ? "promise" : "meaning"}: ${promise}`],
+  ),
   `  repeat with: ${again}`,
   ...[...about, ...difference, ...causeText(cause)].map((line) => `  ${line}`),
   "",
@@ -169,6 +188,7 @@ const missingText = (missing: readonly Missing[]): readonly string[] =>
 type Result<Tally, Finding> = {
   readonly tally: Tally
   readonly findings: readonly Finding[]
+  readonly noted: readonly Finding[]
   readonly seconds: number
   readonly judgement: Judgement<Missing>
   readonly repeated?: string
@@ -177,9 +197,19 @@ type Result<Tally, Finding> = {
 type Found = { readonly property: string; readonly violation: Violation }
 
 /** The result as an HTML page, with the first violation. */
-const page = (title: string, summary: Summary, { sentence, missing, exitCode }: Judgement<Missing>, first: Found | undefined): string => {
+const page = (
+  title: string,
+  summary: Summary,
+  { sentence, missing, exitCode }: Judgement<Missing>,
+  first: Found | undefined,
+  differing: readonly DifferingStep[],
+): string => {
   const never = missing.map((one) => [typeof one === "string" ? one : `${one.kind} ${one.name}`])
   const tables = [
+    ...differing.map(({ action, again, lines }) => ({
+      title: `Different, but no fault: ${action}`,
+      rows: [again, ...lines].map((line) => [line]),
+    })),
     ...(missing.length === 0 ? [] : [{ title: "never happened", rows: [["situation"], ...never] }]),
     ...Object.entries(summary.tables).map(([name, rows]) => ({
       title: name,
@@ -209,7 +239,7 @@ const page = (title: string, summary: Summary, { sentence, missing, exitCode }: 
 const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
-  { tally, findings, seconds, judgement, repeated }: Result<Tally, Finding>,
+  { tally, findings, noted, seconds, judgement, repeated }: Result<Tally, Finding>,
 ): Promise<void> => {
   const { exitCode, sentence, missing } = judgement
   const violations = await Promise.all(
@@ -221,6 +251,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const trace = options.trace === undefined ? undefined : writeTrace(options.trace, traceName, campaign.traceOf(finding))
     return [file, trace].flatMap((path) => (path === undefined ? [] : [`kept as ${path}`]))
   })
+  files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
+  const differences = (await campaign.differencesIn?.(noted, options)) ?? []
   const summary = campaign.summaryOf(tally, seconds, options)
   if (options.json) {
     const result = {
@@ -228,7 +260,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
       seed: repeated === undefined ? options.seed : (violations[0]?.violation.seed ?? Number.parseInt(repeated, 10)),
       threads: options.threads,
       mutant: options.mutant ?? null,
-      ...(options.subject === undefined ? {} : { subject: options.subject }),
+      ...(options.subject === undefined ? {} : { subject: options.subject, differences }),
       seconds,
       processorSeconds: tally.cpuMs / 1000,
       summary: summary.lines[0] ?? "",
@@ -246,11 +278,17 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const shown = first === undefined ? undefined : { property: first.finding.property, violation: first.violation }
     const tested = options.mutant === undefined ? (options.subject ?? "") : `mutant ${options.mutant}`
     const title = `Campaign ${campaign.nameOf(options)}${tested === "" ? "" : `, ${tested}`}`
-    process.stdout.write(page(title, summary, judgement, shown))
+    process.stdout.write(page(title, summary, judgement, shown, differences))
     return
   }
-  const found = violations.flatMap(({ finding, violation }) => violationText(finding, violation))
-  if (repeated !== undefined) return console.log([...found, ...files].join("\n"))
+  const found = [
+    ...differences.flatMap(differingText),
+    ...violations.flatMap(({ finding, violation }) => violationText(finding, violation)),
+  ]
+  if (repeated !== undefined) {
+    const passed = violations.length === 0 ? [`no property is violated in the ${tally.steps} steps of run ${repeated}`] : []
+    return console.log([...found, ...passed, ...files].join("\n"))
+  }
   const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
   const verdict = ["", `${sentence} (seed ${options.seed})`, ...files]
   console.log(["", ...summary.lines, ...tables, ...missingText(missing), ...found, ...verdict].join("\n"))
@@ -260,18 +298,16 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
 ): Promise<number> => {
-  const { mutant, json } = options
+  const { mutant } = options
   const exitCode = await campaign.instead?.(options)
   if (exitCode !== undefined) return exitCode
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)
   if (replay !== undefined) {
-    const { run: repeated, finding } = await replay
+    const { run: repeated, finding, noted = [] } = await replay
     const findings = finding === undefined ? [] : [finding]
     const judgement = judgementOf<Missing>([], tally, findings.length, mutant ?? "the protocol")
-    if (finding === undefined && !json && !options.html)
-      console.log(`no property is violated in the ${tally.steps} steps of run ${repeated}`)
-    else await report(campaign, options, { tally, findings, seconds: 0, judgement, repeated })
+    await report(campaign, options, { tally, findings, noted, seconds: 0, judgement, repeated })
     return findings.length === 0 ? 0 : 1
   }
 

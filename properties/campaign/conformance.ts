@@ -3,7 +3,7 @@ import { isModule } from "../host/subject.ts"
 import { integer, UsageError } from "../options.ts"
 import type { TraceFile } from "../traces/reading.ts"
 import { explainRejection } from "../traces/verdict.ts"
-import { shorten } from "./shrinking.ts"
+import { shorten, type Timekeeper } from "./shrinking.ts"
 
 /** The name of the violation if the specification's Next does not allow a step of a run. */
 export const notNext = "Next"
@@ -55,6 +55,7 @@ export const shortenedDifference = async <Event>(
   events: readonly Event[],
   rejectionIn: (events: readonly Event[]) => Promise<Rejection<Event> | undefined>,
   placesOf: (event: Event) => readonly number[],
+  timekeeper?: Timekeeper,
 ): Promise<Difference<Event> | undefined> => {
   const found = await rejectionIn(events)
   if (found === undefined) return undefined
@@ -65,6 +66,6 @@ export const shortenedDifference = async <Event>(
     if (other.events.length < best.events.length) best = other
     return other.events
   }
-  await shorten(found.events, attempt, { serversOf: placesOf, attemptsMax })
+  await shorten(found.events, attempt, { serversOf: placesOf, attemptsMax, timekeeper })
   return { events: best.events, difference: await explainRejection(best.trace) }
 }

@@ -88,6 +88,10 @@ const eventsMax = 400
 export const keepRun = (path: string, run: ViolatingRun): string | undefined =>
   run.events.length > eventsMax ? undefined : writeFinding(path, textOfRun(run), usual, run.subject === undefined)
 
+/** Stores a run that is not shortened yet. It has any length, and never belongs to the corpus of a clone. */
+export const keepLongRun = (path: string, run: ViolatingRun): string =>
+  writeFinding(path.replace(/\.json$/, "-long.json"), textOfRun(run), usual, false)
+
 export const writeTrace = (folder: string, name: string, trace: string): string => {
   mkdirSync(folder, { recursive: true })
   const file = join(folder, `${name}.ndjson`)

@@ -1,6 +1,7 @@
 /** Lets fast-check search for a counterexample of a property, and shrink it. */
 import * as fc from "fast-check"
 import { UsageError } from "../options.ts"
+import type { Timekeeper } from "./shrinking.ts"
 
 /** Identifies a run. The path is the number of the run among those of the seed, followed by fast-check's steps of shrinking, as in `17:0:3`. */
 export type Origin = { readonly seed: number; readonly path: string }
@@ -31,6 +32,8 @@ export type Batch = {
   readonly onRun?: ((origin: Origin) => void) | undefined
   /** Called for the first violation, before it is shrunk. */
   readonly onViolation?: (property: string, seed: number) => void
+  /** Limits the time for shrinking. */
+  readonly timekeeper?: Timekeeper | undefined
 }
 
 /** The shrunk run. */
@@ -41,10 +44,13 @@ export type Effort = { readonly others: number; readonly attempts: number }
 
 export const usualEffort: Effort = { others: 100, attempts: 200 }
 
+/** The shares of the time after which no further seeds, and no further shrunk runs are tried. Omitting events gains more, so it gets the rest. */
+const timeShares = { others: 0.2, attempts: 0.3 }
+
 /** Runs `fc.check`. A shrunk run must violate the same property, with no more events. Any other error than `Violated` is thrown. */
 const check = async <Values, Run>(
   property: fc.IAsyncProperty<Values>,
-  { seed, path = "0", runs, isOver = () => false, onRun }: Batch,
+  { seed, path = "0", runs, isOver = () => false, onRun, timekeeper = () => 0 }: Batch,
   attempts: number,
 ): Promise<(Origin & { readonly violated: Violated<Run> }) | undefined> => {
   let best: Violated<Run> | undefined
@@ -53,7 +59,8 @@ const check = async <Values, Run>(
   const interruption = new fc.PreconditionFailure(true)
   const limits: fc.Plugin<Values> = () => ({
     decorateRun: (run) => async (values) => {
-      if (best === undefined ? begun >= runs || isOver() : attemptsLeft-- <= 0) return interruption
+      if (best === undefined ? begun >= runs || isOver() : attemptsLeft-- <= 0 || timekeeper(best.length) >= timeShares.attempts)
+        return interruption
       if (best === undefined) onRun?.({ seed, path: begun === 0 ? path : String(Number(path) + begun) })
       begun += 1
       const result = await run(values)
@@ -99,8 +106,9 @@ export const falsify = async <Values, Run>(
   let best = first
   const { others, attempts } = effortFor(property)
   if (batch.path === undefined && attempts > 0) {
-    const hooks = { onRun: batch.onRun }
+    const hooks = { onRun: batch.onRun, timekeeper: batch.timekeeper }
     for (let seed = batch.seed + 1; seed <= batch.seed + others; seed++) {
+      if ((batch.timekeeper?.(best.violated.length) ?? 0) >= timeShares.others) break
       const other = await check<Values, Run>(propertyOf(seed), { ...hooks, seed, runs: 1 }, 0)
       if (other?.violated.property === property && other.violated.length < best.violated.length) best = other
     }

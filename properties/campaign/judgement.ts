@@ -1,7 +1,14 @@
 /** The result of a campaign: it passes if no property is violated, and if all situations occurred that a campaign must reach. */
+import { count } from "../report/table.ts"
 
 /** Processor time in seconds that a campaign needs before a missing situation counts as a failure. */
 export const minCpuSeconds = 20
+
+/**
+ * The steps that another implementation must take to pass. Most seeded faults show within them. Situations are no measure here, because another design
+ * may never reach some of them.
+ */
+export const minSubjectSteps = 20_000
 
 /** The result of a campaign. `missing` has the expected situations that never occurred. */
 export type Judgement<Missing> = { readonly exitCode: 0 | 1 | 2; readonly sentence: string; readonly missing: readonly Missing[] }
@@ -12,7 +19,7 @@ export const rareSentence = "no property is violated; the situations with the co
 /** The result of a campaign. In a campaign with a mutant or another implementation, missing situations are ignored. */
 export const judgementOf = <Missing>(
   expected: readonly Missing[],
-  { cpuMs }: { readonly cpuMs: number },
+  { cpuMs, steps }: { readonly cpuMs: number; readonly steps: number },
   violations: number,
   mutant: string | undefined,
   subject?: string,
@@ -21,6 +28,10 @@ export const judgementOf = <Missing>(
   const missing = mutant === undefined && subject === undefined ? expected : []
   if (violations > 0) return { exitCode: 1, sentence: "a property is violated", missing }
   if (mutant !== undefined) return { exitCode: 0, sentence: `no property is violated: ${mutant} survives`, missing }
+  if (subject !== undefined && steps < minSubjectSteps) {
+    const work = `${count(steps)} steps, but ${count(minSubjectSteps)} are needed; raise --seconds`
+    return { exitCode: 2, sentence: `too few runs to decide: no property is violated by ${subject} in ${work}`, missing }
+  }
   if (subject !== undefined) return { exitCode: 0, sentence: `no property is violated by ${subject}`, missing }
   if (missing.length === 0) return { exitCode: 0, sentence: "no property is violated, and all expected situations occurred", missing }
   if (cpuMs < 1000 * neededSeconds)

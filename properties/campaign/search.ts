@@ -27,7 +27,13 @@ export type Search<Options, Tally> = {
   readonly isDecided?: ((tally: Tally) => boolean) | undefined
 }
 
-export type SearchResult<Tally, Finding> = { readonly tally: Tally; readonly findings: readonly Finding[]; readonly seconds: number }
+export type SearchResult<Tally, Finding> = {
+  readonly tally: Tally
+  readonly findings: readonly Finding[]
+  /** The runs that the threads have noted without ending the search. */
+  readonly noted: readonly Finding[]
+  readonly seconds: number
+}
 
 /** The input of a thread. All threads stop when the first number in `stop` is not 0. */
 type Work<Options> = { readonly options: Options; readonly index: number; readonly stop: SharedArrayBuffer }
@@ -36,7 +42,9 @@ type Work<Options> = { readonly options: Options; readonly index: number; readon
 type Message<Tally, Finding> =
   | { readonly _tag: "Progress"; readonly tally: Tally }
   /** A violation was found. Next, the thread shortens the run. */
-  | { readonly _tag: "Violated"; readonly property: string; readonly seed: number }
+  | { readonly _tag: "Violated"; readonly property: string; readonly seed: number; readonly lines: readonly string[] }
+  | { readonly _tag: "Shortening"; readonly line: string }
+  | { readonly _tag: "Noted"; readonly finding: Finding }
   | { readonly _tag: "Done"; readonly tally: Tally; readonly finding: Finding | undefined }
 
 /** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
@@ -54,6 +62,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
   const seconds = (): number => (performance.now() - begun) / 1000
   const tally = counters.empty()
   const findings: Finding[] = []
+  const noted: Finding[] = []
   const stop = new SharedArrayBuffer(4)
   const stopAll = (): void => void Atomics.store(new Int32Array(stop), 0, 1)
   process.once("SIGINT", stopAll)
@@ -65,8 +74,11 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
         if (message._tag === "Violated") {
           stopAll()
           progress.end()
-          return void stream.write(`${message.property} is violated in a run of seed ${message.seed}; shortening the run\n`)
+          const title = `${message.property} is violated in a run of seed ${message.seed}; shortening the run`
+          return void stream.write(`${[title, ...message.lines].join("\n")}\n`)
         }
+        if (message._tag === "Shortening") return progress.show(message.line, seconds())
+        if (message._tag === "Noted") return void noted.push(message.finding)
         counters.add(tally, message.tally)
         if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
@@ -85,7 +97,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
     process.off("SIGINT", stopAll)
     progress.end()
   }
-  return { tally, findings, seconds: seconds() }
+  return { tally, findings, noted, seconds: seconds() }
 }
 
 export type Share<Options, Tally> = {
@@ -94,8 +106,16 @@ export type Share<Options, Tally> = {
   readonly numbers: Iterable<number>
   readonly tally: () => Tally
   readonly isOver: () => boolean
-  /** Must be called for a violation, before its run is shortened. */
-  readonly violated: (property: string, seed: number) => void
+  /** Must be called for a violation, before its run is shortened. `lines` are printed at once. */
+  readonly violated: (property: string, seed: number, lines?: readonly string[]) => void
+}
+
+/** Further messages of a thread. */
+type Notices<Finding> = {
+  /** Shows the progress of shortening. */
+  readonly shortening: (line: string) => void
+  /** Passes a run to the report, and lets the search continue. */
+  readonly note: (finding: Finding) => void
 }
 
 const reportEveryMs = 500
@@ -103,7 +123,7 @@ const reportEveryMs = 500
 /** Searches in this thread. `find` returns the first violation. Does nothing in the main thread. */
 export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
   { empty }: Counters<Tally>,
-  find: (share: Share<Options, Tally>) => Promise<Finding | undefined>,
+  find: (share: Share<Options, Tally> & Notices<Finding>) => Promise<Finding | undefined>,
 ): void => {
   const port = parentPort
   if (port === null || threadId === 0 || !("stop" in ((workerData as object | undefined) ?? {}))) return
@@ -132,12 +152,15 @@ export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs
   function* numbers(): Generator<number> {
     for (let number = index; !isOver(); number += options.threads) yield number
   }
-  const violated = (property: string, seed: number): void => report({ _tag: "Violated", property, seed })
+  const violated = (property: string, seed: number, lines: readonly string[] = []): void =>
+    report({ _tag: "Violated", property, seed, lines })
+  const shortening = (line: string): void => report({ _tag: "Shortening", line })
+  const note = (finding: Finding): void => report({ _tag: "Noted", finding })
   const searched = async (): Promise<void> => {
     if (options.subject !== undefined) await openSubject(options.subject)
     // The program may have to be compiled first. This time does not count, so that there is at least one run.
     begun = performance.now()
-    const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, violated })
+    const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, violated, shortening, note })
     measure()
     report({ _tag: "Done", tally, finding })
     if (options.subject !== undefined) closeSubject(options.subject)

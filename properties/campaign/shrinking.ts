@@ -1,4 +1,4 @@
-/** Shortens failing runs by omitting events that the violation does not need. The result depends only on the run. */
+/** Shortens failing runs by omitting events that the violation does not need. Without a limit of time, the result depends only on the run. */
 import { partsToOmit } from "../../src/base/delta-debugging.ts"
 
 /** Processes an event. Returns undefined if the event is impossible or changes nothing. */
@@ -29,6 +29,23 @@ export const played = <World, Event>(
 /** Reduces a list of events to those that are possible. Returns undefined if the remaining run does not violate the property. */
 export type Attempt<Event> = (events: readonly Event[]) => readonly Event[] | undefined | Promise<readonly Event[] | undefined>
 
+/** Gets the length of the shortest run so far before each attempt. Returns the used share of the time for shortening, which is over at 1. */
+export type Timekeeper = (length: number) => number
+
+/** Starts the time for shortening, which is unlimited without `seconds`. `show` gets a line of progress about once a second. */
+export const startTimekeeper = (seconds = Number.POSITIVE_INFINITY, show?: (line: string) => void): Timekeeper => {
+  const begun = performance.now()
+  let shown = 0
+  return (length) => {
+    const used = (performance.now() - begun) / 1000
+    if (Math.floor(used) > shown) {
+      shown = Math.floor(used)
+      show?.(`shortening: ${shown} s${Number.isFinite(seconds) ? ` of at most ${seconds} s` : ""}, ${length} steps remain`)
+    }
+    return seconds === 0 ? 1 : used / seconds
+  }
+}
+
 /** The extent of the search for a shorter run. */
 export type Extent<Event> = {
   /**
@@ -43,13 +60,14 @@ export type Extent<Event> = {
    * pairs in which one event reverses the other, such as a cut and its repair.
    */
   readonly pairsLengthMax?: number
+  readonly timekeeper?: Timekeeper | undefined
 }
 
 /** Omits smaller and smaller parts of a failing run, down to single events. Returns the shortest run found that still fails, or else `run`. */
 export const shorten = async <Event>(
   run: readonly Event[],
   attempt: Attempt<Event>,
-  { serversOf = () => [], attemptsMax = Number.POSITIVE_INFINITY, pairsLengthMax = 0 }: Extent<Event> = {},
+  { serversOf = () => [], attemptsMax = Number.POSITIVE_INFINITY, pairsLengthMax = 0, timekeeper = () => 0 }: Extent<Event> = {},
 ): Promise<readonly Event[]> => {
   const failing = await attempt(run)
   if (failing === undefined) return run
@@ -57,7 +75,7 @@ export const shorten = async <Event>(
   let attempts = 0
   /** Tries a part of the best run, and returns true if it is the best one now. */
   const isShorter = async (some: readonly Event[]): Promise<boolean> => {
-    if (some.length === best.length || attempts++ >= attemptsMax) return false
+    if (some.length === best.length || attempts++ >= attemptsMax || timekeeper(best.length) >= 1) return false
     const shorter = await attempt(some)
     if (shorter === undefined || shorter.length >= best.length) return false
     best = shorter

@@ -1,10 +1,10 @@
 /** The violating runs of random walks: shortened, stored, and repeated. */
 import { Random } from "../../../src/base/random.ts"
 import { notNext, shortenedDifference } from "../conformance.ts"
-import { fileOfRun, keepRun, type Kept, readFindings } from "../corpus.ts"
+import { fileOfRun, keepLongRun, keepRun, type Kept, readFindings } from "../corpus.ts"
 import type { Counterexample } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
-import { type Attempt, played, shorten } from "../shrinking.ts"
+import { type Attempt, played, shorten, type Timekeeper } from "../shrinking.ts"
 import { explanationOf } from "./explanation.ts"
 import { type Run, runFaultFreePhase, type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
@@ -22,7 +22,8 @@ export type Finding<Event, Constants> = {
   readonly events: readonly Event[]
   /** The number of events that fast-check has left. */
   readonly found: number
-  /** If the specification does not allow the last step: the difference, as text. */
+  /** If the specification does not allow the last step: its name, and the difference as text. */
+  readonly action?: string
   readonly difference?: readonly string[]
 }
 
@@ -59,18 +60,14 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   }
 
   /** Shortens a run up to its first step that the specification does not allow, and explains this step. Returns undefined if it allows all steps. */
-  const shortenedRejection = async ({ events, ...about }: Pick<Found, "constants" | "events"> & Tested) => {
+  const shortenedRejection = async ({ events, ...about }: Pick<Found, "constants" | "events"> & Tested, timekeeper?: Timekeeper) => {
     const first = beginningOf(about)
     const { rejected } = await compare(first, events)
     const rejectionIn = async (some: readonly Event[]) =>
       (await compare(first, played(take, first, some).events, rejected?.server)).rejected
-    const found = await (rejected && shortenedDifference(rejected.events, rejectionIn, placesOf))
-    if (found === undefined || about.subject === undefined) return found
-    const note = [
-      `a difference need not be a fault: in Apache ZooKeeper, ${walk.report.harmless}`,
-      "--validate 0 checks only the properties",
-    ]
-    return { ...found, difference: [...found.difference, ...note] }
+    if (rejected === undefined) return undefined
+    const found = await shortenedDifference(rejected.events, rejectionIn, placesOf, timekeeper)
+    return found && { ...found, action: rejected.action }
   }
 
   /** The events of the phase without faults that follows a state. */
@@ -87,11 +84,16 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   const firstSteps = (first: World): readonly Event[] => faultFreeAfter(first).slice(0, firstStepsMax)
 
   /** Shortens a violating run. A phase without faults is not stored, because `attemptFor` repeats it. */
-  const shortened = async (property: string, { constants, events, faulty }: Run<Event, Constants>, tested: Tested) => {
+  const shortened = async (
+    property: string,
+    { constants, events, faulty }: Run<Event, Constants>,
+    tested: Tested,
+    timekeeper?: Timekeeper,
+  ) => {
     const first = beginningOf({ constants, ...tested })
     const attempt = await attemptFor(first, property)
-    if (!liveness.includes(property)) return { constants, events: await shorten(events, attempt, extent) }
-    const shorter = await shorten(events.slice(0, faulty), attempt)
+    if (!liveness.includes(property)) return { constants, events: await shorten(events, attempt, { ...extent, timekeeper }) }
+    const shorter = await shorten(events.slice(0, faulty), attempt, { timekeeper })
     return { constants, events: shorter.length === 0 ? firstSteps(first) : shorter }
   }
 
@@ -99,10 +101,15 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
    * Shortens the run that fast-check has shrunk. Without one choice of a schedule, the later ones mean other events, so fast-check stops long before
    * the shortest run. This pass omits the events themselves.
    */
-  const findingOf = async ({ property, seed, path, run }: Counterexample<Run<Event, Constants>>, tested: Tested): Promise<Found> => {
+  const findingOf = async (
+    { property, seed, path, run }: Counterexample<Run<Event, Constants>>,
+    tested: Tested,
+    timekeeper?: Timekeeper,
+  ): Promise<Found> => {
     const about = { property, ...tested, seed, path, constants: run.constants, found: run.events.length }
-    if (property === notNext) return { ...about, events: run.events, ...(await shortenedRejection({ ...about, events: run.events })) }
-    return { ...about, ...(await shortened(property, run, tested)) }
+    if (property === notNext)
+      return { ...about, events: run.events, ...(await shortenedRejection({ ...about, events: run.events }, timekeeper)) }
+    return { ...about, ...(await shortened(property, run, tested, timekeeper)) }
   }
 
   /** True if a stored run still violates its property. Returns false for `Next`. */
@@ -110,9 +117,9 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     finding.property !== notNext && (await (await attemptFor(beginningOf(finding), finding.property))(finding.events)) !== undefined
 
   /** Repeats a stored run. Returns undefined if it no longer violates its property. */
-  const repeated = async (finding: Found): Promise<Found | undefined> => {
+  const repeated = async (finding: Found, timekeeper?: Timekeeper): Promise<Found | undefined> => {
     if (finding.property !== notNext) return (await violatesAgain(finding)) ? finding : undefined
-    const rejection = await shortenedRejection(finding)
+    const rejection = await shortenedRejection(finding, timekeeper)
     return rejection && { ...finding, ...rejection }
   }
 
@@ -121,6 +128,8 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   /** Adds a run to the corpus. Steps of a mutant that the specification does not allow are not added, because `violatesAgain` cannot repeat them. */
   const keep = (finding: Found): string | undefined =>
     finding.mutant !== undefined && finding.property === notNext ? undefined : keepRun(`${folder}/${fileOf(finding)}`, finding)
+
+  const keepLong = (finding: Found): string => keepLongRun(`${folder}/${fileOf(finding)}`, finding)
 
   const readCorpus = (): readonly Kept<Found>[] => readFindings(folder)
 
@@ -134,5 +143,5 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return explanationOf({ steps, faultFree, correct }, walk.report.view, take)
   }
 
-  return { beginningOf, explain, findingOf, violatesAgain, repeated, fileOf, keep, readCorpus }
+  return { beginningOf, explain, findingOf, violatesAgain, repeated, fileOf, keep, keepLong, readCorpus }
 }

@@ -46,9 +46,19 @@ export type FaultFreePhase<World, Event> = {
 }
 
 /** The options that affect single runs. */
-export type RunOptions = Tested & Pick<CampaignOptions, "only" | "validate"> & Partial<Pick<CampaignOptions, "trace">>
+export type RunOptions = Tested &
+  Pick<CampaignOptions, "only" | "validate"> &
+  Partial<Pick<CampaignOptions, "trace">> & {
+    /** True if a step of another implementation fails when it differs from the specification. */
+    readonly equalSteps?: boolean
+    /** The file of `--accepted`, and the supporting rules and differing steps that it has for this walk. */
+    readonly accepted?: string | undefined
+    readonly acceptedNames?: readonly string[]
+    /** Limit of the time for shortening a run. */
+    readonly shrinkSeconds?: number | undefined
+  }
 
-/** The counters of all campaigns. `slowest` is the greatest number of steps in a phase without faults. */
+/** The counters of all campaigns. `slowest` is the greatest number of steps in a phase without faults that has settled. */
 const sums = ["runs", "steps", "validatedRuns", "validatedSteps", "cpuMs"] as const
 const maxima = ["slowest"] as const
 
@@ -81,8 +91,12 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   /** Applies a possible event. An event that changes nothing returns the same state. */
   readonly step: (world: World, event: Event) => { readonly world: World; readonly action: string }
 
-  /** Returns a function that starts a judge at the first state. With `only`, all other properties are ignored. */
-  readonly judges: (first: World, only: string | undefined) => (() => Judge<World>) | Promise<() => Judge<World>>
+  /** Returns a function that starts a judge at the first state. With `only`, all other properties are ignored. So are the `accepted` ones, which must not hide another violation in the same step. */
+  readonly judges: (
+    first: World,
+    only: string | undefined,
+    accepted?: readonly string[],
+  ) => (() => Judge<World>) | Promise<() => Judge<World>>
   /** Continues a run without faults, and returns the violated ones of the properties `liveness`. */
   readonly settle: (phase: FaultFreePhase<World, Event>) => readonly string[]
   readonly liveness: readonly string[]
@@ -109,8 +123,6 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly report: {
     /** Describes the ensemble of a run. */
     readonly about: (constants: Constants) => string
-    /** A step of Apache's servers that the specification does not have. Reports about other implementations name it as no fault. */
-    readonly harmless: string
     /** The part of a property that is false after a step. Null if the specification does not define the property. */
     readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
     readonly view: (world: World) => View
@@ -130,7 +142,7 @@ export type Run<Event, Constants> = {
   readonly violated: string | undefined
   /** The number of events before the last phase without faults. */
   readonly faulty: number
-  /** The number of steps in the longest phase without faults. */
+  /** The number of steps in the longest phase without faults that has settled. */
   readonly slowest: number
 }
 
@@ -140,8 +152,9 @@ export const runFaultFreePhase = <World, Event>(
   first: World,
   random: Random,
   take: (world: World, event: Event) => World | undefined,
-): { readonly violated: readonly string[]; readonly steps: number } => {
+): { readonly violated: readonly string[]; readonly steps: number; readonly isSettled: boolean } => {
   const draw = walk.faultFree(first)
+  let isSettled = true
   const phase = {
     world: first,
     steps: 0,
@@ -154,12 +167,13 @@ export const runFaultFreePhase = <World, Event>(
     until: (holds: (world: World) => boolean, most: number): boolean => {
       for (let left = most; !holds(phase.world); left--) {
         const event = left > 0 ? draw(random.fraction(), phase.world) : undefined
-        if (event === undefined || !phase.take(event)) return false
+        if (event === undefined || !phase.take(event)) return (isSettled = false)
       }
       return true
     },
   }
-  return { violated: walk.settle(phase), steps: phase.steps }
+  const violated = walk.settle(phase)
+  return { violated, steps: phase.steps, isSettled: isSettled && violated.length === 0 }
 }
 
 /** Simulates a run, and checks every state. `watch` gets each step. */
@@ -172,7 +186,7 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
   const { only, subject } = options
   const random = new Random(seed)
   let world = walk.beginning(constants, options)
-  const judge = (await walk.judges(world, only === anySafety ? undefined : only))()
+  const judge = (await walk.judges(world, only === anySafety ? undefined : only, options.acceptedNames))()
   const latest = new LatestSteps<Step<World, Event>>(subject !== undefined, walk.lines)
   const events: Event[] = []
   let violated: string | undefined
@@ -197,7 +211,7 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
       faulty = events.length
       if (violated !== undefined) return
       const end = runFaultFreePhase(walk, world, random, take)
-      slowest = Math.max(slowest, end.steps)
+      if (end.isSettled) slowest = Math.max(slowest, end.steps)
       violated ??= end.violated.find((name) => only === undefined || name === only)
       if (violated !== undefined) return
     }

@@ -68,7 +68,6 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
   lines: linesOf,
   report: {
     about: aboutText,
-    harmless: report.harmless,
     view: report.view,
     causeOf: async (property, before, last) =>
       fitsSpecification(last.stage.constants) ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last) : null,

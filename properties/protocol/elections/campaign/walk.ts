@@ -213,12 +213,12 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
     return (choice, world) => weighted(choice, enabled({ ...world, stage: timely }), (event) => (isFault(event) ? 0 : usual[event._tag]))
   },
   step: applyEvent,
-  judges: async (first, only) => {
+  judges: async (first, only, accepted = []) => {
     // The checks of states do not depend on the disks at the start, so runs with other disks share the known results.
     const disks = first.stage.disks.map(() => ({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: { epoch: 0, counter: 0 } }))
     const judge = await judgeOf({ ...first.stage, disks }, only)
     const { subject } = first.stage.rules
-    const unchecked = subject === undefined ? [] : uncheckedIn(subject)
+    const unchecked = subject === undefined ? [] : [...uncheckedIn(subject), ...accepted]
     const isWanted = (name: string): boolean => !unchecked.includes(name)
     return () => {
       let before = first
@@ -254,7 +254,6 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
             `${members[at]?.id}: epoch ${currentEpoch}, accepted ${acceptedEpoch}, zxid (${lastZxid.epoch}, ${lastZxid.counter})`,
         )
         .join("; ")}`,
-    harmless: "a server that is LOOKING also answers observers in later rounds",
     causeOf,
     view: (world) => ({
       ids: world.stage.ensemble.members.map(({ id }) => id),

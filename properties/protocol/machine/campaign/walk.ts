@@ -12,7 +12,6 @@ import { changeOf } from "../../zab/checks/change.ts"
 import { coreRules, CoreRun, isRule, repairRules } from "../../zab/checks/core.ts"
 import { invariantNames, twins } from "../../zab/checks/invariants.ts"
 import { causeOf } from "../../zab/checks/specification.ts"
-import { lateLogging } from "../../zab/report/words.ts"
 import { unbounded, type World as ZabWorld } from "../../zab/world/world.ts"
 import type { Bound } from "../bounds.ts"
 import { runOf, serverText } from "../command.ts"
@@ -289,7 +288,10 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     return (choice, world) => events.draw(choice, world)
   },
   step: after,
-  judges: (first, only) => () => judgeFrom(first, only === undefined ? propertyNames : [only]),
+  judges: (first, only, accepted = []) => {
+    const chosen = (only === undefined ? propertyNames : [only]).filter((name) => !accepted.includes(name))
+    return () => judgeFrom(first, chosen)
+  },
   settle: (phase) => {
     const settlingMax = settlingMaxOf(phase.world)
     const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
@@ -313,7 +315,6 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   lines: (steps) => shown(steps).lines,
   report: {
     about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
-    harmless: lateLogging,
     view: (world) => {
       const { ensemble, layout } = world.stage
       return {

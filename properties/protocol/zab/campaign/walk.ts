@@ -22,12 +22,12 @@ import { openRun, traceOfRun } from "../../../traces/zab/recording.ts"
 import { changeOf } from "../checks/change.ts"
 import { coreRules, coreRunFor } from "../checks/core.ts"
 import { equal } from "../checks/histories.ts"
-import { firstViolated, invariantNames, type InvariantName, twins } from "../checks/invariants.ts"
+import { allViolated, firstViolated, invariantNames, type InvariantName, twins } from "../checks/invariants.ts"
 import { causeOf, judgeOf } from "../checks/specification.ts"
 import { hidden, mutantsIn, rulesFor } from "../hosting/hosting.ts"
 import { lines, spaceTimeDiagram, stepsOf } from "../report/lines.ts"
 import { zabRun } from "../report/picture.ts"
-import { lateLogging, placesOf, standingText } from "../report/words.ts"
+import { placesOf, standingText } from "../report/words.ts"
 import { candidates, take } from "../world/enabled.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 import {
@@ -267,7 +267,7 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     ),
   faultFree: () => withoutFaults,
   step: applyEvent,
-  judges: (initial, only) => () => {
+  judges: (initial, only, accepted) => () => {
     let before: World = initial
     const twin = only !== undefined && Object.hasOwn(twins, only) ? twins[only as InvariantName] : undefined
     const core = coreRunFor(initial, only)
@@ -275,6 +275,10 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
       const was = before
       before = world
       const broken = core?.broken(world)
+      if (accepted !== undefined && accepted.length > 0)
+        return [...allViolated(was, world), broken].find(
+          (name) => name !== undefined && name === (only ?? name) && !accepted.includes(name),
+        )
       if (only === undefined) return firstViolated(was, world) ?? broken
       if (broken === only) return only
       return twin === undefined || twin(changeOf(was, world)) ? undefined : only
@@ -313,7 +317,9 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     const judge = await judgeOf(initial.stage)
     const steps = stepsOf(initial, events)
     if (violated === undefined)
-      return steps.every(({ before, after }) => judge.violated(before, after).length === 0) ? undefined : disagreement
+      return steps.every(({ before, after }) => judge.violated(before, after).every((name) => options.acceptedNames?.includes(name)))
+        ? undefined
+        : disagreement
     return steps.slice(-1).some(({ before, after }) => judge.violated(before, after).includes(violated)) ? violated : disagreement
   },
   counters,
@@ -328,7 +334,6 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
         `flushes are ${splitFlush ? "separate steps" : "part of writing"}`,
         `commits are applied ${commitThread ? "by a separate thread" : "at once"}`,
       ].join("; "),
-    harmless: lateLogging,
     causeOf,
     view: (world) => ({
       ids: world.stage.ensemble.members.map(({ id }) => id),

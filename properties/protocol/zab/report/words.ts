@@ -95,6 +95,3 @@ export const shortStanding = (world: World, position: Position): string => {
   const phase = { NONE: "", DISCOVERY: "d", SYNCHRONIZATION: "s", BROADCAST: "b" }[peer.phase]
   return `${peer.role === "LEADING" ? "leads" : `fol ${peer.leader}`} ${peer.epoch}${phase} ${holds}`
 }
-
-/** A step of Apache's learners that the specification does not have. */
-export const lateLogging = "a learner logs the proposals between NEWLEADER and UPTODATE only at UPTODATE"

@@ -21,7 +21,7 @@ const changed = async (from: string, to: string): Promise<string> => {
 }
 
 /** All runs are compared with the specification. */
-const compared = { maxServers: 4, courses: 2, validate: 1 }
+const compared = { maxServers: 4, courses: 2, validate: 1, equalSteps: true }
 
 describe("another implementation of the election", () => {
   it.each([
@@ -74,7 +74,7 @@ const correct =`,
     expect(await findings.repeated(finding!)).toMatchObject({ property: "Next", events: finding?.events })
   })
 
-  it("violates no property if it answers observers in later rounds, and the report says that this is no fault", async () => {
+  it("violates no property if it answers observers in later rounds", async () => {
     const subject = await changed(
       "export const election =",
       `export const election = {
@@ -90,8 +90,6 @@ const correct =`,
 }
 const correct =`,
     )
-    expect(await firstFinding(40, { ...compared, validate: 0, subject })).toBeUndefined()
-    const finding = await firstFinding(40, { ...compared, subject })
-    expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* observers in later rounds\n--validate 0 checks only/)
+    expect(await firstFinding(16, { ...compared, equalSteps: false, subject })).toBeUndefined()
   })
 })

@@ -24,7 +24,7 @@ const played = async (subject: string | undefined, validate: number) => {
   const tally = emptyTally()
   if (subject !== undefined) await openSubject(subject)
   for (const seed of seeds) {
-    const finding = await playServers(seed, tally, { subject, validate })
+    const finding = await playServers(seed, tally, { subject, validate, equalSteps: true })
     if (finding !== undefined) return [finding, tally] as const
   }
   return [undefined, tally] as const

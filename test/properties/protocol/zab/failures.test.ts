@@ -55,7 +55,7 @@ describe("a follower that takes a step of its own", () => {
     expect(await findings.repeated(finding)).toEqual(finding)
   })
 
-  it("violates no property if it logs like Apache's learner, and the report says that this is no fault", async () => {
+  it("violates no property if it logs like Apache's learner", async () => {
     const logsLate = `const { held, ...own } = state
       const packet = input.packet?._tag
       if (held !== undefined && ["PROPOSAL", "COMMIT", "INFORM"].includes(packet)) return { state: { ...own, held: [...held, input] }, outputs: [] }
@@ -66,8 +66,8 @@ describe("a follower that takes a step of its own", () => {
         outputs = [...outputs, ...result.outputs]
       }
       return { state: packet === "UPTODATE" ? next : { ...next, held: packet === "NEWLEADER" ? [] : held }, outputs }`
-    expect(await findingWith(logsLate, undefined, 40, 0)).toBeUndefined()
+    expect(await findingWith(logsLate, undefined, 40, 10)).toBeUndefined()
     const finding = await findingWith(logsLate, "Next", 20)
-    expect(finding?.difference?.join("\n")).toMatch(/need not be a fault: .* only at UPTODATE\n--validate 0 checks only the properties$/)
+    expect(finding).toMatchObject({ property: "Next", action: expect.stringMatching(/^Hear/) })
   })
 })
