@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join, posix, relative, sep } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { tablePages, withCounts } from "../src/cli/check-model/update.ts"
+import { checkedBy } from "../src/cli/spec/configuration.ts"
 import { specManifest } from "../src/cli/spec/files.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
@@ -71,13 +73,8 @@ describe("the documentation", () => {
 })
 
 describe("spec/properties.md", () => {
-  /** The names that follow INVARIANT or PROPERTY in a configuration, up to the next keyword. */
-  const checkedBy = (text: string): readonly string[] =>
-    [...text.replaceAll(/\\\*.*/g, "").matchAll(/^(?:INVARIANT|PROPERT)(?:S|Y|IES)?\b((?:\s+(?![A-Z_]+\b(?![a-z]))\w+)*)/gm)].flatMap(
-      (match) => (match[1] ?? "").split(/\s+/).filter((name) => name !== ""),
-    )
   const configs = ending(".cfg").filter((file) => /^spec\/.+\/(?:models|mutants)\//.test(file))
-  const checked = new Set(configs.flatMap((file) => checkedBy(read(file))))
+  const checked = new Set(configs.flatMap((file) => checkedBy(join(root, file))))
 
   it("lists every property that a model checks", () => {
     const page = read("spec/properties.md")
@@ -100,6 +97,10 @@ describe("the manifest", () => {
     const modules = ending(".tla").filter((file) => /^spec\/(?!models\/).+\//.test(file))
     expect(new Set(specManifest().library)).toEqual(new Set(modules.map((file) => posix.relative("spec", posix.dirname(file)))))
     expect(new Set(modules.map((file) => posix.basename(file))).size).toBe(modules.length)
+  })
+
+  it.each(tablePages)("has the counts that %s shows", (name) => {
+    expect(read(`spec/${name}`)).toBe(withCounts(read(`spec/${name}`), specManifest().models))
   })
 
   it("lists every configuration of a model", () => {

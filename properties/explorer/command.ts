@@ -20,7 +20,7 @@ import {
 import { collisionProbability } from "./visited.ts"
 import { count } from "../report/table.ts"
 import type { Cause } from "../../packages/tla/src/index.ts"
-import { causeText, withCause } from "../campaign/cause.ts"
+import { causeText, withCause } from "../../src/cli/spec/cause.ts"
 
 /** A counterexample: its lines for people, its steps as data, and its picture for a page. */
 export type Run = {

@@ -1,7 +1,7 @@
 /** Lets the specification judge a recording: FailOverTrace the steps of each server, and ClientOutcomes the replies to the clients. */
 import { readFileSync } from "node:fs"
 import { loadFiles, parseConfig, type Spec } from "../../packages/tla/src/index.ts"
-import { causeIn, causeText } from "../campaign/cause.ts"
+import { causeIn, causeText } from "../../src/cli/spec/cause.ts"
 import { stateOf } from "../campaign/formulas.ts"
 import { validateTrace } from "../traces/embedded.ts"
 import { openFailOverTrace } from "../traces/fail-over.ts"

@@ -1,6 +1,6 @@
 /** Stand-ins for `java` and `docker`, so that the tests of `check:model` need neither. */
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { spawnSync } from "node:child_process"
+import { execSync, spawnSync } from "node:child_process"
 import { tmpdir } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
@@ -42,6 +42,19 @@ export const fakeJava = (directory: string, distinct = "171"): string => {
     echo "unexpected arguments: $*" >&2; exit 1`,
   )
   return directory
+}
+
+/** The environment in which `check:model` finds that Java, and a jar. */
+export const withTlc = (directory: string, distinct?: string): Readonly<Record<string, string>> => {
+  const jar = join(directory, "tla2tools.jar")
+  writeFileSync(jar, "PK")
+  return { JAVA_HOME: fakeJava(directory, distinct), TLA2TOOLS_JAR: jar }
+}
+
+/** Makes a folder a Git repository, if it is none, and commits its files. */
+export const commitAll = (cwd: string): void => {
+  const env = { PATH: process.env["PATH"], GIT_CONFIG_NOSYSTEM: "1" }
+  execSync("git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm files", { cwd, env })
 }
 
 export type CommandResult = { readonly code: number | null; readonly stdout: string; readonly stderr: string }

@@ -4,9 +4,9 @@
  */
 import { Links, type LinksNow } from "../../viewer/links.ts"
 import type { Change, Run, Step as PageStep } from "../../viewer/run.ts"
-import { serversOf } from "./diagram.ts"
+import { serversOf } from "./servers.ts"
 import { actionText, type Step } from "./steps.ts"
-import { partsOf } from "./value-text.ts"
+import { elementsOf, partsOf } from "./value-text.ts"
 
 type State = ReadonlyMap<string, string>
 
@@ -30,11 +30,10 @@ const queuesIn = (text: string | undefined, processes: readonly string[]): Links
 
 /** The elements of a set of messages by sender and receiver; null if the variable is no such set. */
 const messagesIn = (text: string | undefined, processes: readonly string[]): LinksNow<string> | null => {
-  const trimmed = text?.trim() ?? ""
-  if (!trimmed.startsWith("{") || !trimmed.endsWith("}")) return null
+  const elements = elementsOf(text ?? "")
+  if (elements === null) return null
   const links: string[][] = processes.flatMap(() => processes.map(() => []))
-  const elements = partsOf(`<<${trimmed.slice(1, -1)}>>`)?.entries ?? []
-  for (const [, message] of elements) {
+  for (const message of elements) {
     const fields = valueEntriesOf(message)
     const find = (names: readonly string[]): number =>
       processes.indexOf(names.flatMap((name) => (fields.has(name) ? [fields.get(name) ?? ""] : []))[0] ?? "")
@@ -45,17 +44,28 @@ const messagesIn = (text: string | undefined, processes: readonly string[]): Lin
   return links
 }
 
-/** Reads the messages under way in each state, from all variables that contain some. */
-const networkOf = (states: readonly State[], processes: readonly string[]): ((state: State) => LinksNow<string>) => {
+/** The variables that contain messages, each with the function that reads them. */
+const carriersOf = (states: readonly State[], processes: readonly string[]) => {
   const [first] = states
   const readers = [queuesIn, messagesIn]
-  const found = [...(first?.keys() ?? [])].flatMap((variable) =>
+  return [...(first?.keys() ?? [])].flatMap((variable) =>
     readers.flatMap((read) => {
       const isNetwork = states.every((state) => read(state.get(variable), processes) !== null)
       const isUsed = states.some((state) => read(state.get(variable), processes)?.some((link) => link.length > 0) === true)
       return isNetwork && isUsed ? [{ variable, read }] : []
     }),
   )
+}
+
+/** The names of the variables whose content `traceRun` shows as messages. */
+export const networkVariables = (trace: readonly Step[]): readonly string[] => {
+  const states = trace.filter(({ loop }) => loop === undefined).map(({ state }) => new Map(state))
+  return carriersOf(states, serversOf(trace).servers).map(({ variable }) => variable)
+}
+
+/** Reads the messages under way in each state. */
+const networkOf = (states: readonly State[], processes: readonly string[]): ((state: State) => LinksNow<string>) => {
+  const found = carriersOf(states, processes)
   return (state) =>
     processes.flatMap((_, from) =>
       processes.map((__, to) =>
@@ -77,8 +87,11 @@ const valuesOf = (state: State, processes: readonly string[], local: ReadonlySet
     return processes.map((_, lane): Change => [lane, variable, own[lane] ?? ""])
   })
 
-/** Converts the steps of a counterexample. */
-export const traceRun = (trace: readonly Step[]): Pick<Run, "lanes" | "initial" | "steps" | "messages" | "repeatsFrom"> => {
+/** Converts the steps of a counterexample. `isLoss` is true for an action that removes messages without reading them. */
+export const traceRun = (
+  trace: readonly Step[],
+  isLoss: (action: string) => boolean = () => false,
+): Pick<Run, "lanes" | "initial" | "steps" | "messages" | "repeatsFrom"> => {
   const loop = trace.find((step) => step.loop !== undefined)?.loop
   const steps = trace.filter((step) => step.loop === undefined)
   const states = steps.map(({ state }): State => new Map(state))
@@ -101,7 +114,7 @@ export const traceRun = (trace: readonly Step[]): Pick<Run, "lanes" | "initial" 
     // The process that takes a step receives its message. Other messages that disappear are lost.
     const [was, is] = [network(before), network(state)]
     const taken = was.findIndex((link, at) => link.length > (is[at]?.length ?? 0) && lanes.includes(at % processes.length))
-    links.changed(index, is, taken < 0 ? undefined : taken)
+    links.changed(index, is, taken < 0 || isLoss(step?.action ?? "") ? undefined : taken)
     before = state
     const isLast = index === later.length - 1 && loop === undefined
     return { action: step === undefined ? "" : actionText(step), lanes, changes, ...(isLast ? { kind: "violation" } : {}) }

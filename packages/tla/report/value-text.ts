@@ -1,4 +1,6 @@
 /** Splits the text of TLA+ values into their keys and parts, and finds the differences between two values. Reads only the notation that TLC and this checker print. */
+import { TlaError } from "../src/error.ts"
+import type { PlainData } from "../src/value/plain.ts"
 
 /** The parts of a structured value. The keys of a tuple are its positions, counted from 1. */
 type Parts = {
@@ -71,58 +73,51 @@ export const partsOf = (text: string): Parts | null => {
   return null
 }
 
-const pathTo = (kind: Parts["kind"], key: string): string => (kind === "record" ? `.${key}` : `[${key}]`)
-
-/**
- * The entries of several values that have the same keys: for each key, the list of its values. Null if the keys differ, or if one of the
- * values has no parts.
- */
-const alignedParts = (
-  values: readonly string[],
-): { readonly kind: Parts["kind"]; readonly entries: readonly (readonly [string, readonly string[]])[] } | null => {
-  const all = values.map(partsOf)
-  const first = all[0]
-  if (first === undefined || first === null || first.entries.length === 0) return null
-  for (const parts of all) {
-    if (parts === null || parts.kind !== first.kind || parts.entries.length !== first.entries.length) return null
-    if (!parts.entries.every(([key], index) => key === first.entries[index]?.[0])) return null
-  }
-  const entries = first.entries.map(([key], index) => [key, all.map((parts) => parts?.entries[index]?.[1] ?? "")] as const)
-  return { kind: first.kind, entries }
+/** The elements of a set; null for other values. */
+export const elementsOf = (text: string): readonly string[] | null => {
+  const [, low, high] = /^(-?\d+)\.\.(-?\d+)$/.exec(text) ?? []
+  const length = Number(high) - Number(low) + 1
+  if (length <= intervalMax) return Array.from({ length }, (_, at) => String(Number(low) + at))
+  const body = /^\{(.*)\}$/s.exec(text.trim())?.[1]?.trim()
+  return body === undefined ? null : body === "" ? [] : splitOutside(body, ",")
 }
 
+/** The size of the largest interval whose elements are listed. */
+const intervalMax = 100
+
+const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f" }
+
+/** A value as plain data. @throws TlaError for a set that is not written as a list, such as `SUBSET S` */
+export const dataOf = (text: string): PlainData => {
+  const elements = elementsOf(text)
+  if (elements !== null) return { "#set": elements.map(dataOf) }
+  const parts = partsOf(text)
+  if (parts?.kind === "tuple") return parts.entries.map(([, value]) => dataOf(value))
+  if (parts?.kind === "record") return Object.fromEntries(parts.entries.map(([key, value]) => [key, dataOf(value)]))
+  if (parts?.kind === "function") return { "#fn": parts.entries.map((pair) => pair.map(dataOf)) }
+  if (text.startsWith('"')) return text.slice(1, -1).replaceAll(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter)
+  if (text === "TRUE" || text === "FALSE") return text === "TRUE"
+  if (/^-?\d+$/.test(text)) return Number(text)
+  if (/^\w+$/.test(text)) return { "#model": text }
+  throw new TlaError("evaluation", `cannot read the value ${text}`, null)
+}
+
+/** A part in which two values differ. `path` is an expression such as `vote[2].leader`. */
+export type Difference = { readonly path: string; readonly before: string; readonly after: string }
+
 /**
- * The differences between two values, as `path = value`. If several fields of a record have changed, and none of them can be compared part
- * by part, they share a line. If the keys differ, for example because a queue has one more message, the whole new value is shown.
+ * The parts in which two values differ. A value is one difference as a whole if its keys differ, for example because a queue has one more
+ * message, if it is a sequence of one element, or if half of its fields have changed.
  */
-export const differences = (name: string, before: string, after: string): readonly string[] => {
+export const differences = (path: string, before: string, after: string): readonly Difference[] => {
   if (before === after) return []
-  const parts = alignedParts([before, after])
-  if (parts === null) return [`${name} = ${after}`]
-  const changed = parts.entries.filter(([, [old, now]]) => old !== now)
-  const plain = changed.every(([, values]) => alignedParts(values) === null)
-  if (parts.kind === "record" && changed.length > 1 && plain)
-    return [`${name}: ${changed.map(([key, [, now]]) => `${key} = ${now ?? ""}`).join(", ")}`]
-  return changed.flatMap(([key, [old, now]]) => differences(name + pathTo(parts.kind, key), old ?? "", now ?? ""))
-}
-
-/** Maximal length of a value that is shown although it never changes. */
-const constantCharactersMax = 48
-
-/** Maximal length of an initial value that is shown completely although only some of its parts change. */
-const initialCharactersMax = 48
-
-/**
- * The lines that show the first value of a variable in a trace. If the value is long, they show only the parts that change later. Empty if
- * a long value never changes.
- */
-export const initialLines = (name: string, values: readonly string[]): readonly string[] => {
-  const first = values[0] ?? ""
-  if (values.every((value) => value === first)) return first.length <= constantCharactersMax ? [`${name} = ${first}`] : []
-  const parts = first.length <= initialCharactersMax ? null : alignedParts(values)
-  if (parts === null) return [`${name} = ${first}`]
-  const changing = parts.entries.filter(([, column]) => column.some((value) => value !== column[0]))
-  if (parts.kind === "record" && changing.length > 1 && changing.every(([, column]) => alignedParts(column) === null))
-    return [`${name}: ${changing.map(([key, column]) => `${key} = ${column[0] ?? ""}`).join(", ")}`]
-  return changing.flatMap(([key, column]) => initialLines(name + pathTo(parts.kind, key), column))
+  const [was, is] = [partsOf(before), partsOf(after)]
+  const old = new Map(was?.entries)
+  const whole = [{ path, before, after }]
+  if (is === null || was?.kind !== is.kind || old.size !== is.entries.length || is.entries.some(([key]) => !old.has(key))) return whole
+  const changed = is.entries
+    .map(([key, value]) => differences(is.kind === "record" ? `${path}.${key}` : `${path}[${key}]`, old.get(key) ?? "", value))
+    .filter((found) => found.length > 0)
+  const isRewritten = is.kind === "record" ? 2 * changed.length >= old.size : is.kind === "tuple" && old.size === 1 && changed.length === 1
+  return isRewritten ? whole : changed.flat()
 }

@@ -9,7 +9,7 @@ import {
   subjectOption,
   type Violation,
 } from "../campaign.ts"
-import { causeText } from "../cause.ts"
+import { causeText } from "../../../src/cli/spec/cause.ts"
 import { anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { storedRunOf } from "../replay.ts"
 import { startTimekeeper } from "../shrinking.ts"

@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import type { Cause } from "../../../packages/tla/src/index.ts"
 import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
-import { causeIn } from "../../campaign/cause.ts"
+import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { isChosen, notNext } from "../../campaign/conformance.ts"
 import { Violated } from "../../campaign/falsify.ts"
 import { stateOf } from "../../campaign/formulas.ts"

@@ -1,7 +1,7 @@
 /** Lets the real storage code repeat the disk operations of a simulated server, and judges its recoveries by module RecoveryProperties. */
 import * as fc from "fast-check"
 import type { PlainData } from "../../../packages/tla/src/index.ts"
-import { causeIn, causeText } from "../../campaign/cause.ts"
+import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
 import { stateOf } from "../../campaign/formulas.ts"
 import { among, bits } from "../../campaign/walk/scenarios.ts"
 import type { Failure } from "../../store/disk/crashes.ts"

@@ -1,7 +1,7 @@
 /** Evaluates rules of the specification for single decisions of a server. */
 import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
 import { type Ensemble, isQuorumOf } from "../../../src/base/ensemble.ts"
-import { causeIn, causeText } from "../../campaign/cause.ts"
+import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
 import { loadWith, setOf } from "../elections/checks/specification.ts"
 import { once } from "../plain.ts"
 

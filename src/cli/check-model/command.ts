@@ -9,20 +9,24 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import { counted } from "../../base/plural.ts"
 import { dockerEngine } from "../engines/docker.ts"
 import { shellText } from "../engines/tlc-command.ts"
 import { tlcEngine } from "../engines/tlc.ts"
 import { embeddedEngine } from "../engines/embedded.ts"
 import { engineNames, type Engine, type EngineName, type Job } from "../engines/engine.ts"
-import { judge } from "./judge.ts"
+import { changesSince, concernedAmong } from "./changes.ts"
+import { counterexampleLines } from "./counterexample.ts"
+import { differencesInCounts, differencesInVerdict, judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
 import { defaultMemoryMiB, defaultMemoryShare, runPlan } from "./run.ts"
-import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
+import { inOrder, isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
-import { derivedConfiguration } from "../spec/configuration.ts"
+import { renewCounts } from "./update.ts"
+import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
 
 const positive = Schema.Finite.check(Schema.isGreaterThan(0))
 const wholePositive = Schema.Int.check(Schema.isGreaterThan(0))
@@ -47,6 +51,19 @@ const flags = {
   module: list(Flag.String("module")).pipe(Flag.withDescription("Check only the models of these modules, separated by commas")),
   model: list(Flag.String("model")).pipe(
     Flag.withDescription("Check only these models, separated by commas, and show their counterexamples"),
+  ),
+  changed: Flag.Boolean("changed").pipe(
+    Flag.withDescription(
+      "Check only the properties of the models that depend on uncommitted changes, and stop at the first violation (default engine: embedded)",
+    ),
+    Flag.withDefault(false),
+  ),
+  since: Flag.String("since").pipe(Flag.withDescription("Like --changed, for all changes since this commit or branch"), Flag.optional),
+  update: Flag.Boolean("update").pipe(
+    Flag.withDescription(
+      "Write changed counts into the manifest and its tables, if all verdicts are as expected. Without --engine, TLC repeats only the models with changed counts",
+    ),
+    Flag.withDefault(false),
   ),
   deep: Flag.Boolean("deep").pipe(
     Flag.withDescription("Also check the deep models, which take longer than a minute"),
@@ -130,10 +147,20 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const manifest = parseManifest(manifestName, text.success)
   if (Result.isFailure(manifest)) return yield* fail(manifest.failure.message)
   const { models, library = ["."] } = manifest.success
-  const { chosen, error } = selectModels(models, { modules: input.module, models: input.model, deep: input.deep })
+  const { chosen: selected, error } = selectModels(models, { modules: input.module, models: input.model, deep: input.deep })
   if (error !== null) return yield* fail(error)
-  const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(chosen, specDirectory)]
+  const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(selected, specDirectory)]
   if (missingFileLines.length > 0) return yield* fail(missingFileLines.map((line) => `${manifestName}: ${line}`).join("\n"))
+  const isNamed = input.model.length > 0
+  const commit = Option.getOrElse(input.since, () => (input.changed ? "HEAD" : null))
+  const narrowed = Result.try(() =>
+    commit === null
+      ? { chosen: inOrder(selected), notes: [] }
+      : concernedAmong(selected, changesSince(commit, models, specDirectory, library), input.update || isNamed),
+  )
+  if (Result.isFailure(narrowed)) return yield* fail((narrowed.failure as Error).message)
+  const { chosen: order, notes } = narrowed.success
+  const chosen = selected.filter((model) => order.includes(model))
   const derived = new Map<Model, string | undefined>()
   for (const model of chosen) {
     const complete = Result.try(() => derivedConfiguration(join(specDirectory, model.config)))
@@ -152,15 +179,15 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     docker: () => dockerEngine(dirname(ownManifest)),
   }
   const requested = [...new Set(input.engine.filter(isEngineName))]
-  const candidates = (requested.length > 0 ? requested : (["embedded", "tlc"] as const)).map((name) => make[name]())
+  const isForChange = commit !== null || input.update
+  const usual: readonly EngineName[] = isForChange ? ["embedded"] : ["embedded", "tlc"]
+  const candidates = (requested.length > 0 ? requested : usual).map((name) => make[name]())
   const limits = {
     maxStates: Option.getOrNull(input.maxStates),
     maxSeconds: Option.getOrNull(input.timeout),
     maxMemoryMiB: Option.getOrElse(input.maxMemory, () => defaultMemoryMiB(input.workers)),
     memoryShare: Option.isNone(input.maxMemory) ? defaultMemoryShare(input.workers) : undefined,
   }
-  // Only these outputs show expected counterexamples.
-  const isExplained = input.html || input.model.length > 0
   const jobsOf = (engines: readonly Engine[]): readonly Job[] =>
     chosen.flatMap((model) =>
       engines.map((engine) => ({
@@ -170,7 +197,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
         library,
         configText: derived.get(model),
         limits,
-        isExplained,
+        isExplained: (isNamed && !input.json) || model.expected.verdict === "holds",
       })),
     )
 
@@ -199,19 +226,59 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   )
   for (const line of missing) screen.write(`not used: ${line}\n`)
 
-  const engines = new Map(ready.map((engine) => [engine.name, engine]))
-  const outcomes = yield* runPlan({ jobs, engines, workers: input.workers }, screen)
-  const judgement = judge(outcomes)
-  if (input.json) {
-    for (const outcome of outcomes) process.stdout.write(`${jsonLine(outcome)}\n`)
-    for (const line of [...judgement.unexpected, ...judgement.unchecked]) process.stderr.write(`${line}\n`)
-  } else if (input.html) process.stdout.write(outcomesPage(outcomes, judgement, { isNamed: input.model.length > 0, reproduce }))
-  else {
+  // A wrong change often violates many models in the same way, so only the first counterexample is shown, unless the user has named models.
+  const shown = new Set<Model>()
+  const show = (job: Job, result: RunResult): readonly string[] => {
+    const isWanted = isNamed ? !shown.has(job.model) : shown.size === 0 && differencesInVerdict({ ...job, result }).length > 0
+    if (!isWanted || input.json || input.html) return []
+    shown.add(job.model)
+    return counterexampleLines(job, result, reproduce(job), screen.columns)
+  }
+  const run = (engines: readonly Engine[], some: readonly Job[]) =>
+    runPlan(
+      {
+        jobs: some,
+        order,
+        engines: new Map(engines.map((one) => [one.name, one])),
+        workers: input.workers,
+        stopsEarly: commit !== null,
+        show,
+      },
+      screen,
+    )
+  const outcomes = [...(yield* run(ready, jobs))]
+  const isStopped = outcomes.length < jobs.length
+  const remarks = isStopped ? [`Stopped after ${outcomes.length} of ${counted(jobs.length, "run")}.`] : [...notes]
+
+  if (input.update && !isStopped && requested.length === 0 && judge(outcomes).unexpected.length === 0) {
+    const tlc = make.tlc()
+    const open = outcomes
+      .filter((one) => differencesInCounts(one).length > 0 || one.result.verdict === "not checked")
+      .map(({ model }) => model)
+    const repeated = jobsOf([tlc]).filter(({ model }) => open.includes(model))
+    if (tlc.readiness._tag === "Ready") outcomes.push(...(yield* run([tlc], repeated)))
+  }
+  const judgement = judge(outcomes, isForChange)
+  if (input.update) {
+    const renewed = Result.try(() =>
+      isStopped || judgement.exitCode === 1 ? ["No count was renewed."] : renewCounts(manifestPath, outcomes),
+    )
+    if (Result.isFailure(renewed)) return yield* fail(`cannot renew the counts: ${(renewed.failure as Error).message}`)
+    remarks.push(...renewed.success)
+  }
+
+  if (input.json || input.html) {
+    const page = () => outcomesPage(outcomes, judgement, { isNamed, reproduce })
+    process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome)}\n`).join(""))
+    for (const line of [...judgement.changed, ...judgement.unexpected, ...judgement.unchecked, ...remarks]) screen.write(`${line}\n`)
+  } else {
+    const tableWidth = screen.live ? screen.columns : Number.POSITIVE_INFINITY
     const options = {
       width: screen.columns,
-      tableWidth: screen.live ? screen.columns : Number.POSITIVE_INFINITY,
-      expectedTraces: input.model.length > 0,
+      tableWidth: isNamed ? tableWidth : undefined,
       reproduce,
+      propertiesOf: ({ config }: Model) => checkedBy(join(specDirectory, config)),
+      notes: remarks,
     }
     process.stdout.write(`${report(outcomes, judgement, options).join("\n")}\n`)
   }
@@ -222,6 +289,6 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
 export const checkModelCommand = (finish: (exitCode: number) => void) =>
   Command.make("check:model", flags, (input) => Effect.map(checkModel(input), finish)).pipe(
     Command.withDescription(
-      "Checks the models of spec/manifest.json. Exit code 0: all results are as expected; 1: a result is not as expected, or two engines disagree; 2: a search failed or reached a limit, or no model was checked.",
+      "Checks the models of spec/manifest.json. Exit code 0: all results are as expected; 1: a verdict is not as expected, two engines disagree, or a count has changed (except with --changed or --update); 2: a search failed or reached a limit, or no model was checked.",
     ),
   )

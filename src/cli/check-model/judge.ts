@@ -16,17 +16,33 @@ export type Outcome = {
 
 const count = (value: number): string => value.toLocaleString("en-US")
 
-/** Describes the differences between an outcome and the manifest. Empty for verdicts other than `holds` and `violated`. */
-export const differencesFromManifest = ({ model, result }: Outcome): readonly string[] => {
-  if (result.verdict !== "holds" && result.verdict !== "violated") return []
+export const labelOf = ({ model, engine }: Pick<Outcome, "model" | "engine">): string => `${model.module} ${model.model} (${engine})`
+
+export const isDecided = ({ result }: Outcome): boolean => result.verdict === "holds" || result.verdict === "violated"
+
+export const isFailed = ({ result }: Outcome): boolean => result.verdict === "error" || result.verdict === "not finished"
+
+/** Describes a verdict or a violated property that the manifest does not expect. Empty if the outcome is not decided. */
+export const differencesInVerdict = (outcome: Outcome): readonly string[] => {
+  if (!isDecided(outcome)) return []
+  const { model, result } = outcome
   const { expected } = model
   if (result.verdict !== expected.verdict) {
     const property = result.property === null ? "" : ` (${result.property})`
     return [`verdict ${result.verdict}${property}, expected ${expected.verdict}`]
   }
+  const isOther = expected.property !== null && result.property !== null && result.property !== expected.property
+  return isOther ? [`violates ${result.property}, expected ${expected.property}`] : []
+}
+
+/** Describes the counts that differ from the manifest, if the verdict is the expected one. */
+export const differencesInCounts = (outcome: Outcome): readonly string[] => {
+  const {
+    result,
+    model: { expected },
+  } = outcome
+  if (result.verdict !== expected.verdict) return []
   const problems: string[] = []
-  if (expected.property !== null && result.property !== null && result.property !== expected.property)
-    problems.push(`violates ${result.property}, expected ${expected.property}`)
   if (result.verdict === "holds" && expected.distinct !== null && result.distinct !== expected.distinct)
     problems.push(`${count(result.distinct)} distinct states, expected ${count(expected.distinct)}`)
   if (expected.diameter !== null && result.diameter !== expected.diameter)
@@ -38,10 +54,15 @@ export const differencesFromManifest = ({ model, result }: Outcome): readonly st
   return problems
 }
 
+export const differencesFromManifest = (outcome: Outcome): readonly string[] => [
+  ...differencesInVerdict(outcome),
+  ...differencesInCounts(outcome),
+]
+
 /** Describes the differences between the results of two engines for the same model. Compares only the verdicts `holds` and `violated`. */
 export const disagreements = (outcomes: readonly Outcome[]): readonly string[] => {
   const problems: string[] = []
-  const decided = outcomes.filter(({ result }) => result.verdict === "holds" || result.verdict === "violated")
+  const decided = outcomes.filter(isDecided)
   decided.forEach((one, index) => {
     for (const other of decided.slice(index + 1)) {
       if (other.model !== one.model) continue
@@ -68,7 +89,9 @@ export const disagreements = (outcomes: readonly Outcome[]): readonly string[] =
 /** The result of the whole run. */
 export type Judgement = {
   readonly exitCode: 0 | 1 | 2
-  /** Differences from the manifest and between engines. */
+  /** Counts that differ from the manifest. A correct change of the protocol has these, too. */
+  readonly changed: readonly string[]
+  /** Verdicts that differ from the manifest, and differences between engines. */
   readonly unexpected: readonly string[]
   /**
    * One message for each search that failed or reached a limit. A message can have several lines. If the manifest assigns all selected
@@ -80,21 +103,20 @@ export type Judgement = {
 /**
  * Judges all outcomes. The exit code is
  *
- * - 1 if a result differs from the manifest, or between engines
+ * - 1 if a result differs from the manifest, or between engines. With `acceptsCounts`, the counts may differ from the manifest
  * - otherwise 2 if a search failed or reached a limit, or if the manifest assigns all selected models to other engines
  * - otherwise 0
  */
-export const judge = (outcomes: readonly Outcome[]): Judgement => {
-  const label = ({ model, engine }: Outcome): string => `${model.module} ${model.model} (${engine})`
-  const unexpected = [
-    ...outcomes.flatMap((outcome) => differencesFromManifest(outcome).map((difference) => `${label(outcome)}: ${difference}`)),
-    ...disagreements(outcomes),
-  ]
+export const judge = (outcomes: readonly Outcome[], acceptsCounts = false): Judgement => {
+  const described = (differences: (outcome: Outcome) => readonly string[]): readonly string[] =>
+    outcomes.flatMap((outcome) => differences(outcome).map((difference) => `${labelOf(outcome)}: ${difference}`))
+  const changed = described(differencesInCounts)
+  const unexpected = [...described(differencesInVerdict), ...disagreements(outcomes)]
   const unchecked = outcomes
-    .filter(({ result }) => result.verdict === "error" || result.verdict === "not finished")
-    .map((outcome) => `${label(outcome)}: ${outcome.result.verdict}: ${outcome.result.detail ?? "no reason given"}`)
-  const decided = outcomes.some(({ result }) => result.verdict === "holds" || result.verdict === "violated")
+    .filter(isFailed)
+    .map((outcome) => `${labelOf(outcome)}: ${outcome.result.verdict}: ${outcome.result.detail ?? "no reason given"}`)
+  const decided = outcomes.some(isDecided)
   const nothing = decided || unchecked.length > 0 ? [] : ["nothing was checked: the manifest assigns the selected models to other engines"]
-  const exitCode = unexpected.length > 0 ? 1 : unchecked.length + nothing.length > 0 ? 2 : 0
-  return { exitCode, unexpected, unchecked: [...unchecked, ...nothing] }
+  const exitCode = unexpected.length > 0 || (changed.length > 0 && !acceptsCounts) ? 1 : unchecked.length + nothing.length > 0 ? 2 : 0
+  return { exitCode, changed, unexpected, unchecked: [...unchecked, ...nothing] }
 }

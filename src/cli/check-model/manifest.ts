@@ -35,10 +35,7 @@ const ModelSchema = Schema.Struct({
   profile: Schema.Literals(["quick", "deep"]),
   engines: Schema.Array(Schema.Literals(["embedded", "tlc"])),
   expected: Expected,
-  /**
-   * Estimated duration of the search. The longest searches start first, and the progress display estimates the remaining time from the
-   * duration.
-   */
+  /** Estimated duration of the search, for the order of the mutants and for the progress display. */
   seconds: Schema.Finite,
 })
 
@@ -51,6 +48,9 @@ const ManifestSchema = Schema.Struct({
 export type Model = typeof ModelSchema.Type
 
 export type Manifest = typeof ManifestSchema.Type
+
+/** True for a model that shows promises of the protocol. The others test the checks, or show the limits of the promises. */
+export const isOrdinary = ({ mutant, expected }: Model): boolean => mutant === null && expected.verdict === "holds"
 
 const decode = Schema.decodeUnknownResult(ManifestSchema)
 

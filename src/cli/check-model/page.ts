@@ -1,10 +1,10 @@
 /** Formats the outcomes as an HTML page, with one counterexample. */
-import { formulaOf } from "../../../packages/tla/report/formula.ts"
-import { traceRun } from "../../../packages/tla/report/trace-run.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { counted } from "../../base/plural.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
-import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
+import { withCause } from "../spec/cause.ts"
+import { pictureOf } from "../spec/run-text.ts"
+import { differencesInVerdict, type Judgement, type Outcome } from "./judge.ts"
 import { cellsOf } from "./table.ts"
 
 export type OutcomesPageOptions = {
@@ -16,7 +16,7 @@ export type OutcomesPageOptions = {
 /** Returns the page. It shows the first unexpected counterexample, if there is one. */
 export const outcomesPage = (outcomes: readonly Outcome[], judgement: Judgement, { isNamed, reproduce }: OutcomesPageOptions): string => {
   const violated = outcomes.filter(({ result }) => result.verdict === "violated" && result.trace.length > 0)
-  const shown = violated.find((outcome) => differencesFromManifest(outcome).length > 0) ?? (isNamed ? violated[0] : undefined)
+  const shown = violated.find((outcome) => differencesInVerdict(outcome).length > 0) ?? (isNamed ? violated[0] : undefined)
   const verdict = ["All results are as expected.", "Some results are not as expected.", "Some models could not be checked."][
     judgement.exitCode
   ]
@@ -36,15 +36,13 @@ export const outcomesPage = (outcomes: readonly Outcome[], judgement: Judgement,
   }
   const { model, engine, result } = shown
   const { bounds, mutant } = model
-  const cause = outcomes.find((outcome) => outcome.model === model && outcome.result.cause != null)?.result.cause
-  const picture = traceRun(result.trace)
+  const { cause } = result
+  const picture = pictureOf(result.trace)
   return pageOf(
     {
       title: `${model.module}: ${model.model}`,
       summary: [`${bounds}${mutant === null ? "" : `, with the fault ${mutant}`}.`, ...(outcomes.length > 1 ? [verdict ?? ""] : [])],
-      violations: violationsOf([result.property ?? "A property"], model.module).map((violation) =>
-        cause == null ? violation : { ...violation, formula: formulaOf(cause) },
-      ),
+      violations: violationsOf([result.property ?? "A property"], model.module).map((violation) => withCause(violation, cause)),
       command: reproduce({ model, engine }),
       ...picture,
       explanations: explanationsOf(picture.steps),

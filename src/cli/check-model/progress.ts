@@ -1,9 +1,11 @@
 /**
  * Shows the progress of `check:model`. On a terminal, a block of lines is redrawn in place. In a file or pipe, a line is added when a
- * search starts or ends. In addition, every few seconds a line is added for each running search.
+ * search ends. In addition, every few seconds a line is added for each running search.
  */
 import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { Job } from "../engines/engine.ts"
+import { differencesFromManifest, differencesInCounts, differencesInVerdict, isDecided, labelOf } from "./judge.ts"
+import { isOrdinary } from "./manifest.ts"
 
 const count = (value: number): string => Math.round(value).toLocaleString("en-US")
 
@@ -14,9 +16,6 @@ export const duration = (seconds: number): string => {
   if (whole < 3600) return `${Math.floor(whole / 60)} min ${whole % 60} s`
   return `${Math.floor(whole / 3600)} h ${Math.floor((whole % 3600) / 60)} min`
 }
-
-/** The model and engine of a job, with which each line begins. */
-const jobLabel = ({ model, engine }: Job): string => `${model.module} ${model.model} (${engine})`
 
 /** The last counts that an engine reported, and the time of that report in seconds after the start. TLC reports once a minute. */
 type TimedProgress = { readonly progress: Progress; readonly seconds: number }
@@ -51,7 +50,7 @@ export const progressLine = (job: Job, report: TimedProgress | null, elapsed: nu
           `${count(report.progress.queue)} queued`,
           `${count(report.progress.distinct / Math.max(report.seconds, 0.001))} states/s`,
         ]
-  let parts = [jobLabel(job), ...counts, duration(elapsed), ...estimate]
+  let parts = [labelOf(job), ...counts, duration(elapsed), ...estimate]
   for (const word of optionalParts) {
     if (parts.join("  ").length <= width) break
     parts = parts.filter((part, at) => at === 0 || !part.endsWith(word))
@@ -64,7 +63,10 @@ export const progressLine = (job: Job, report: TimedProgress | null, elapsed: nu
 const finishedLine = (job: Job, result: RunResult): string => {
   const verdict = result.property === null ? result.verdict : `${result.verdict}: ${result.property}`
   const reason = result.verdict === "error" || result.verdict === "not finished" ? `  ${result.detail?.split("\n")[0] ?? ""}` : ""
-  return `${jobLabel(job)}  ${verdict}  ${count(result.distinct)} distinct  diameter ${result.diameter}  ${result.seconds.toFixed(1)} s${reason}`
+  const outcome = { ...job, result }
+  const line = `${labelOf(job)}  ${verdict}  ${count(result.distinct)} distinct  diameter ${result.diameter}  ${result.seconds.toFixed(1)} s${reason}`
+  if (differencesInVerdict(outcome).length > 0) return `UNEXPECTED  ${line}`
+  return differencesInCounts(outcome).length > 0 ? `${line}  (changed counts)` : line
 }
 
 /** The terminal, file or pipe that shows the progress. */
@@ -79,7 +81,8 @@ export type Screen = {
 type ProgressDisplay = {
   readonly started: (job: Job, now: number) => void
   readonly progressed: (job: Job, progress: Progress, now: number) => void
-  readonly finished: (job: Job, result: RunResult) => void
+  /** Prints the line of a job, and `details` below it. Expected violations and mutants get no line, so that a real violation stands out. */
+  readonly finished: (job: Job, result: RunResult, details?: readonly string[]) => void
   /** Redraws the lines on a terminal. In a file or pipe, adds a line for each running job, at most every `plainEveryMs`. */
   readonly tick: (now: number) => void
   /** Erases the redrawn lines. */
@@ -107,17 +110,18 @@ export const makeProgressDisplay = (screen: Screen, total: number): ProgressDisp
     started: (job, now) => {
       running.set(job, { since: now, report: null })
       lastPlain ??= now
-      if (!screen.live) screen.write(`start  ${jobLabel(job)}: ${job.model.bounds}\n`)
     },
     progressed: (job, progress, now) => {
       const entry = running.get(job)
       if (entry !== undefined) entry.report = { progress, seconds: (now - entry.since) / 1000 }
     },
-    finished: (job, result) => {
+    finished: (job, result, details = []) => {
       running.delete(job)
       done += 1
+      const outcome = { ...job, result }
+      if (!isOrdinary(job.model) && isDecided(outcome) && differencesFromManifest(outcome).length + details.length === 0) return
       erase()
-      screen.write(`[${done}/${total}] ${finishedLine(job, result)}\n`)
+      screen.write(`[${done}/${total}] ${[finishedLine(job, result), ...details].join("\n")}\n`)
     },
     tick: (now) => {
       if (screen.live) {

@@ -1,74 +1,85 @@
-/** Formats the report at the end of a run: counterexamples, errors, the table of all models, and a summary. */
-import { causeLines } from "../../../packages/tla/src/index.ts"
-import { spaceTimeDiagram } from "../../../packages/tla/report/diagram.ts"
+/** Formats the report at the end of a run: the promises that hold, the mutants, changed counts, and everything unexpected. */
 import { counted } from "../../base/plural.ts"
-import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
+import { differencesInVerdict, isDecided, type Judgement, labelOf, type Outcome } from "./judge.ts"
+import type { Model } from "./manifest.ts"
+import { promiseLines } from "./promises.ts"
 import { table } from "./table.ts"
 
-type ReportOptions = {
+export type ReportOptions = {
   readonly width: number
-  /** Width of the table in characters; unlimited if the output is not a terminal. */
-  readonly tableWidth: number
-  /** Also shows the expected counterexamples. */
-  readonly expectedTraces: boolean
+  /** Width of the table of all results in characters; undefined for no table. */
+  readonly tableWidth: number | undefined
   /** The shortest command that repeats the check of a model on an engine. */
   readonly reproduce: (outcome: Pick<Outcome, "model" | "engine">) => string
+  readonly propertiesOf: (model: Model) => readonly string[]
+  /** Lines before the last one. */
+  readonly notes: readonly string[]
 }
 
-const counterexample = (outcome: Outcome, options: ReportOptions): readonly string[] => {
-  const { model, engine, result } = outcome
-  const states = result.trace.filter((step) => step.loop === undefined).length
-  // The search is breadth-first, so a counterexample of a safety property is as short as possible. A counterexample of a liveness property
-  // has a loop, and can be longer than necessary.
-  const shortest = states === result.trace.length
+/** An error in a module fails all of its models in the same way, so each message is shown once. */
+const errorLines = (outcomes: readonly Outcome[], { reproduce }: ReportOptions): readonly string[] =>
+  outcomes
+    .filter(({ result }) => result.verdict === "error")
+    .filter(({ result }, at, all) => all.findIndex((other) => other.result.detail === result.detail) === at)
+    .flatMap((outcome) => [
+      `${labelOf(outcome)} could not be evaluated:`,
+      ...(outcome.result.detail ?? "no message").split("\n").map((line) => `  ${line}`),
+      "To reproduce:",
+      `  ${reproduce(outcome)}`,
+      "",
+    ])
+
+const modelsOf = (outcomes: readonly Outcome[]): readonly Model[] => [...new Set(outcomes.map(({ model }) => model))]
+
+/** The models that must fail, and the harmless mutants. */
+const faultLines = (decided: readonly Outcome[]): readonly string[] => {
+  const wrong = modelsOf(decided.filter((outcome) => differencesInVerdict(outcome).length > 0))
+  const line = (title: string, isMutant: boolean, verdict: string): readonly string[] => {
+    const all = modelsOf(decided).filter(({ mutant, expected }) => (mutant !== null) === isMutant && expected.verdict === verdict)
+    return all.length === 0 ? [] : [`${title}: ${all.filter((model) => !wrong.includes(model)).length} of ${all.length}.`]
+  }
   return [
-    "",
-    `${model.module} ${model.model} (${engine}): ${result.detail ?? "violated"}`,
-    ...causeLines(result.cause ?? null),
-    `${shortest ? "The shortest counterexample" : "The counterexample"} has ${counted(states, "state")}.`,
-    "",
-    ...spaceTimeDiagram(result.trace, options.width),
-    "",
-    "To reproduce:",
-    `  ${options.reproduce(outcome)}`,
+    ...line("Counterexamples to properties that are not promised", false, "violated"),
+    ...line("Mutants that violate the expected property", true, "violated"),
+    ...line("Harmless mutants that violate nothing", true, "holds"),
   ]
 }
 
-const indented = (text: string): readonly string[] => text.split("\n").map((line) => `  ${line}`)
+const skippedLines = (outcomes: readonly Outcome[]): readonly string[] => {
+  const checked = modelsOf(outcomes.filter(({ result }) => result.verdict !== "not checked"))
+  const skipped = modelsOf(outcomes).filter((model) => !checked.includes(model))
+  if (skipped.length === 0) return []
+  const needed = [...new Set(skipped.flatMap(({ engines }) => engines))].join(" or ")
+  const names = skipped.map(({ model }) => model).join(", ")
+  return [`${counted(skipped.length, "model")} not checked, because the manifest requires ${needed}: ${names}.`]
+}
+
+const lastLine = (decided: readonly Outcome[], { exitCode, unexpected, unchecked }: Judgement): string => {
+  const broken = decided.filter(({ model, result }) => model.expected.verdict === "holds" && result.verdict === "violated")
+  const properties = [...new Set(broken.map(({ result }) => result.property ?? "a temporal property"))]
+  if (broken.length > 0) return `Some results are not as expected: the specification violates ${properties.join(", ")}.`
+  if (unexpected.length > 0) return "Some results are not as expected."
+  if (unchecked.length > 0) return "Some models could not be checked."
+  if (exitCode === 0) return `All as expected: ${decided.length} of ${decided.length} verdicts.`
+  return "No promise is broken, but counts have changed. If the change is intended, repeat the command with --update."
+}
 
 /** The lines of the report. */
 export const report = (outcomes: readonly Outcome[], judgement: Judgement, options: ReportOptions): readonly string[] => {
-  const violations = outcomes.filter(({ result }) => result.verdict === "violated")
-  const unexpected = violations.filter((outcome) => differencesFromManifest(outcome).length > 0)
-  const shown = options.expectedTraces ? violations : unexpected
-  const hidden = violations.length - shown.length
-  const lines: string[] = []
-  for (const outcome of shown) lines.push(...counterexample(outcome, options))
-  for (const outcome of outcomes) {
-    if (outcome.result.verdict !== "error") continue
-    const { model, engine, result } = outcome
-    lines.push("", `${model.module} ${model.model} (${engine}) could not be evaluated:`)
-    lines.push(...indented(result.detail ?? "no message"))
-    lines.push("To reproduce:", `  ${options.reproduce(outcome)}`)
-  }
-  lines.push("", ...table(outcomes, options.tableWidth), "")
-  for (const { model, engine, result } of outcomes)
-    for (const warning of result.warnings) lines.push(`warning     ${model.module} ${model.model} (${engine}): ${warning}`)
-  for (const line of judgement.unexpected) lines.push(`unexpected  ${line}`)
-  for (const line of judgement.unchecked) lines.push(`unchecked   ${line.split("\n")[0] ?? ""}`)
-  const skipped = outcomes.filter(({ result }) => result.verdict === "not checked")
-  const checkedModels = new Set(outcomes.filter((outcome) => !skipped.includes(outcome)).map(({ model }) => model))
-  const uncheckedModels = [...new Set(skipped.map(({ model }) => model))].filter((model) => !checkedModels.has(model))
-  if (uncheckedModels.length > 0) {
-    const needed = [...new Set(uncheckedModels.flatMap(({ engines }) => engines))].join(" or ")
-    const names = uncheckedModels.map(({ model }) => model).join(", ")
-    lines.push(`${counted(uncheckedModels.length, "model")} not checked, because the manifest requires ${needed}: ${names}.`)
-  }
-  if (hidden > 0)
-    lines.push(`${hidden} ${hidden === 1 ? "violation was" : "violations were"} expected; --model NAME shows a counterexample.`)
-  const decided = outcomes.length - skipped.length - judgement.unchecked.length
-  if (judgement.exitCode === 0) lines.push(`All as expected: ${decided} of ${decided} verdicts.`)
-  else if (judgement.exitCode === 1) lines.push("Some results are not as expected.")
-  else lines.push("Some models could not be checked.")
-  return lines
+  const decided = outcomes.filter(isDecided)
+  return [
+    "",
+    // After a wrong verdict, a list of promises would mislead, and push the counterexample off the screen.
+    ...(judgement.unexpected.length > 0 ? [] : promiseLines(outcomes, options.propertiesOf, options.width)),
+    ...(options.tableWidth === undefined ? [] : [...table(outcomes, options.tableWidth), ""]),
+    ...errorLines(outcomes, options),
+    ...faultLines(decided),
+    ...outcomes.flatMap((outcome) => outcome.result.warnings.map((warning) => `warning     ${labelOf(outcome)}: ${warning}`)),
+    ...judgement.changed.map((line) => `changed     ${line}`),
+    ...judgement.unexpected.map((line) => `unexpected  ${line}`),
+    ...judgement.unchecked.map((line) => `unchecked   ${line.split("\n")[0] ?? ""}`),
+    ...skippedLines(outcomes),
+    ...options.notes,
+    lastLine(decided, judgement),
+  ]
 }

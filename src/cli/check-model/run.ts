@@ -1,11 +1,14 @@
 /** Selects the jobs, runs a limited number of them in parallel, displays their progress, and collects the outcomes. */
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { nodeMachine } from "../../platform/machine.ts"
 import { type Engine, type EngineName, type Job, leastMemoryMiB } from "../engines/engine.ts"
-import type { Outcome } from "./judge.ts"
+import { explained } from "./counterexample.ts"
+import { differencesInVerdict, type Outcome } from "./judge.ts"
+import type { Model } from "./manifest.ts"
 import { makeProgressDisplay, type Screen } from "./progress.ts"
 import { isAssigned } from "./selection.ts"
 
@@ -44,49 +47,48 @@ const runJob = (job: Job, engine: Engine, onProgress: (progress: Progress) => vo
     )
   })
 
-/** Sorts the longest jobs first. If a long job started last, the other cores would be idle until it ends. */
-const longestFirst = (jobs: readonly Job[]): readonly Job[] => [...jobs].sort((a, b) => b.model.seconds - a.model.seconds)
-
 type Plan = {
   readonly jobs: readonly Job[]
+  /** The models in the order in which their jobs start. */
+  readonly order: readonly Model[]
   readonly engines: ReadonlyMap<EngineName, Engine>
   readonly workers: number
+  /** True if the first unexpected verdict or error ends all searches. */
+  readonly stopsEarly: boolean
+  /** The lines that show the counterexample of a job as soon as it has ended. */
+  readonly show: (job: Job, result: RunResult) => readonly string[]
 }
 
 /**
  * Runs the jobs of a plan, and returns their outcomes in the same order. If the manifest does not assign the model of a job to the engine
- * of the job, the job does not run, and its verdict is `not checked`.
+ * of the job, the job does not run, and its verdict is `not checked`. Jobs that an early stop has prevented have no outcome.
  */
-export const runPlan = (plan: Plan, screen: Screen): Effect.Effect<readonly Outcome[]> =>
+export const runPlan = ({ jobs, order, engines, workers, stopsEarly, show }: Plan, screen: Screen): Effect.Effect<readonly Outcome[]> =>
   Effect.scoped(
     Effect.gen(function* () {
-      const { jobs, engines, workers } = plan
       const results = new Map<Job, RunResult>()
-      const todo = jobs.filter((job) => isAssigned(job.model, job.engine))
+      const todo = jobs.filter((job) => isAssigned(job.model, job.engine)).sort((a, b) => order.indexOf(a.model) - order.indexOf(b.model))
       const display = makeProgressDisplay(screen, todo.length)
+      const stop = yield* Deferred.make<void>()
       yield* Effect.addFinalizer(() => Effect.sync(display.close))
       yield* Effect.sync(() => display.tick(performance.now())).pipe(Effect.repeat(Schedule.spaced("200 millis")), Effect.forkScoped)
-      yield* Effect.forEach(
-        longestFirst(todo),
-        (job) =>
-          Effect.suspend(() => {
-            const engine = engines.get(job.engine)
-            if (engine === undefined) return Effect.die(new Error(`no engine ${job.engine}`))
-            display.started(job, performance.now())
-            return Effect.map(
-              runJob(job, engine, (progress) => display.progressed(job, progress, performance.now())),
-              (result) => {
-                results.set(job, result)
-                display.finished(job, result)
-              },
-            )
-          }),
-        { concurrency: workers, discard: true },
-      )
-      return jobs.map((job): Outcome => ({
-        model: job.model,
-        engine: job.engine,
-        result: results.get(job) ?? withoutSearch("not checked", "the manifest assigns this model to another engine"),
-      }))
+      const check = Effect.fnUntraced(function* (job: Job) {
+        const engine = engines.get(job.engine)
+        if (engine === undefined) return yield* Effect.die(new Error(`no engine ${job.engine}`))
+        display.started(job, performance.now())
+        const found = yield* runJob(job, engine, (progress) => display.progressed(job, progress, performance.now()))
+        const isUnexpected = differencesInVerdict({ ...job, result: found }).length > 0
+        const result = isUnexpected || job.isExplained === true ? yield* Effect.promise(() => explained(job, found)) : found
+        results.set(job, result)
+        display.finished(job, result, result.verdict === "violated" ? show(job, result) : [])
+        if (stopsEarly && (isUnexpected || result.verdict === "error")) yield* Deferred.succeed(stop, undefined)
+      })
+      yield* Effect.raceFirst(Deferred.await(stop), Effect.forEach(todo, check, { concurrency: workers, discard: true }))
+      return jobs.flatMap((job): readonly Outcome[] => {
+        const result = todo.includes(job)
+          ? results.get(job)
+          : withoutSearch("not checked", "the manifest assigns this model to another engine")
+        return result === undefined ? [] : [{ model: job.model, engine: job.engine, result }]
+      })
     }),
   )

@@ -1,7 +1,7 @@
 /** Selects models and engines by the flags of the command line. */
 import { nearest } from "../../base/typos.ts"
 import type { EngineName } from "../engines/engine.ts"
-import type { Model } from "./manifest.ts"
+import { isOrdinary, type Model } from "./manifest.ts"
 
 /** The flags that select models. An empty list does not restrict the selection. */
 type Selection = {
@@ -50,6 +50,15 @@ export const selectModels = (
     error: chosen.length > 0 ? null : "only deep models are selected; add --deep to check them",
   }
 }
+
+/**
+ * The ordinary models come first, by `rankOf` and then the smallest first, because they find a wrong change soonest. Of the others, the
+ * longest come first, so that all cores are busy until the end.
+ */
+export const inOrder = (models: readonly Model[], rankOf: (model: Model) => number = () => 0): readonly Model[] => [
+  ...models.filter(isOrdinary).sort((a, b) => rankOf(a) - rankOf(b) || (a.expected.distinct ?? 0) - (b.expected.distinct ?? 0)),
+  ...models.filter((model) => !isOrdinary(model)).sort((a, b) => b.seconds - a.seconds),
+]
 
 /** True if the manifest assigns this model to this engine. The engine `docker` runs the models that are assigned to `tlc`. */
 export const isAssigned = (model: Model, engine: EngineName): boolean => model.engines.includes(engine === "docker" ? "tlc" : engine)

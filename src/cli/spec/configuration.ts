@@ -19,10 +19,8 @@ const keywords =
 
 const plurals: Readonly<Record<string, string>> = { CONSTANT: "CONSTANTS", INVARIANT: "INVARIANTS", PROPERTY: "PROPERTIES" }
 
-const sectionsOf = (file: string): Sections => {
-  const [, ...parts] = readFileSync(file, "utf8")
-    .replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "")
-    .split(keywords)
+const sectionsOf = (configuration: string): Sections => {
+  const [, ...parts] = configuration.replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "").split(keywords)
   const sections: Sections = new Map()
   for (let at = 0; at < parts.length; at += 2) {
     const [word = "", text = ""] = parts.slice(at)
@@ -33,6 +31,8 @@ const sectionsOf = (file: string): Sections => {
   return sections
 }
 
+const sectionsIn = (file: string): Sections => sectionsOf(readFileSync(file, "utf8"))
+
 const nameOf = (entry: string): string => entry.replace(/\W.*/, "")
 
 /**
@@ -41,11 +41,11 @@ const nameOf = (entry: string): string => entry.replace(/\W.*/, "")
  * @throws Error if a file is unreadable, or if the differences do not fit the base
  */
 export const derivedConfiguration = (file: string): string | undefined => {
-  const { EXTENDS: bases, WITHOUT: removed = [], CONSTANTS: constants = [], ...replaced } = Object.fromEntries(sectionsOf(file))
+  const { EXTENDS: bases, WITHOUT: removed = [], CONSTANTS: constants = [], ...replaced } = Object.fromEntries(sectionsIn(file))
   if (bases === undefined) return undefined
   const [base] = bases
   if (base === undefined || bases.length > 1) throw new Error("EXTENDS needs the path of one configuration")
-  const sections = sectionsOf(resolve(dirname(file), base))
+  const sections = sectionsIn(resolve(dirname(file), base))
   if (sections.has("EXTENDS")) throw new Error(`${base} is derived itself`)
   const known = new Set([...sections].flat(2).map(nameOf))
   const unknown = removed.filter((name) => !known.has(name))
@@ -61,3 +61,15 @@ export const derivedConfiguration = (file: string): string | undefined => {
 
 /** The complete text of any configuration. */
 export const configurationText = (file: string): string => derivedConfiguration(file) ?? readFileSync(file, "utf8")
+
+/** The file of a configuration, and that of its base. */
+export const configurationFiles = (file: string): readonly string[] => [
+  file,
+  ...(sectionsIn(file).get("EXTENDS") ?? []).map((base) => resolve(dirname(file), base)),
+]
+
+/** The invariants and properties that a configuration checks. */
+export const checkedBy = (file: string): readonly string[] => {
+  const sections = sectionsOf(configurationText(file))
+  return ["INVARIANTS", "PROPERTIES"].flatMap((keyword) => sections.get(keyword) ?? [])
+}

@@ -3,29 +3,23 @@ import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { checkModel, fakeJava, manifestWith, program, scratch, toyManifest } from "../fake-program.ts"
+import { checkModel, fakeJava, manifestWith, program, scratch, toyManifest, withTlc } from "../fake-program.ts"
 import { modelNamed, specFolder } from "../../../src/cli/spec/files.ts"
 import { inputOf } from "../../../src/cli/spec/load.ts"
 
-const withTlc = (directory: string, distinct?: string) => {
-  const jar = join(directory, "tla2tools.jar")
-  writeFileSync(jar, "PK")
-  return { JAVA_HOME: fakeJava(directory, distinct), TLA2TOOLS_JAR: jar }
-}
-
 describe("check:model with TLC", () => {
-  it("prints a table and exits with 0 if all results match the manifest", () => {
+  it("prints the promises and exits with 0 if all results match the manifest", () => {
     const { code, stdout, stderr } = checkModel(["--engine", "tlc"], withTlc(scratch()))
     expect(stderr).toBe("")
     expect(stdout).toMatch(/^check:model: 5 models, 5 runs, \d+ at a time, on tlc/)
-    expect(stdout).toMatch(/\nRoles +holds +2 servers +tlc +holds +171 +11 +\d+\.\d +holds, 171, 11\n/)
+    expect(stdout).toMatch(/\nRoles keeps .* within these bounds:\n  holds  2 servers\n/)
     expect(stdout).toContain("All as expected: 5 of 5 verdicts.")
     expect(code).toBe(0)
   })
 
   it("exits with 1 if a count differs from the manifest", () => {
     const { code, stdout } = checkModel(["--engine", "tlc", "--model", "holds"], withTlc(scratch(), "170"))
-    expect(stdout).toContain("unexpected  Roles holds (tlc): 170 distinct states, expected 171")
+    expect(stdout).toContain("changed     Roles holds (tlc): 170 distinct states, expected 171")
     expect(code).toBe(1)
   })
 
@@ -36,7 +30,8 @@ describe("check:model with TLC", () => {
     )
     const { code, stdout } = checkModel(["--engine", "tlc", "--manifest", manifest], withTlc(directory))
     expect(stdout).toContain("verdict violated (Small), expected holds")
-    expect(stdout).toMatch(/step +action +s1 +s2 +shared/)
+    // TLC prints neither parameters nor the false part.
+    expect(stdout).toMatch(/\n1 +Lead\(s\d, \d\) +⇒ [^]*this part is false/)
     expect(stdout).toMatch(/npm run check:model -- --model invariant --engine tlc --manifest '.*a b.*'\n/)
     expect(code).toBe(1)
   })
@@ -68,7 +63,7 @@ describe("check:model with TLC", () => {
       "liveness violated",
       "deadlock violated",
     ])
-    expect(stderr).toContain("start  Roles holds (tlc)")
+    expect(stderr).toContain("Roles holds (tlc)  holds")
     expect(code).toBe(0)
   })
 })
@@ -76,8 +71,7 @@ describe("check:model with TLC", () => {
 describe("check:model with the embedded engine", () => {
   it("has the same verdicts and counts as TLC, and names the models that need TLC", () => {
     const { code, stdout } = checkModel(["--engine", "embedded"])
-    expect(stdout).toMatch(/\nRoles +holds +2 servers +embedded +holds +171 +11 /)
-    expect(stdout).toMatch(/\nRoles +liveness +2 servers +embedded +not checked by this engine /)
+    expect(stdout).toContain("Roles holds (embedded)  holds  171 distinct  diameter 11")
     expect(stdout).toContain("1 model not checked, because the manifest requires tlc: liveness.")
     expect(stdout).toContain("All as expected: 4 of 4 verdicts.")
     expect(code).toBe(0)

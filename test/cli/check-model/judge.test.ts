@@ -59,7 +59,7 @@ describe("judge", () => {
   it("returns exit code 1 if a result differs, even if another model could not be checked", () => {
     const judgement = judge([outcome({ ...held, distinct: 1 }), outcome(withoutSearch("error", "boom"), mutant)])
     expect(judgement.exitCode).toBe(1)
-    expect(judgement.unexpected).toEqual(["Election three-servers (embedded): 1 distinct states, expected 120"])
+    expect(judgement.changed).toEqual(["Election three-servers (embedded): 1 distinct states, expected 120"])
     expect(judgement.unchecked).toEqual(["Election order-not-total (embedded): error: boom"])
   })
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { duration, makeProgressDisplay, progressLine, secondsLeft } from "../../../src/cli/check-model/progress.ts"
-import { held, job, model, mutant } from "../outcomes.ts"
+import { broken, held, job, model, mutant } from "../outcomes.ts"
 
 const screen = (live: boolean) => {
   const written: string[] = []
@@ -9,7 +9,7 @@ const screen = (live: boolean) => {
 const progress = { generated: 2000, distinct: 30, queue: 12, depth: 3 }
 
 describe("the progress display without a terminal", () => {
-  it("prints a line at the start of a job, every five seconds, and at its end", () => {
+  it("prints a line every five seconds, and at the end of a job", () => {
     const { written, screen: plain } = screen(false)
     const display = makeProgressDisplay(plain, 2)
     const one = job()
@@ -21,10 +21,17 @@ describe("the progress display without a terminal", () => {
     display.finished(one, held)
     display.tick(20_000)
     expect(written).toEqual([
-      "start  Election three-servers (embedded): 3 servers\n",
       "[0/2] Election three-servers (embedded)  2,000 generated  30 distinct  12 queued  8 states/s  5 s  about 11 s left\n",
       "[1/2] Election three-servers (embedded)  holds  120 distinct  diameter 9  1.3 s\n",
     ])
+  })
+
+  it("marks an unexpected violation, and is silent about an expected one", () => {
+    const { written, screen: plain } = screen(false)
+    const display = makeProgressDisplay(plain, 2)
+    display.finished(job(mutant), broken)
+    display.finished(job(), broken, ["the run"])
+    expect(written).toEqual([expect.stringMatching(/^\[2\/2\] UNEXPECTED .* violated: OrderIsTotal.*\nthe run\n$/)])
   })
 })
 

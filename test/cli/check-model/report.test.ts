@@ -5,10 +5,14 @@ import { report } from "../../../src/cli/check-model/report.ts"
 import { jsonLine, table } from "../../../src/cli/check-model/table.ts"
 import { outcome, broken, held, model, mutant } from "../outcomes.ts"
 
-const text = (outcomes: readonly Outcome[], expectedTraces = false): string =>
-  report(outcomes, judge(outcomes), { width: 90, tableWidth: 200, expectedTraces, reproduce: ({ model: of }) => `again ${of.model}` }).join(
-    "\n",
-  )
+const text = (outcomes: readonly Outcome[]): string =>
+  report(outcomes, judge(outcomes), {
+    width: 90,
+    tableWidth: undefined,
+    reproduce: ({ model: of }) => `again ${of.model}`,
+    propertiesOf: ({ model: name }) => ({ live: ["L"], cut: ["A", "B", "D"] })[name] ?? ["A", "B", "C"],
+    notes: [],
+  }).join("\n")
 
 describe("table", () => {
   it("shows model, engine, result and expected result", () => {
@@ -73,19 +77,25 @@ describe("jsonLine", () => {
 })
 
 describe("report", () => {
-  it("shows an unexpected violation with its diagram and the command that reproduces it", () => {
-    const shown = text([outcome(broken)])
-    expect(shown).toContain("Invariant OrderIsTotal is violated.")
-    expect(shown).toContain("The shortest counterexample has 2 states.")
-    expect(shown).toMatch(/1 +Lead\(2\) +│ +● role = "LEADING"/)
-    expect(shown).toContain("again three-servers")
-    expect(shown.split("\n").at(-1)).toBe("Some results are not as expected.")
+  it("ends differently for a violation and for changed counts", () => {
+    expect(text([outcome(broken)])).toMatch(/the specification violates OrderIsTotal\.$/)
+    expect(text([outcome({ ...held, distinct: 7 })])).toMatch(/No promise is broken, .* --update\.$/)
   })
 
-  it("shows an expected counterexample only on request", () => {
-    expect(text([outcome(broken, mutant)])).not.toContain("Lead(2)")
-    expect(text([outcome(broken, mutant)])).toContain("1 violation was expected")
-    expect(text([outcome(broken, mutant)], true)).toContain("Lead(2)")
+  it("claims for each model only its own properties, and counts the mutants", () => {
+    const holding = ["one", "cut", "live"].map((name) => outcome(held, model({ model: name })))
+    expect(
+      text([...holding, outcome(broken, mutant)])
+        .split("\n")
+        .slice(1, -1),
+    ).toEqual([
+      "Election keeps A, B, C within these bounds:",
+      "  one   3 servers",
+      "  cut   3 servers; also D; without C",
+      "  live  3 servers; only L",
+      "",
+      "Mutants that violate the expected property: 1 of 1.",
+    ])
   })
 
   it("shows complete error messages", () => {

@@ -96,7 +96,14 @@ describe("the embedded engine", () => {
 
   it("ends a thread that exceeds the time limit", async () => {
     const endless = { ...job(model({ spec: "Endless.tla" })), limits: { ...job().limits, maxSeconds: 0.1 } }
-    const plan = { jobs: [endless], engines: new Map([["embedded" as const, engine]]), workers: 1 }
+    const plan = {
+      jobs: [endless],
+      engines: new Map([["embedded" as const, engine]]),
+      workers: 1,
+      order: [],
+      stopsEarly: false,
+      show: () => [],
+    }
     const outcomes = await Effect.runPromise(runPlan(plan, { write: () => {}, live: false, columns: 80 }))
     expect(outcomes[0]?.result).toMatchObject({ verdict: "not finished", distinct: 5, diameter: 2 })
   })

@@ -1,6 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { differences, initialLines, partsOf } from "../../report/value-text.ts"
+import { dataOf, differences, partsOf } from "../../report/value-text.ts"
+import { evaluate, TlaError } from "../../src/index.ts"
 
 describe("partsOf", () => {
   it("splits functions, records and tuples", () => {
@@ -68,42 +69,28 @@ describe("partsOf", () => {
 })
 
 describe("differences", () => {
-  it("names the full path to a changed value", () => {
-    expect(differences("vote", "[leader |-> 1, zxid |-> <<1, 2>>]", "[leader |-> 1, zxid |-> <<1, 3>>]")).toEqual(["vote.zxid[2] = 3"])
-    expect(differences("net", "(a :> 1 @@ b :> 2)", "(a :> 5 @@ b :> 6)")).toEqual(["net[a] = 5", "net[b] = 6"])
-  })
-
-  it("puts simple changes in one record on one line", () => {
-    expect(differences("v[2]", "[a |-> 1, b |-> 2, c |-> 3]", '[a |-> 7, b |-> 2, c |-> "x"]')).toEqual(['v[2]: a = 7, c = "x"'])
-    expect(differences("v", "[a |-> 1, b |-> <<1, 2>>]", "[a |-> 2, b |-> <<1, 3>>]")).toEqual(["v.a = 2", "v.b[2] = 3"])
-  })
-
-  it("shows a value completely if its keys changed", () => {
-    expect(differences("queue", "<<1>>", "<<1, 2>>")).toEqual(["queue = <<1, 2>>"])
-    expect(differences("x", "[a |-> 1]", "[b |-> 1]")).toEqual(["x = [b |-> 1]"])
-  })
-
-  it("is empty for equal values", () => {
-    expect(differences("x", "<<1>>", "<<1>>")).toEqual([])
+  it.each([
+    ["[a |-> 1, b |-> 2, c |-> <<1, 2>>]", "[c |-> <<1, 3>>, a |-> 1, b |-> 2]", ["x.c[2] = 3"]],
+    ["(a :> 1 @@ b :> 2)", "(a :> 5 @@ b :> 6)", ["x[a] = 5", "x[b] = 6"]],
+    ["[a |-> 1, b |-> 2]", "[a |-> 7, b |-> 8]", ["x = [a |-> 7, b |-> 8]"]],
+    ["<<1>>", "<<1, 2>>", ["x = <<1, 2>>"]],
+    ["<<1>>", "<<2>>", ["x = <<2>>"]],
+    ["[a |-> 1]", "[b |-> 1]", ["x = [b |-> 1]"]],
+    ["<<[a |-> 1, b |-> 2]>>", "<<[b |-> 2, a |-> 1]>>", []],
+  ])("between %s and %s", (before, now, expected) => {
+    expect(differences("x", before, now).map(({ path, after }) => `${path} = ${after}`)).toEqual(expected)
   })
 })
 
-describe("initialLines", () => {
-  const long = '[state |-> "LOOKING", round |-> 1, leader |-> 3, zxid |-> 17]'
-  it("shows short values", () => {
-    expect(initialLines("x", ["1", "1"])).toEqual(["x = 1"])
-    expect(initialLines("x", ["<<>>", "<<1>>"])).toEqual(["x = <<>>"])
-  })
+describe("dataOf", () => {
+  it.each(["<<-1, TRUE, {}, <<>>>>", "[a |-> 2..4, b |-> {{1}, {2, 3}}]", String.raw`(0 :> "a, \"b\"\n" @@ 5 :> "}")`])(
+    "reads %s as the checker does",
+    async (text) => {
+      expect(dataOf(text)).toEqual((await evaluate(text)).data)
+    },
+  )
 
-  it("shows only the parts of a long value that change later", () => {
-    expect(initialLines("v", [long, long.replace("3", "2"), long])).toEqual(["v.leader = 3"])
-  })
-
-  it("shows a long value completely if its keys change later", () => {
-    expect(initialLines("v", [`<<${long}>>`, "<<>>"])).toEqual([`v = <<${long}>>`])
-  })
-
-  it("hides a long value that never changes", () => {
-    expect(initialLines("v", [long, long])).toEqual([])
+  it("refuses a symbolic set", () => {
+    expect(() => dataOf("SUBSET {1}")).toThrow(TlaError)
   })
 })

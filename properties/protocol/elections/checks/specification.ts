@@ -11,7 +11,7 @@ import {
   type ReplacementChecks,
   type Spec,
 } from "../../../../packages/tla/src/index.ts"
-import { causeIn } from "../../../campaign/cause.ts"
+import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
 import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"

@@ -1,6 +1,6 @@
 /** Draws runs of complete servers as text; see docs/checking.md. */
 import type { Step } from "../../../campaign/walk/walk.ts"
-import { diagramOf } from "../../../report/diagram.ts"
+import { diagramOf } from "../../../../packages/viewer/diagram.ts"
 import { messageLabel } from "../../elections/report/words.ts"
 import { contentText, shortStanding } from "../../zab/report/words.ts"
 import type { Event } from "../events.ts"

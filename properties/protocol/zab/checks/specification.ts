@@ -1,7 +1,7 @@
 /** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, and checks states and steps by its formulas. */
 import type { Cause, ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
-import { causeIn } from "../../../campaign/cause.ts"
+import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { zxidNumber } from "../../elections/abstraction/state.ts"
 import { loadWith, membersAsConstants, setOf, specSource, type Template } from "../../elections/checks/specification.ts"
 import { stateNames, stepNames } from "./invariants.ts"

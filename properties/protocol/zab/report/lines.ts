@@ -1,7 +1,7 @@
 /** Runs of Zab as text: one line for each step, or a diagram; see docs/checking.md. */
 import { type Step as StepOf, stepsFrom } from "../../../campaign/walk/walk.ts"
-import { diagramOf } from "../../../report/diagram.ts"
-import { linesOf } from "../../../report/lines.ts"
+import { diagramOf } from "../../../../packages/viewer/diagram.ts"
+import { linesOf } from "../../../../packages/viewer/lines.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 import { channelOf, idOf, type World } from "../world/world.ts"
 import { contentText, eventText, placesOf, shortStanding, standingText } from "./words.ts"

@@ -3,6 +3,9 @@
  * If an event changes servers, the next line has their new states.
  */
 
+/** True if an arrow between two columns has room for a label. */
+export const fitsArrow = (from: number, to: number, label: string): boolean => label.length + 2 <= Math.abs(from - to) - 3
+
 /** A line of text, with functions that write at a column. */
 class Canvas {
   readonly #cells: string[]
@@ -23,7 +26,7 @@ class Canvas {
   /** Draws an arrow between two columns. The label is omitted if there is no room for it. */
   arrow(from: number, to: number, line: string, label: string, head = from < to ? "►" : "◄"): void {
     this.fill(from, to, line)
-    if (label !== "" && label.length + 2 <= Math.abs(from - to) - 3) this.put(from < to ? from + 2 : from - 3 - label.length, ` ${label} `)
+    if (label !== "" && fitsArrow(from, to, label)) this.put(from < to ? from + 2 : from - 3 - label.length, ` ${label} `)
     this.put(from, from < to ? "├" : "┤")
     this.put(from < to ? to - 1 : to + 1, head)
   }

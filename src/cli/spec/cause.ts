@@ -1,7 +1,7 @@
 /** Explains violated properties: the false part of the formula in the specification, with its values. */
-import { formulaOf } from "../../packages/tla/report/formula.ts"
-import type { Violation } from "../../packages/viewer/run.ts"
-import { type Cause, causeLines, type PlainState, type Spec } from "../../packages/tla/src/index.ts"
+import { formulaOf } from "../../../packages/tla/report/formula.ts"
+import type { Violation } from "../../../packages/viewer/run.ts"
+import { type Cause, causeLines, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
 
 /** The cause of a violation in the last of these states, or in the step to it. Null if the specification does not define the property. */
 export const causeIn = (spec: Spec, name: string, states: readonly PlainState[]): Cause | null => {

@@ -1,0 +1,79 @@
+/** `--changed`: finds the models that depend on the files which differ from a commit. */
+import { spawnSync } from "node:child_process"
+import { basename, join, normalize, relative, resolve } from "node:path"
+import { counted } from "../../base/plural.ts"
+import { configurationFiles } from "../spec/configuration.ts"
+import { modulesOf } from "../spec/dependencies.ts"
+import { isOrdinary, type Model } from "./manifest.ts"
+import { inOrder } from "./selection.ts"
+
+/** @throws Error with the message of Git */
+const git = (folder: string, ...args: readonly string[]): string => {
+  const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: folder, encoding: "utf8", maxBuffer: 2 ** 26 })
+  if (status === 0) return stdout
+  const reason = error?.message ?? stderr.split("\n")[0]
+  throw new Error(`Git cannot list the changed files (${reason}); name a commit with --since, or select models with --module`)
+}
+
+/** The modules and configurations in the repository of a folder that were edited, added or removed since a commit. */
+const changedFiles = (folder: string, commit: string): readonly string[] => {
+  const top = resolve(folder, git(folder, "rev-parse", "--show-cdup").trim())
+  const kinds = ["--", "*.tla", "*.cfg"]
+  const edited = git(top, "diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, ...kinds)
+  const added = git(top, "ls-files", "--others", "--exclude-standard", "-z", ...kinds)
+  return (edited + added).split("\0").flatMap((file) => (file === "" ? [] : [join(top, file)]))
+}
+
+type Changes = {
+  /** The changed files that models use, and the others in the specification, relative to its folder. */
+  readonly used: readonly string[]
+  readonly unused: readonly string[]
+  /** Those with the fewest modules come first, because they examine the changed module most closely. */
+  readonly concerned: readonly Model[]
+}
+
+/** @throws Error if Git fails, or if a file of a model is unreadable */
+export const changesSince = (commit: string, models: readonly Model[], specDirectory: string, library: readonly string[]): Changes => {
+  const files = changedFiles(specDirectory, commit)
+  const folders = library.map((folder) => join(specDirectory, folder))
+  const roots = new Set(models.map(({ spec }) => spec))
+  const modules = new Map(Array.from(roots, (spec) => [spec, modulesOf(join(specDirectory, spec), folders)]))
+  const usedBy = ({ spec, config }: Model): readonly string[] => {
+    const configurations = configurationFiles(join(specDirectory, config))
+    return files.filter((file) => configurations.includes(file) || modules.get(spec)?.has(basename(file, ".tla")) === true)
+  }
+  const concerned = models.filter((model) => usedBy(model).length > 0)
+  const used = new Set(concerned.flatMap(usedBy))
+  const named = (some: readonly string[]): readonly string[] => some.map((file) => relative(specDirectory, file))
+  const unused = named(files.filter((file) => !used.has(file))).filter((file) => !file.startsWith(".."))
+  return { used: named([...used]), unused, concerned: inOrder(concerned, ({ spec }) => modules.get(spec)?.size ?? 0) }
+}
+
+/**
+ * The selected models that the changes concern, and notes about everything that stays unchecked. Without `hasMutants`, a model that is not
+ * ordinary is only checked if its own configuration has changed.
+ *
+ * @throws Error if no model remains
+ */
+export const concernedAmong = (
+  selected: readonly Model[],
+  { used, unused, concerned }: Changes,
+  hasMutants: boolean,
+): { readonly chosen: readonly Model[]; readonly notes: readonly string[] } => {
+  if (used.length + unused.length === 0)
+    throw new Error("no module or configuration has changed; --since COMMIT compares with an earlier commit")
+  const candidates = concerned.filter((model) => selected.includes(model))
+  const chosen = candidates.filter((model) => hasMutants || isOrdinary(model) || used.includes(normalize(model.config)))
+  const deep = concerned.filter((model) => model.profile === "deep" && !selected.includes(model)).length
+  const mutants = candidates.length - chosen.length
+  const notes = [
+    `Changed: ${[...used, ...unused].join(", ")}.`,
+    ...(unused.length === 0 ? [] : [`Not checked: ${unused.join(", ")}, which no model uses.`]),
+    ...(deep === 0 ? [] : [`Not checked: ${counted(deep, "deep model")}; add --deep.`]),
+    ...(mutants === 0
+      ? []
+      : [`Not checked: ${counted(mutants, "model")} with a mutant or an expected violation; add --update, which also renews the counts.`]),
+  ]
+  if (chosen.length === 0) throw new Error(["the changes concern none of the selected models", ...notes].join("\n"))
+  return { chosen, notes }
+}
