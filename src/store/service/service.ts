@@ -180,7 +180,7 @@ export const contextOf = (
     expiry: noExpiry(),
     connections: new Set(),
     bySession: new Map(),
-    watches: watchesOf<Connection>(),
+    watches: watchesOf<Connection>(dependencies.wallClockMs()),
     counters,
     load: undefined,
     sessions: sessionRegistryOf(settings, dependencies.wallClockMs, sizes),

@@ -137,7 +137,7 @@ it("the connection with the most watches is closed if all watches together need 
     begun(client)
   }
   modest.say(asking(1, { _tag: "exists", path: "/modest", watch: true }))
-  const paths = Array.from({ length: 1000 }, (_, index) => `/greedy/${index}`)
+  const paths = Array.from({ length: 2000 }, (_, index) => `/greedy/${index}`)
   for (const [index, path] of paths.entries()) greedy.say(asking(index, { _tag: "exists", path, watch: true }))
   expect(greedy.closed()).toBe("too_many_watches")
   expect(modest.closed()).toBeUndefined()

@@ -1,6 +1,10 @@
-/** A table of watches, by path and by watcher. (Apache: WatchManager, WatcherModeManager.) */
-import { PathMap } from "../../../base/path-map.ts"
-import { TextMap } from "../../../base/text-map.ts"
+/**
+ * A table of watches, by path and by watcher. (Apache: WatchManager, WatcherModeManager.)
+ *
+ * The watch of one watcher at one path is a row, and its text is the path. It is in two rings, which are ordered by age: that of its path,
+ * and that of its watcher. The oldest watch of a path, the *head*, has the path's hash as its key. The keys of the others include the watcher.
+ */
+import { none, rowBytes, Rows } from "./rows.ts"
 
 /**
  * `once` ends with the first event. `persistent` receives all events of its path. `recursive`
@@ -13,66 +17,194 @@ export const allModes = mode.once | mode.persistent | mode.recursive
 
 const modesOfChildren = mode.once | mode.persistent
 
-/**
- * The watch of one watcher at one path. `modes` is the sum of its modes. Watches of the same path
- * form a linked list, the newest first.
- */
-type Watch<W> = {
-  readonly watcher: W
-  readonly path: string
-  /** The memory of the watch and its path. */
-  readonly bytes: number
-  modes: number
-  newer: Watch<W> | undefined
-  older: Watch<W> | undefined
-}
+/** A ring has two fields: the next newer row, and the next older one. The oldest row follows the newest. */
+const pathRing = 0
+const ownerRing = 2
+/** The id of the owner. */
+const ownerField = 4
+/** The sum of the modes, and `wideBit`. */
+const flagsField = 5
+/** In a head, the number of recursive watches at its path. `none` in other rows. */
+const recursiveField = 6
+/** The number of watches that the owner has added before. */
+const serialField = 7
 
-class OwnWatches<W> extends TextMap<Watch<W>> {
-  bytes = 0
+/** Marks a path with a character that makes V8 use two bytes for each one. */
+const wideBit = 8
+const wide = /[\u0100-\uffff]/
+
+/** A watcher that has watches in a table. */
+type Owner<W> = {
+  readonly watcher: W
+  readonly id: number
+  oldest: number
+  nextSerial: number
+  /** The memory of the owner, its rows and their paths. */
+  bytes: number
 }
 
 /** A table of watches, which the functions of this file change in place. */
 export type Table<W> = {
-  /** The newest watch of each path. */
-  readonly byPath: Map<string, Watch<W>>
-  /** The watches of each watcher, by path. */
-  readonly byWatcher: Map<W, OwnWatches<W>>
-  /** The number of watches. */
-  count: number
-  /** The number of recursive watches at each path that has some. */
-  readonly recursive: PathMap<number>
-  /** An estimate of the memory of all watches, in bytes. */
-  bytes: number
+  /** The first value of each hash. */
+  readonly seed: number
+  /** The path that was hashed last. After an event, many clients watch it again. */
+  lastPath: string
+  lastHash: number
+  readonly rows: Rows
+  readonly byWatcher: Map<W, Owner<W>>
+  readonly byId: (Owner<W> | undefined)[]
+  readonly freeIds: number[]
+  /** The number of different paths, and the memory of their strings. */
+  paths: number
+  pathBytes: number
+  /** The number of recursive watches, and a length that none of their paths exceeds. */
+  recursive: number
+  recursiveLengthMax: number
 }
 
-/**
- * The memory of a watch without the characters of its path, and the further memory of a path with
- * recursive watches, in bytes. Both are measured just after the maps have doubled their size.
- */
-const watchBytes = 208
-const recursiveBytes = 112
-
-/** One such character makes V8 use two bytes for each character of a string. */
-const wide = /[\u0100-\uffff]/
-
-const bytesOf = (path: string): number => watchBytes + (wide.test(path) ? 2 : 1) * path.length
-
 /** An empty table. */
-export const emptyTable = <W>(): Table<W> => ({
-  byPath: new TextMap(),
+export const emptyTable = <W>(seed: number): Table<W> => ({
+  seed: seed | 0,
+  lastPath: "",
+  lastHash: seed | 0,
+  rows: new Rows(),
   byWatcher: new Map(),
-  count: 0,
-  recursive: new PathMap(),
-  bytes: 0,
+  byId: [],
+  freeIds: [],
+  paths: 0,
+  pathBytes: 0,
+  recursive: 0,
+  recursiveLengthMax: 0,
 })
 
+/** The memory of an owner with its entries in `byWatcher` and `byId`. */
+const ownerBytes = 128
+
+const watchBytes = rowBytes.outside + rowBytes.heap
+
+/** A string has a header of 16 bytes, and its size is a multiple of 8. */
+const pathBytesOf = (rows: Rows, row: number): number =>
+  (16 + ((rows.get(row, flagsField) & wideBit) === 0 ? 1 : 2) * rows.textOf(row).length + 7) & ~7
+
+/** The memory of a table on the JavaScript heap, in bytes. */
+export const heapBytesOf = <W>({ rows, pathBytes, byWatcher }: Table<W>): number =>
+  rows.count * rowBytes.heap + pathBytes + byWatcher.size * ownerBytes
+
+/** The whole memory of a table, in bytes. */
+export const bytesOf = <W>(table: Table<W>): number => heapBytesOf(table) + table.rows.count * rowBytes.outside
+
+/** The memory of a table that has only this watcher's watches, in bytes. */
+export const bytesFor = <W>({ byWatcher }: Table<W>, watcher: W): number => byWatcher.get(watcher)?.bytes ?? 0
+
+/** One step of a hash. The shift carries the high bits to the low ones, which select the bucket. */
+const mixed = (hash: number, unit: number): number => {
+  const product = Math.imul(hash ^ unit, 0x5bd1_e995)
+  return product ^ (product >>> 15)
+}
+
+/** The hash of a path. */
+export const hashOf = <W>(table: Table<W>, path: string): number => {
+  if (path === table.lastPath) return table.lastHash
+  let hash = table.seed
+  for (let at = 0; at < path.length; at += 1) hash = mixed(hash, path.charCodeAt(at))
+  table.lastPath = path
+  table.lastHash = hash
+  return hash
+}
+
+/** The key of a watch that is no head. Those of one path get neighbouring buckets, which suits the processor's cache. */
+const keyFor = (pathHash: number, ownerId: number): number => (pathHash + 1 + ownerId) | 0
+
+const newer = (rows: Rows, ring: number, row: number): number => rows.get(row, ring)
+const older = (rows: Rows, ring: number, row: number): number => rows.get(row, ring + 1)
+
+const link = (rows: Rows, ring: number, row: number, next: number): void => {
+  rows.set(row, ring, next)
+  rows.set(next, ring + 1, row)
+}
+
+/** Makes a row the newest of a ring. `oldest` is `none` for a new ring. */
+const join = (rows: Rows, ring: number, row: number, oldest: number): void => {
+  if (oldest === none) return link(rows, ring, row, row)
+  link(rows, ring, older(rows, ring, oldest), row)
+  link(rows, ring, row, oldest)
+}
+
+/** Removes a row from a ring. Returns the next newer row, or `none` if the ring is empty now. */
+const leave = (rows: Rows, ring: number, row: number): number => {
+  const next = newer(rows, ring, row)
+  if (next === row) return none
+  link(rows, ring, older(rows, ring, row), next)
+  return next
+}
+
+/** Repairs a ring after a row has got another index. */
+const relink = (rows: Rows, ring: number, from: number, to: number): void => {
+  if (newer(rows, ring, to) === from) return link(rows, ring, to, to)
+  link(rows, ring, older(rows, ring, to), to)
+  link(rows, ring, to, newer(rows, ring, to))
+}
+
+const isHead = (rows: Rows, row: number): boolean => rows.get(row, recursiveField) !== none
+
+const hasMode = (rows: Rows, row: number, modes: number): boolean => (rows.get(row, flagsField) & modes) !== 0
+
+const ownerOf = <W>({ rows, byId }: Table<W>, row: number): Owner<W> => byId[rows.get(row, ownerField)] as Owner<W>
+
+/** Finds the head for the first `length` characters of a path, which have this hash. */
+const findHead = (rows: Rows, hash: number, path: string, length: number): number => {
+  for (let row = rows.firstFor(hash); row !== none; row = rows.after(row))
+    if (rows.keyOf(row) === hash && isHead(rows, row) && rows.textOf(row) === path.slice(0, length)) return row
+  return none
+}
+
+const headAt = <W>(table: Table<W>, path: string): number =>
+  table.rows.count === 0 ? none : findHead(table.rows, hashOf(table, path), path, path.length)
+
+/** Finds an owner's watch at the path of a head. */
+const findWatch = <W>(rows: Rows, head: number, owner: Owner<W> | undefined): number => {
+  if (head === none || owner === undefined || owner.oldest === none) return none
+  if (rows.get(head, ownerField) === owner.id) return head
+  const key = keyFor(rows.keyOf(head), owner.id)
+  for (let row = rows.firstFor(key); row !== none; row = rows.after(row))
+    if (rows.keyOf(row) === key && rows.get(row, ownerField) === owner.id && rows.textOf(row) === rows.textOf(head))
+      return row
+  return none
+}
+
 const countRecursive = <W>(table: Table<W>, path: string, change: number): void => {
-  const { recursive } = table
-  const { size } = recursive
-  const count = (recursive.get(path) ?? 0) + change
-  if (count === 0) recursive.delete(path)
-  else recursive.set(path, count)
-  table.bytes += (recursive.size - size) * recursiveBytes
+  const head = headAt(table, path)
+  table.rows.set(head, recursiveField, table.rows.get(head, recursiveField) + change)
+  table.recursive += change
+  table.recursiveLengthMax = table.recursive === 0 ? 0 : Math.max(table.recursiveLengthMax, path.length)
+}
+
+const addOwner = <W>({ byWatcher, byId, freeIds }: Table<W>, watcher: W): Owner<W> => {
+  const owner = { watcher, id: freeIds.pop() ?? byId.length, oldest: none, nextSerial: 0, bytes: ownerBytes }
+  byWatcher.set(watcher, owner)
+  byId[owner.id] = owner
+  return owner
+}
+
+/** Adds a watch without modes. */
+const addWatch = <W>(table: Table<W>, owner: Owner<W>, path: string, hash: number, head: number): number => {
+  const { rows } = table
+  // Watches of the same path share one string.
+  const row = head === none ? rows.add(hash, path) : rows.add(keyFor(hash, owner.id), rows.textOf(head))
+  if (head === none) {
+    rows.set(row, flagsField, wide.test(path) ? wideBit : 0)
+    table.paths += 1
+    table.pathBytes += pathBytesOf(rows, row)
+  } else rows.set(row, flagsField, rows.get(head, flagsField) & wideBit)
+  rows.set(row, recursiveField, head === none ? 0 : none)
+  rows.set(row, ownerField, owner.id)
+  rows.set(row, serialField, owner.nextSerial)
+  join(rows, pathRing, row, head)
+  join(rows, ownerRing, row, owner.oldest)
+  if (owner.oldest === none) owner.oldest = row
+  owner.nextSerial = (owner.nextSerial + 1) | 0
+  owner.bytes += watchBytes + pathBytesOf(rows, row)
+  return row
 }
 
 /**
@@ -80,88 +212,89 @@ const countRecursive = <W>(table: Table<W>, path: string, change: number): void 
  * (Apache: WatchStats, since 3.9.)
  */
 export const add = <W>(table: Table<W>, watcher: W, path: string, modes: number): void => {
-  const { byPath, byWatcher } = table
-  let watches = byWatcher.get(watcher)
-  if (watches === undefined) byWatcher.set(watcher, (watches = new OwnWatches()))
-  const present = watches.get(path)
-  if ((modes & ~(present?.modes ?? 0) & mode.recursive) !== 0) countRecursive(table, path, 1)
-  if (present !== undefined) {
-    present.modes |= modes
-    return
+  const { rows } = table
+  const owner = table.byWatcher.get(watcher) ?? addOwner(table, watcher)
+  const hash = hashOf(table, path)
+  const head = findHead(rows, hash, path, path.length)
+  const present = findWatch(rows, head, owner)
+  const row = present === none ? addWatch(table, owner, path, hash, head) : present
+  const flags = rows.get(row, flagsField)
+  if ((modes & ~flags & mode.recursive) !== 0) countRecursive(table, path, 1)
+  rows.set(row, flagsField, flags | modes)
+}
+
+const leavePath = <W>(table: Table<W>, row: number): void => {
+  const { rows } = table
+  const next = leave(rows, pathRing, row)
+  if (next === none) {
+    table.paths -= 1
+    table.pathBytes -= pathBytesOf(rows, row)
+  } else if (isHead(rows, row)) {
+    rows.set(next, recursiveField, rows.get(row, recursiveField))
+    rows.changeKey(next, rows.keyOf(row))
   }
-  const older = byPath.get(path)
-  // Watches of the same path share one string.
-  const watch: Watch<W> = {
-    watcher,
-    path: older?.path ?? path,
-    bytes: older?.bytes ?? bytesOf(path),
-    modes,
-    newer: undefined,
-    older,
-  }
-  if (older !== undefined) older.newer = watch
-  byPath.set(watch.path, watch)
-  watches.set(watch.path, watch)
-  watches.bytes += watch.bytes
-  table.count += 1
-  table.bytes += watch.bytes
 }
 
-const unlink = <W>(table: Table<W>, watch: Watch<W>): void => {
-  const { path, newer, older } = watch
-  if (older !== undefined) older.newer = newer
-  if (newer !== undefined) newer.older = older
-  else if (older !== undefined) table.byPath.set(path, older)
-  else table.byPath.delete(path)
-  table.count -= 1
-  table.bytes -= watch.bytes
-  if ((watch.modes & mode.recursive) !== 0) countRecursive(table, path, -1)
+const leaveOwner = <W>(table: Table<W>, row: number): void => {
+  const owner = ownerOf(table, row)
+  const next = leave(table.rows, ownerRing, row)
+  owner.bytes -= watchBytes + pathBytesOf(table.rows, row)
+  if (owner.oldest === row) owner.oldest = next
+  if (next !== none) return
+  table.byWatcher.delete(owner.watcher)
+  table.byId[owner.id] = undefined
+  table.freeIds.push(owner.id)
 }
 
-const removeWatch = <W>(table: Table<W>, watch: Watch<W>): void => {
-  unlink(table, watch)
-  const watches = table.byWatcher.get(watch.watcher)
-  if (watches !== undefined) watches.bytes -= watch.bytes
-  // Most watchers have one watch, and deleting the last entry of a map takes longer than creating a
-  // new map.
-  if (watches?.size === 1) table.byWatcher.delete(watch.watcher)
-  else watches?.delete(watch.path)
+/** Removes modes of a watch. Removes the watch if no mode is left; the table's last row then takes its index. */
+const removeModes = <W>(table: Table<W>, row: number, modes: number): void => {
+  const { rows } = table
+  if (hasMode(rows, row, modes & mode.recursive)) countRecursive(table, rows.textOf(row), -1)
+  if (hasMode(rows, row, allModes & ~modes)) return rows.set(row, flagsField, rows.get(row, flagsField) & ~modes)
+  leavePath(table, row)
+  leaveOwner(table, row)
+  rows.remove(row)
+  const moved = rows.count
+  if (moved === row) return
+  relink(rows, pathRing, moved, row)
+  relink(rows, ownerRing, moved, row)
+  const owner = ownerOf(table, row)
+  if (owner.oldest === moved) owner.oldest = row
 }
 
-/** Removes modes of a watch. Removes the watch if no mode is left. */
-const removeModes = <W>(table: Table<W>, watch: Watch<W>, modes: number): void => {
-  const left = watch.modes & ~modes
-  if (left === 0) return removeWatch(table, watch)
-  if ((watch.modes & modes & mode.recursive) !== 0) countRecursive(table, watch.path, -1)
-  watch.modes = left
+const watchWith = <W>(table: Table<W>, watcher: W, path: string, modes: number): number => {
+  const row = findWatch(table.rows, headAt(table, path), table.byWatcher.get(watcher))
+  return row !== none && hasMode(table.rows, row, modes) ? row : none
 }
 
 /** True if the watcher has a watch with one of these modes at exactly this path. */
-export const has = <W>({ byWatcher }: Table<W>, watcher: W, path: string, modes: number): boolean =>
-  ((byWatcher.get(watcher)?.get(path)?.modes ?? 0) & modes) !== 0
+export const has = <W>(table: Table<W>, watcher: W, path: string, modes: number): boolean =>
+  watchWith(table, watcher, path, modes) !== none
 
 /** Removes modes of a watch. Returns false if the watch had none of them. */
 export const remove = <W>(table: Table<W>, watcher: W, path: string, modes: number): boolean => {
-  const watch = table.byWatcher.get(watcher)?.get(path)
-  if (watch === undefined || (watch.modes & modes) === 0) return false
-  removeModes(table, watch, modes)
-  return true
+  const row = watchWith(table, watcher, path, modes)
+  if (row !== none) removeModes(table, row, modes)
+  return row !== none
 }
 
 /** Removes all watches of a watcher. */
 export const forget = <W>(table: Table<W>, watcher: W): void => {
-  for (const watch of table.byWatcher.get(watcher)?.values() ?? []) unlink(table, watch)
-  table.byWatcher.delete(watcher)
+  const owner = table.byWatcher.get(watcher)
+  if (owner === undefined) return
+  while (owner.oldest !== none) removeModes(table, older(table.rows, ownerRing, owner.oldest), allModes)
 }
 
-/** The memory of a watcher's watches, in bytes. */
-export const bytesFor = <W>({ byWatcher }: Table<W>, watcher: W): number => byWatcher.get(watcher)?.bytes ?? 0
-
-/** The watchers of a path, the newest first. */
-export const watchersAt = <W>({ byPath }: Table<W>, path: string): readonly W[] => {
-  const watchers: W[] = []
-  for (let watch = byPath.get(path); watch !== undefined; watch = watch.older) watchers.push(watch.watcher)
-  return watchers
+/** Adds the watchers with one of these modes at a head's path to `found`, the newest first. Removes the selected one-time watches. */
+const take = <W>(table: Table<W>, head: number, modes: number, found: Set<W>): void => {
+  const { rows } = table
+  for (let row = head === none ? none : older(rows, pathRing, head); row !== none;) {
+    const next = isHead(rows, row) ? none : older(rows, pathRing, row)
+    if (hasMode(rows, row, modes)) found.add(ownerOf(table, row).watcher)
+    if (hasMode(rows, row, modes & mode.once)) removeModes(table, row, mode.once)
+    // Otherwise the next row has just moved to this index.
+    if (next !== rows.count) row = next
+  }
 }
 
 const noWatchers: ReadonlySet<never> = new Set<never>()
@@ -171,14 +304,24 @@ const noWatchers: ReadonlySet<never> = new Set<never>()
  * one-time watches.
  */
 export const takeForChildren = <W>(table: Table<W>, path: string): ReadonlySet<W> => {
-  const newest = table.byPath.get(path)
-  if (newest === undefined) return noWatchers
+  const head = headAt(table, path)
+  if (head === none) return noWatchers
   const found = new Set<W>()
-  for (let watch: Watch<W> | undefined = newest; watch !== undefined; watch = watch.older) {
-    if ((watch.modes & modesOfChildren) !== 0) found.add(watch.watcher)
-    if ((watch.modes & mode.once) !== 0) removeModes(table, watch, mode.once)
-  }
+  take(table, head, modesOfChildren, found)
   return found
+}
+
+const slash = 0x2f
+
+/** The heads of the ancestors with recursive watches, the deepest first. One pass hashes all ancestors, because a path can be very deep. */
+const recursiveAbove = <W>({ rows, seed, recursiveLengthMax }: Table<W>, path: string): readonly number[] => {
+  const heads: number[] = []
+  for (let end = 1, hash = seed; end < path.length && end <= recursiveLengthMax; end += 1) {
+    hash = mixed(hash, path.charCodeAt(end - 1))
+    const head = end === 1 || path.charCodeAt(end) === slash ? findHead(rows, hash, path, end) : none
+    if (head !== none && rows.get(head, recursiveField) > 0) heads.push(head)
+  }
+  return heads.reverse()
 }
 
 /**
@@ -186,19 +329,40 @@ export const takeForChildren = <W>(table: Table<W>, path: string): ReadonlySet<W
  * the watchers with a recursive watch at an ancestor. Removes the one-time watches at this path.
  */
 export const takeForNode = <W>(table: Table<W>, path: string): ReadonlySet<W> => {
-  const newest = table.byPath.get(path)
-  if (newest === undefined && table.recursive.size === 0) return noWatchers
+  const head = headAt(table, path)
+  if (head === none && table.recursive === 0) return noWatchers
   const found = new Set<W>()
-  for (let watch = newest; watch !== undefined; watch = watch.older) {
-    found.add(watch.watcher)
-    if ((watch.modes & mode.once) !== 0) removeModes(table, watch, mode.once)
-  }
-  if (table.recursive.size === 0 || path === "/") return found
-  const above = (ancestor: string): void => {
-    for (let watch = table.byPath.get(ancestor); watch !== undefined; watch = watch.older)
-      if ((watch.modes & mode.recursive) !== 0) found.add(watch.watcher)
-  }
-  for (const ancestor of table.recursive.keysAtOrAbove(path)) above(ancestor)
-  above("/")
+  take(table, head, allModes, found)
+  if (table.recursive > 0) for (const above of recursiveAbove(table, path)) take(table, above, mode.recursive, found)
   return found
+}
+
+/** Lists a watcher's paths, the oldest first. The table may change meanwhile. */
+export function* pathsOf<W>(table: Table<W>, watcher: W): Generator<string> {
+  const { rows } = table
+  const owner = table.byWatcher.get(watcher)
+  if (owner === undefined) return
+  const after = (row: number): number =>
+    newer(rows, ownerRing, row) === owner.oldest ? none : newer(rows, ownerRing, row)
+  for (let row = owner.oldest; row !== none;) {
+    const serial = rows.get(row, serialField)
+    yield rows.textOf(row)
+    // If the watch has moved or ended, the search for the next one begins at the oldest.
+    if (row >= rows.count || ownerOf(table, row) !== owner || rows.get(row, serialField) !== serial) row = owner.oldest
+    while (row !== none && ((rows.get(row, serialField) - serial) | 0) <= 0) row = after(row)
+  }
+}
+
+/** Lists each path with its watchers, the newest first. The table may change meanwhile. */
+export function* byPath<W>(table: Table<W>): Generator<readonly [path: string, watchers: readonly W[]]> {
+  const { rows } = table
+  for (const portion of rows.portions())
+    for (const path of portion.filter((row) => isHead(rows, row)).map((row) => rows.textOf(row))) {
+      const head = headAt(table, path)
+      if (head === none) continue
+      const watchers = [ownerOf(table, head).watcher]
+      for (let row = newer(rows, pathRing, head); row !== head; row = newer(rows, pathRing, row))
+        watchers.push(ownerOf(table, row).watcher)
+      yield [path, watchers.reverse()]
+    }
 }

@@ -48,7 +48,7 @@ export type Watches<W> = {
   readonly deleted: (path: string, notify: Notify<W>) => void
   readonly dataChanged: (path: string, notify: Notify<W>) => void
   readonly isEmpty: boolean
-  /** An estimate of the memory of all watches, in bytes. */
+  /** The memory of all watches, in bytes. A path counts once in each table that has it. */
   readonly bytes: number
   /** The part of `bytes` that is on the JavaScript heap. */
   readonly heapBytes: number
@@ -77,11 +77,15 @@ const { once, persistent, recursive } = Table.mode
 const inData = { data: once, child: 0, persistent, recursive, any: Table.allModes } as const
 const inChild = { data: 0, child: once, persistent, recursive, any: Table.allModes } as const
 
-/** Creates an empty set of watches. */
-export const watchesOf = <W extends object>(): Watches<W> => {
-  const data = Table.emptyTable<W>()
-  const child = Table.emptyTable<W>()
-  const withheld = { data: Table.emptyTable<W>(), exist: Table.emptyTable<W>(), child: Table.emptyTable<W>() }
+/** Creates an empty set of watches. `seed` varies the hashes, so that no fixed list of paths collides at every server. */
+export const watchesOf = <W extends object>(seed = 0): Watches<W> => {
+  const data = Table.emptyTable<W>(seed)
+  const child = Table.emptyTable<W>(seed)
+  const withheld = {
+    data: Table.emptyTable<W>(seed),
+    exist: Table.emptyTable<W>(seed),
+    child: Table.emptyTable<W>(seed),
+  }
   const tables = [data, child, ...Object.values(withheld)]
 
   const bytesFor = (watcher: W): number => tables.reduce((sum, table) => sum + Table.bytesFor(table, watcher), 0)
@@ -106,7 +110,7 @@ export const watchesOf = <W extends object>(): Watches<W> => {
     withhold: (watcher, path, list) => Table.add(withheld[list], watcher, path, once),
     takeWithheld: (watcher) =>
       oneTimeLists.flatMap((list) => {
-        const paths = [...(withheld[list].byWatcher.get(watcher)?.keys() ?? [])]
+        const paths = [...Table.pathsOf(withheld[list], watcher)]
         Table.forget(withheld[list], watcher)
         return paths.map((path) => [list, path] as const)
       }),
@@ -131,13 +135,13 @@ export const watchesOf = <W extends object>(): Watches<W> => {
       for (const watcher of Table.takeForNode(data, path)) notify(watcher, eventType.dataChanged, path)
     },
     get isEmpty() {
-      return data.count === 0 && child.count === 0
+      return data.rows.count === 0 && child.rows.count === 0
     },
     get bytes() {
-      return data.bytes + child.bytes + withheld.data.bytes + withheld.exist.bytes + withheld.child.bytes
+      return tables.reduce((sum, table) => sum + Table.bytesOf(table), 0)
     },
     get heapBytes() {
-      return this.bytes
+      return tables.reduce((sum, table) => sum + Table.heapBytesOf(table), 0)
     },
     bytesFor,
     largestFirst: () =>
@@ -147,15 +151,13 @@ export const watchesOf = <W extends object>(): Watches<W> => {
         .map(({ watcher }) => watcher),
     counts: () => ({
       connections: data.byWatcher.size,
-      paths: data.byPath.size,
-      watches: data.count,
-      childWatches: child.count,
+      paths: data.paths,
+      watches: data.rows.count,
+      childWatches: child.rows.count,
     }),
     *byWatcher() {
-      for (const [watcher, watches] of data.byWatcher) yield [watcher, watches.keys()]
+      for (const watcher of data.byWatcher.keys()) yield [watcher, Table.pathsOf(data, watcher)]
     },
-    *byPath() {
-      for (const path of data.byPath.keys()) yield [path, Table.watchersAt(data, path)]
-    },
+    byPath: () => Table.byPath(data),
   }
 }

@@ -122,7 +122,7 @@ it.each<readonly [string, Request, readonly string[]]>([
 
 it("withheld events count towards the memory of watches", () => {
   const { ann, other } = server({ watchBytesMax: () => 1000 })
-  const paths = Array.from({ length: 10 }, (_, number) => `/secret/${number}`)
+  const paths = Array.from({ length: 20 }, (_, number) => `/secret/${number}`)
   eventsAfter(ann, ...paths.map((path) => create(path)))
   eventsAfter(other, restore({ data: paths }))
   expect(other.closed()).toBe("too_many_watches")

@@ -93,16 +93,23 @@ const { created, deleted, dataChanged, childrenChanged } = eventType
 describe("watches", () => {
   it("deliver the same events as a simple list of registrations", () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 40 }), watcher, path, which, (steps, who, where, inWhich) => {
-        const watches = watchesOf<Watcher>()
-        const model = naiveWatches<Watcher>()
-        for (const one of steps) {
-          expect(byWatcher(real(watches, one))).toEqual(byWatcher(naive(model, one)))
-          expect(watches.has(who, where, inWhich)).toBe(model.has(who, where, inWhich))
-          expectAlike(watches, model)
-        }
-      }),
-      { numRuns: 500 },
+      fc.property(
+        fc.array(step, { maxLength: 40, size: "max" }),
+        watcher,
+        path,
+        which,
+        fc.integer(),
+        (steps, who, where, inWhich, seed) => {
+          const watches = watchesOf<Watcher>(seed)
+          const model = naiveWatches<Watcher>()
+          for (const one of steps) {
+            expect(byWatcher(real(watches, one))).toEqual(byWatcher(naive(model, one)))
+            expect(watches.has(who, where, inWhich)).toBe(model.has(who, where, inWhich))
+            expectAlike(watches, model)
+          }
+        },
+      ),
+      { numRuns: 200 },
     )
   })
 
