@@ -18,6 +18,7 @@ const nightly = [
   "packages/tla/test/prove/{random-modules,second-solver}.test.ts",
   "test/properties/protocol/*/hosted-mutants.test.ts",
   "test/properties/{simulated-code,server/stored-runs}.test.ts",
+  "test/properties/protocol/log/etcd-raft.test.ts",
   "test/spec/{proof-extensions,vacuity}.test.ts",
 ]
 
@@ -31,6 +32,7 @@ const slow = [
   "test/properties/protocol/{elections,machine}/conformance.test.ts",
   "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",
   "test/properties/protocol/machine/{campaign/run,commands,exploration/exploration,observed-steps}.test.ts",
+  "test/properties/protocol/log/manual.test.ts",
   "test/properties/protocol/zab/{go-follower,hosting}.test.ts",
   "test/properties/protocol/zab/campaign/{command,mutants,twins}.test.ts",
   "test/properties/protocol/zab/explorer/{bounds,command,mutants,search}.test.ts",

@@ -22,6 +22,7 @@ With --no-keep, no campaign adds a violation to the corpus.`
 const otherNames = `Further simulations:
 
   machine         the state machine of complete servers: elections, Zab and disks together
+  log             a replicated log with its own messages, by default zoocheck's peer: only the four promises judge it
   disk            crashes and damaged files of one server
   service         complete servers, with clients that move their sessions and send many requests at a time
   leases          complete servers in short runs: leases, held connections and sync, judged by the specification
@@ -103,6 +104,7 @@ const campaigns: ReadonlyMap<string, Run> = new Map<string, Run>([
   ["leases", async (args) => (await import("./leases/main.ts")).leasesCampaign(args)],
   ["members", simulation("members")],
   ["machine", async (args) => (await import("./protocol/machine/campaign/main.ts")).machine(args)],
+  ["log", async (args) => (await import("./protocol/log/main.ts")).logCampaign(args)],
   ["disk", async (args) => (await import("./store/disk/main.ts")).disk(args)],
   ["audit", async (args) => (await import("./audit/main.ts")).audit(args)],
   ["lies", async (args) => (await import("./audit/lies/main.ts")).lying(args)],
@@ -143,6 +145,7 @@ const storing = [
   "recovery",
   "zab-soak",
   "machine",
+  "log",
   "server",
   "service",
   "members",

@@ -91,6 +91,8 @@ export type Violation = {
   /** The part of the property that is false after the last step. */
   readonly cause?: Cause | null | undefined
   readonly lines: readonly string[]
+  /** A part of the title of the section in spec/properties.md that explains the property. */
+  readonly section?: string | undefined
   readonly diagram: readonly string[]
   /** The first effect of a seeded fault, and the end of the run. */
   readonly explanation: readonly string[]
@@ -157,16 +159,16 @@ const shortened = (lines: readonly string[]): readonly string[] =>
     : [...lines.slice(0, linesMax / 2), `… ${lines.length - linesMax} lines …`, ...lines.slice(-linesMax / 2)]
 
 /** The violated property, with its promise. `Next` is the name of all steps in the specification. */
-const violatedIn = (property: string): ReturnType<typeof violationsOf> =>
-  property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property])
+const violatedIn = (property: string, section?: string): ReturnType<typeof violationsOf> =>
+  property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property], section)
 
 export const violationText = (
   { property, mutant, subject }: ViolatingRun,
-  { again, about, difference = [], cause, lines, diagram, explanation }: Violation,
+  { again, about, difference = [], cause, lines, diagram, explanation, section }: Violation,
 ): readonly string[] => [
   "",
   `VIOLATED: ${property}${mutant === undefined ? "" : ` by the mutant ${mutant}`}${subject === undefined ? "" : ` by ${subject}`}`,
-  ...violatedIn(property).flatMap(({ promise }) =>
+  ...violatedIn(property, section).flatMap(({ promise }) =>
     promise === undefined ? [] : [`  ${subject === undefined ? "promise" : "meaning"}: ${promise}`],
   ),
   `  repeat with: ${again}`,
@@ -224,7 +226,7 @@ const page = (
   const picture = violation.picture()
   const run = {
     summary: [...violation.about, ...violation.explanation.map((line) => line.trim())],
-    violations: violatedIn(property).map((one) => withCause(one, violation.cause)),
+    violations: violatedIn(property, violation.section).map((one) => withCause(one, violation.cause)),
     command: violation.again,
   }
   const difference = violation.difference?.map((line) => [line.trim()])

@@ -111,6 +111,7 @@ const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
   supportsWeights: [false, true],
   preferredId: ["highest", "lowest"],
   appliesLater: [false, true],
+  needsOrderedLinks: [false, true],
 }
 
 /** Returns the declared values. Missing ones have their defaults. `refuse` gets the description of an invalid value. */

@@ -160,6 +160,24 @@ const server: PartShape = {
   }),
 }
 
+const log: PartShape = {
+  state: present,
+  output: tagged({
+    Send: { to: integer, message: text, text: optional(text) },
+    SetTimer: { timer: text, afterMs: wholeNumber },
+    StopTimer: { timer: text },
+    Write: { file: text, data: text },
+    Append: { file: text, data: text },
+    Delete: { file: text },
+    Sync: { file: optional(text) },
+    Flush: { file: optional(text) },
+    Lead: { epoch: expecting((value) => Number.isSafeInteger(value) || typeof value === "string", "an integer below 2^53, or a string") },
+    Deliver: { value: integer },
+    Restore: { values: list(integer) },
+    Fail: { why: text },
+  }),
+}
+
 type PartShape = { readonly state: Shape; readonly output: Shape }
 
-export const shapes: Readonly<Record<PartName, PartShape>> = { election, follower, zab, server }
+export const shapes: Readonly<Record<PartName, PartShape>> = { election, follower, zab, server, log }

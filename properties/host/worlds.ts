@@ -5,7 +5,7 @@ import { shellWord, UsageError } from "../options.ts"
 import { closeSubject, openSubject } from "./subject.ts"
 
 /** The name of the campaign and of the exploration whose simulated world runs a part. */
-const worlds: Readonly<Record<PartName, string>> = { election: "elections", follower: "zab", zab: "zab", server: "machine" }
+const worlds: Readonly<Record<PartName, string>> = { election: "elections", follower: "zab", zab: "zab", server: "machine", log: "log" }
 
 const valueOf = (option: string, args: readonly string[]): string | undefined => {
   const at = args.indexOf(option)
@@ -36,5 +36,7 @@ export const withWorld = async (command: "campaign" | "explore", args: readonly 
     const commands = names.map((one) => `${program} ${one} --subject ${shellWord(file)}`)
     throw new UsageError(`${file} provides ${Object.keys(parts).join(" and ")}; name the world: ${commands.join(", or ")}`)
   }
+  if (name === "log" && command === "explore")
+    throw new UsageError(`the part log cannot be explored; use npm run campaign -- --subject ${shellWord(file)}`)
   return [name, ...args]
 }

@@ -69,6 +69,7 @@ export type {
   StepResult as ServerStep,
 } from "./adapter.ts"
 
+export type { LogInput, LogOutput, LogRecovered, LogSettings } from "./log-part.ts"
 export { partNames } from "./subject.ts"
 export type {
   Answer,
@@ -78,6 +79,7 @@ export type {
   FollowerOutput,
   FollowerPart,
   FollowerRecovered,
+  LogPart,
   Part,
   PartName,
   ServerOutput,

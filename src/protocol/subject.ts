@@ -9,6 +9,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "./zookeeper/election/election.ts"
+import type { LogInput, LogOutput, LogRecovered, LogSettings } from "./log-part.ts"
 import type { Output as OwnOutput } from "./server/state.ts"
 import type { DiskTask } from "./zookeeper/zab/disk-task.ts"
 import type { Txn } from "./zookeeper/zab/packet.ts"
@@ -21,8 +22,8 @@ import type {
 } from "./zookeeper/zab/state.ts"
 import type { Input as ServerInput, Settings as ServerSettings, State as ServerState } from "./adapter.ts"
 
-/** The names of the parts. `follower` is the learner's half of Zab. */
-export const partNames = ["election", "follower", "zab", "server"] as const
+/** The names of the parts. `follower` is the learner's half of Zab, and `log` any replicated log. */
+export const partNames = ["election", "follower", "zab", "server", "log"] as const
 
 export type PartName = (typeof partNames)[number]
 
@@ -125,6 +126,11 @@ export type Declared = {
    * servers. (default: false)
    */
   readonly appliesLater?: boolean
+  /**
+   * True if the part `log` needs links like TCP connections. Otherwise, its messages can be lost,
+   * repeated and reordered. (default: false)
+   */
+  readonly needsOrderedLinks?: boolean
 }
 
 export type ElectionPart<State extends VisibleElection = VisibleElection> = Part<
@@ -152,10 +158,14 @@ export type ServerPart<State extends VisibleServer = VisibleServer> = Part<
 > &
   Declared
 
+/** A replicated log with its own messages and files. Its state has no visible fields. */
+export type LogPart<State = unknown> = Part<LogSettings, LogRecovered, State, LogInput, LogOutput> & Declared
+
 /** The exports of a subject: at least one part. */
 export type Subject = {
   readonly election?: ElectionPart
   readonly follower?: FollowerPart
   readonly zab?: ZabPart
   readonly server?: ServerPart
+  readonly log?: LogPart
 }

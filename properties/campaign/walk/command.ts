@@ -132,6 +132,7 @@ export const violationIn = async <World, Event, Constants, Options extends RunOp
     ],
     difference,
     cause,
+    section: report.section,
     ...run,
     picture: () => report.picture(first, steps),
     // Programs find the command under both names.
@@ -242,7 +243,9 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
         lines: [
           `${count(tally.runs)} runs, ${count(tally.steps)} steps`,
           `${count(stepsPerSecond)} steps/s per thread (${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${options.threads} threads)`,
-          `${count(tally.validatedSteps)} steps in ${count(tally.validatedRuns)} runs were validated against the specification`,
+          ...(options.validate === 0
+            ? []
+            : [`${count(tally.validatedSteps)} steps in ${count(tally.validatedRuns)} runs were validated against the specification`]),
           ...(tally.slowest === 0 ? [] : [`the runs that settled did so within ${count(tally.slowest)} steps after the last fault`]),
           ...lines,
           ...(acceptedNames.length === 0 ? [] : [`ignored, because ${accepted} accepts them: ${acceptedNames.join(", ")}`]),

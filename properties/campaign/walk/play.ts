@@ -104,7 +104,7 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
   const onRun = (next: Origin): void => void (origin = next)
   // A comparison with the specification takes too long for the many attempts of fast-check. `findingOf` shortens such a run with fewer.
   const found = await falsify<[unknown], Run<Event, Constants>>(propertyOf, { ...batch, onRun, timekeeper }, (name) =>
-    name === notNext ? { others: 0, attempts: 0 } : usualEffort,
+    name === notNext ? { others: 0, attempts: 0 } : (walk.effort ?? usualEffort),
   )
   return found && withCommand(commandOf(walk, options, found), () => findingsOf(walk).findingOf(found, tested, timekeeper))
 }

@@ -10,6 +10,7 @@ import { LatestSteps } from "../../host/subject-error.ts"
 import type { CampaignOptions, Summary } from "../campaign.ts"
 import { anySafety, type Rejection } from "../conformance.ts"
 import { type Counters, countersOf } from "../counters.ts"
+import type { Effort } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
 import type { View } from "./explanation.ts"
 import { type Draw, eventsOf, type Scenario } from "./scenarios.ts"
@@ -107,6 +108,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly placesOf: (event: Event) => readonly number[]
   /** Limit of the changed runs that are tried to shorten a run, if it is not the usual one. */
   readonly attemptsMax?: number
+  /** The work of fast-check before that, if it is not the usual one. */
+  readonly effort?: Effort
 
   /** Compares a run with the specification's Next: the number of allowed steps, and the first forbidden one. With `server`, only the steps of this server. */
   readonly compare: (
@@ -125,6 +128,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     readonly about: (constants: Constants) => string
     /** The part of a property that is false after a step. Null if the specification does not define the property. */
     readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
+    /** A part of the title of the section in spec/properties.md that explains the properties, because names occur in several. */
+    readonly section?: string
     readonly view: (world: World) => View
     readonly diagram?: (first: World, steps: readonly Step<World, Event>[]) => readonly string[]
     readonly picture: (first: World, steps: readonly Step<World, Event>[]) => Pick<Picture, "lanes" | "initial" | "steps" | "messages">

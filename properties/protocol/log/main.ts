@@ -1,0 +1,42 @@
+/** `npm run campaign -- log`: random runs of a replicated log with its own messages and files. */
+import { commonOptions } from "../../campaign/campaign.ts"
+import { anySafety } from "../../campaign/conformance.ts"
+import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../../campaign/walk/command.ts"
+import { serversMax } from "../../campaign/walk/scenarios.ts"
+import { helpOf, integer, readOptions } from "../../options.ts"
+import { promises } from "./promises.ts"
+import { type LogOptions, type LogTally, logWalk, usualProgressMs } from "./walk.ts"
+import type { Constants, Event, World } from "./world.ts"
+
+const ofWalks = walkOptions<Event, Constants, string>("a replicated log", promises, [], ({ constants }) =>
+  constants?.progressMs === undefined ? undefined : constants,
+)
+
+/** This campaign has no mutants, and compares no steps. */
+const options = {
+  ...commonOptions(2, [anySafety, ...promises]),
+  subject: { ...ofWalks.subject, help: "tests this module or program instead of zoocheck's peer (docs/replicated-logs.md)" },
+  servers: integer("number of servers (default: three in most runs, and five in the others)", 1, undefined, serversMax),
+  "progress-ms": integer("simulated time in which servers without faults must deliver a new value", 1, usualProgressMs),
+  "shrink-seconds": ofWalks["shrink-seconds"],
+  replay: ofWalks.replay,
+  path: ofWalks.path,
+}
+
+export const logCampaign = walkCommand<World, Event, Constants, LogOptions & WalkOptions<Event, Constants>, LogTally>(logWalk, {
+  help: helpOf({
+    usage: "npm run campaign -- log [options]",
+    about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: only the four promises judge
+the leaders and the values that it reports.`,
+    options,
+    notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
+  }),
+  read: (args) => {
+    const { servers, "progress-ms": progressMs, ...values } = readOptions(args, options)
+    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs }
+  },
+  program: new URL("worker.ts", import.meta.url),
+  // The peer reports no value before it has a leader.
+  missingIn: ({ situations }) =>
+    Object.entries(situations).flatMap(([name, times]) => (times === 0 && name !== "Recoveries" ? [name] : [])),
+})

@@ -1,0 +1,11 @@
+import { expect, it } from "vitest"
+import { searchRuns } from "../../../../properties/campaign/walk/play.ts"
+import { logWalk, usualProgressMs } from "../../../../properties/protocol/log/walk.ts"
+
+it("zoocheck's peer keeps the four promises as a replicated log", async () => {
+  const tally = logWalk.counters.empty()
+  const options = { mutant: undefined, only: undefined, validate: 0, servers: undefined, progressMs: usualProgressMs }
+  expect(await searchRuns(logWalk, options, { seed: 1, runs: 40 }, tally)).toBeUndefined()
+  expect(tally.situations.Leaders).toBeGreaterThan(tally.runs)
+  expect(tally.situations.LostWrites).toBeGreaterThan(0)
+})
