@@ -283,17 +283,33 @@ store/service/extensions/trouble.ts
 -troubleShare = 0.6
 +troubleShare = 0.9`,
   NoShareOfWrites: mutant("a connection may have any amount of unanswered writes", withNeighbours)`
-store/service/flow.ts
--connection.outstandingBytes > sizes.outstandingShareBytes
-+false`,
+store/service/admission.ts
+-(bytes > sizes.outstandingShareBytes
++(false`,
   RepeatsForEver: mutant("a write that ends the connection to the leader is repeated without a limit", withOverload)`
 store/service/extensions/holds/holding.ts
 -else if (hasFailedTooOften(holds, connection))
 +else if (false)`,
   SmallWritesFillWindow: mutant("small writes keep a large one out of the window", withOverload)`
-store/service/flow.ts
--- flow.largeBytes
-+- flow.bytes`,
+store/service/admission.ts
+-return all.largeBytes <=
++return all.bytes <=`,
+  ReadsNeedNoRoom: mutant("a read is executed although its answer has no room", withOverload)`
+store/service/cost.ts
+-return sum > sizes.smallWriteBytes ? sum : 0
++return 0
+store/service/admission.ts
+-all.unsentBytes - all.sharedBytes
++all.unsentBytes`,
+  ClosesForReadAhead: mutant("a client is closed for small requests that the server has chosen to read ahead", withOverload)`
+server/client-port/connection.ts
+-    Admission.received(ticket)
++    if (frames.length() > 0 && ticket.line === "own" && admission.requestBytes > admission.roomBytes) return ticket.holder.close("")
++    Admission.received(ticket)`,
+  WaitingExpires: mutant("a session expires while the server lets its request wait", withOverload)`
+server/client-port/connection.ts
+-ticket.line !== undefined || job.isWaiting
++false`,
   LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
 store/service/extensions/trouble.ts
 -withheldShare = 0.5
@@ -304,8 +320,8 @@ store/service/expiring.ts
 +false`,
   WatchesFillMemory: mutant("the memory of watches has no limit", withOverload)`
 store/service/watching.ts
--if (watches.bytes <= bytesMax) return
-+if (bytesMax > 0) return`,
+-if (why === undefined || watches.has(connection, path, kind)) return false
++if (bytes >= 0) return false`,
   EndlessTurns: mutant("a server answers all waiting reads before it handles packets of other servers", withNeighbours)`
 platform/time-slices.ts
 -turnMs = 10,

@@ -85,6 +85,8 @@ const prepare = {
   /** The limits of a transaction that restores several nodes of a backup, so that it does not delay others. */
   restoredBytesMax: 256 * kibibyte,
   restoredOperationsMax: 1000,
+  /** An ephemeral node or a container whose path and data have at most this size may use the reserve of the pool. */
+  lockBytesMax: 2 * kibibyte,
 }
 
 const service = {
@@ -108,8 +110,12 @@ const service = {
    */
   busyOutstandingBytes: 2 * mebibyte,
   outstandingShareBytes: 64 * kibibyte,
-  /** A write up to this size needs no room in the window of flow control, and a single one needs no time slice. */
+  /** A request or answer up to this size waits for no memory and no window, and a single such write needs no time slice. */
   smallWriteBytes: 4 * kibibyte,
+  /** The most memory that requests keep free for answers, answers for requests, and slow uploads for quick ones. */
+  spareBytesMax: 12 * mebibyte,
+  /** A client whose watches take at most this memory may use the reserve of the pool for more. */
+  fewWatchesBytes: 8 * kibibyte,
   /** The number of sessions and their ephemeral nodes that expire together. Other writes get their turn between these portions. */
   expiringNodesMax: 5000,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */

@@ -19,7 +19,8 @@ import { auditPart, type Log, warnOnce } from "./log/log.ts"
 import { budgetOf } from "./system/budget.ts"
 import { Machine, readSizes, type Sizes, SystemClock } from "./system/services.ts"
 import type { System } from "./system/system.ts"
-import { logRefusals } from "./tree-limits.ts"
+import { clientLogOf } from "./log/client-log.ts"
+import { poolOf } from "../store/tree/pool.ts"
 
 /** The server id that a standalone server puts into its session ids. */
 export const standaloneId = 1
@@ -76,10 +77,11 @@ export const serviceSettingsOf = (
   reconfigure: Settings["prepare"]["reconfigure"],
   log: Log,
   serverId: number,
-  { clock, machine, sizes }: System,
+  { clock, machine }: System,
 ): Settings => {
   const { sessions, requests, authentication, containers, clientPort } = settings
   const budget = budgetOf(machine, clientPort.frameBytesMax)
+  const { expired, refused } = clientLogOf(log, clock)
   return {
     serverId,
     tickTimeMs,
@@ -87,19 +89,14 @@ export const serviceSettingsOf = (
     maxSessionTimeoutMs: sessions.maxTimeoutMs,
     localSessions: sessions.localEnabled,
     localSessionsUpgrade: sessions.localUpgrading,
-    outstandingMax: requests.outstandingMax,
     requiredSchemes: authentication.requiredSchemes,
     lengthMax: 2 * clientPort.frameBytesMax,
-    outstandingBytesMax: sizes.outstandingBytesMax,
-    withheldBytesMax: budget.withheldBytesMax,
-    answerBytesMax: budget.bufferBytesMax,
     multiRead: requests.multiRead,
-    watchBytesMax: budget.watchBytesMax,
-    identitiesBytesMax: budget.identitiesBytesMax,
     identityBytesMax,
     containers,
     throttle: sessions.throttle,
     ttlOf353Enabled: requests.ttlEnabled && requests.ttlOf353Enabled,
+    expired,
     prepare: {
       ...accessSettingsOf(settings),
       nearlyAdmitted: authentication.kerberos === null ? undefined : logShortNames(log),
@@ -110,7 +107,8 @@ export const serviceSettingsOf = (
       digestEnabled: true,
       txnBytesMax: 2 * clientPort.frameBytesMax,
       limits: budget.tree,
-      refused: logRefusals(log, clocksOf(clock).elapsedMs),
+      pool: poolOf(budget.pool),
+      refused,
     },
   }
 }

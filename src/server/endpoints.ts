@@ -2,7 +2,6 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Service } from "../store/service/service.ts"
-import { treeBytesOf } from "../store/tree/limits.ts"
 import { formatAddress } from "../store/wire/address.ts"
 import { openAdministration } from "./administration/administration.ts"
 import { backupCommandsOf } from "./administration/backup-commands.ts"
@@ -28,7 +27,9 @@ import { foldersOf } from "./disk/folders.ts"
 import { openScrubbing } from "./disk/scrubbing.ts"
 import { backupsOf } from "./administration/backups.ts"
 import { accessSettingsOf } from "./clients.ts"
-import { type Log, logRejections } from "./log/log.ts"
+import { watchMemory } from "./administration/memory-warning.ts"
+import { clientLogOf } from "./log/client-log.ts"
+import type { Log } from "./log/log.ts"
 import { readSystem, type Services } from "./system/services.ts"
 import { budgetOf, budgetText } from "./system/budget.ts"
 
@@ -90,12 +91,13 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     configurationText: configurationText(given.config.file, system),
   }
   log("INFO", budgetText(budgetOf(system.machine, settings.clientPort.frameBytesMax)), "Process")
-  const logRefusals = logRejections(log, "client port")
+  yield* watchMemory(given.pool, log)
   const port = yield* ClientPort.open({
     settings: settings.clientPort,
-    treeBytes: () => treeBytesOf(database.state().tree),
+    pool: given.pool,
+    outstandingMax: settings.requests.outstandingMax,
     security: yield* securityOf(settings, log),
-    refused: (address, reason, why) => logRefusals(reason, why, address),
+    refused: clientLogOf(log, system.clock).closed,
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
   })
   counters = port.counters

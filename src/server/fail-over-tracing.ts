@@ -202,6 +202,8 @@ const tracedClient = (recorder: Recorder, service: ExtendedService, transport: C
     address: transport.address,
     port: transport.port,
     identities: transport.identities,
+    ticket: transport.ticket,
+    isDelayed: transport.isDelayed,
     opened: ({ sessionId, timeoutMs }, after) => {
       traced = { session: nameOf(sessionId), after, unanswered: [], isGreeted: false, isPaused: true }
       connections.set(traced.session, traced)
@@ -211,9 +213,9 @@ const tracedClient = (recorder: Recorder, service: ExtendedService, transport: C
       if (traced !== undefined) sent(traced, frame)
       transport.send(frame)
     },
-    close: (reason, why) => {
+    close: (...reasons) => {
       end("CloseConnection")
-      transport.close(reason, why)
+      transport.close(...reasons)
     },
     pause: () => {
       if (traced !== undefined) traced.isPaused = true
@@ -226,13 +228,12 @@ const tracedClient = (recorder: Recorder, service: ExtendedService, transport: C
   })
   if (client === undefined) return undefined
   return {
-    frame: (bytes, from, to) =>
+    frame: (bytes, from, to, cost) =>
       during("client", () => {
         received(Jute.readerOf(bytes, from, to))
-        client.frame(bytes, from, to)
+        client.frame(bytes, from, to, cost)
       }),
-    growthOf: client.growthOf,
-    admits: client.admits,
+    costOf: client.costOf,
     heard: () =>
       during("client", () => {
         if (traced !== undefined) record({ action: "HearClient", session: traced.session })

@@ -1,22 +1,25 @@
 /** Derives the settings of the state machine (src/protocol/server) and of the ports between servers from the configuration. */
 import type { Sizes } from "../base/sizes.ts"
 import { epochMax } from "../base/zxid.ts"
-import type { Machine } from "../platform/machine.ts"
 import { bootstrapMs } from "../protocol/extensions/bootstrap/bootstrap.ts"
 import type { Settings } from "../protocol/server/state.ts"
 import { times } from "../protocol/zookeeper/election/election.ts"
 import { pauses } from "../protocol/zookeeper/peer/roles.ts"
 import { effectiveConfiguration, type Members } from "../protocol/zookeeper/reconfiguration/membership.ts"
-import { contentBytesOf, treeBytesOf } from "../store/tree/limits.ts"
+import { contentBytesOf } from "../store/tree/limits.ts"
+import type { Pool } from "../store/tree/pool.ts"
 import type { Tree } from "../store/tree/tree.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { ElectionPortOptions } from "./election-port/election-port.ts"
 import type { ConnectionsOptions } from "./quorum-port/connections.ts"
-import { budgetOf } from "./system/budget.ts"
+import { queuesBytesMax } from "./system/budget.ts"
 
 /** The highest counter that a zxid can have. */
 const counterMax = 0xffff_ffff
+
+/** A learner for which more data waits does better with a new synchronization. */
+const queueBytesMax = 256 * 2 ** 20
 
 /** Limit for the learners that are connected to a leader without being members of the ensemble. */
 const nonMembersMax = 16
@@ -74,11 +77,10 @@ export const stateMachineSettings = (
 export const quorumPortSettings = (
   { settings }: ServerConfig,
   isNew: boolean,
-  machine: Machine,
+  pool: Pool,
   tree: () => Tree,
 ): ConnectionsOptions["settings"] => {
   const syncLimitMs = settings.syncLimitTicks * settings.tickTimeMs
-  const budget = budgetOf(machine, settings.service.clientPort.frameBytesMax)
   return {
     listenOnAllAddresses: settings.quorumListenOnAllIPs,
     bindAttempts: settings.electionPortBindRetryCount,
@@ -92,9 +94,9 @@ export const quorumPortSettings = (
     ...(isNew ? { firstCallerWaitMs: bootstrapMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
-    queueBytesMax: () => budget.queueBytesMax(treeBytesOf(tree())),
-    allQueuesBytesMax: () => budget.allQueuesBytesMax(treeBytesOf(tree())),
-    treeBytes: () => contentBytesOf(tree()),
+    queueBytesMax: () => Math.min(queuesBytesMax(pool), queueBytesMax),
+    allQueuesBytesMax: () => queuesBytesMax(pool),
+    treeBytes: () => Math.min(contentBytesOf(tree()), Math.floor(queuesBytesMax(pool) / 2)),
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }
 }

@@ -24,8 +24,10 @@ import { electionPortSettings, quorumPortSettings } from "./part-settings.ts"
 import { openPeerSecurity } from "./peer-security/peer-security.ts"
 import type { Reconfiguration } from "./reconfiguration.ts"
 import type { ServerError } from "./server-error.ts"
-import { Machine, Network, type Services, SystemClock } from "./system/services.ts"
+import { Network, type Services, SystemClock } from "./system/services.ts"
 import { type OpenZabHost, openZabHost } from "./zab-host.ts"
+import type { Pool } from "../store/tree/pool.ts"
+import { bytesIn } from "../protocol/zookeeper/zab/txn-list.ts"
 
 export type PeerPortsOptions = {
   readonly config: ServerConfig
@@ -34,6 +36,7 @@ export type PeerPortsOptions = {
   readonly database: Database
   readonly reconfiguration: Reconfiguration
   readonly service: ExtendedService
+  readonly pool: Pool
   readonly stats: ServerStats
   readonly log: Log
   readonly eventLog: EventLog
@@ -58,6 +61,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   database,
   reconfiguration,
   service,
+  pool,
   stats,
   log,
   eventLog,
@@ -103,10 +107,19 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     clients: service,
     questions: stopCheck.received,
     settings: {
-      ...quorumPortSettings(config, isNew(database.recovered), yield* Machine, tree),
+      ...quorumPortSettings(config, isNew(database.recovered), pool, tree),
       security,
     },
   }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))
+
+  // The longest send queue stands for all, because the others share its large packets.
+  pool.transit.replication = () => {
+    if (!inbox.hasStarted()) return 0
+    const { zab } = state()
+    let queued = 0
+    for (const { id } of zab.settings.ensemble.members) queued = Math.max(queued, zabHost.connections.with(id)?.queued() ?? 0)
+    return bytesIn(zab.window) + bytesIn(zab.pending) + queued
+  }
 
   const electionPort = yield* ElectionPort.open({
     self: own.id,

@@ -145,8 +145,10 @@ export const open = Effect.fnUntraced(function* ({
   const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 
   // The service for clients.
+  const serviceSettings = serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system)
+  const { pool } = serviceSettings.prepare
   const service = yield* openService({
-    settings: serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system),
+    settings: serviceSettings,
     leaderServes,
     create: failOverTraceFile === null ? undefined : yield* beginFailOverTrace(yield* openTraceFile(failOverTraceFile, log), own.id),
     dependencies: {
@@ -184,6 +186,7 @@ export const open = Effect.fnUntraced(function* ({
     database,
     reconfiguration,
     service,
+    pool,
     stats,
     log,
     eventLog,
@@ -195,6 +198,7 @@ export const open = Effect.fnUntraced(function* ({
       config: reconfiguration.config,
       replica: database.state,
       stats,
+      pool,
       isMember: true,
       // The ports open before the state machine starts, and probes arrive at once.
       get ensemble() {

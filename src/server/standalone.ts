@@ -46,15 +46,11 @@ export const openStandalone = Effect.fnUntraced(function* ({
     service.applied(applied)
     stats.applied(tree(), applied)
   })
+  const reconfigure = settings.reconfigEnabled ? refuseReconfig : undefined
+  const serviceSettings = serviceSettingsOf(settings.service, settings.tickTimeMs, reconfigure, log, standaloneId, system)
+  const { pool } = serviceSettings.prepare
   const service: Service = yield* openService({
-    settings: serviceSettingsOf(
-      settings.service,
-      settings.tickTimeMs,
-      settings.reconfigEnabled ? refuseReconfig : undefined,
-      log,
-      standaloneId,
-      system,
-    ),
+    settings: serviceSettings,
     leaderServes: true,
     dependencies: {
       tree,
@@ -69,6 +65,6 @@ export const openStandalone = Effect.fnUntraced(function* ({
   log("INFO", `standalone server, configured by ${config.file}`)
   service.serve("standalone", 0)
   database.established()
-  yield* openEndpoints({ status: { config, replica: database.state, ensemble: null, stats }, service, database, log })
+  yield* openEndpoints({ status: { config, replica: database.state, ensemble: null, stats, pool }, service, database, log })
   return { database, service, defect: Deferred.await(defect) }
 })

@@ -1,14 +1,16 @@
 /**
  * The fault of the condition `overload`: clients offer more than links, disks, processors and memory can take, at random servers.
- * `LoadOnlySlows`: this causes no election, each request is answered or its connection closed, no client starves, and afterwards all
- * servers work as before.
+ * `LoadOnlySlows`: this causes no election, no client starves, and afterwards all servers work as before. A client that keeps sending and
+ * reading gets each answer. Only a learner that lags behind its leader may send it to another server.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../../src/base/random.ts"
+import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { memoryProblem } from "../checks/memory.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
+import { paceMs } from "../service/clients/connection.ts"
 import { someOf } from "../shape.ts"
 import { overloadValueBytes } from "../system/constants.ts"
 import { scarceBytesPerMs } from "../system/speeds.ts"
@@ -25,7 +27,7 @@ const burstRequests = 1000
 const drainMs = (4 * burstBytes) / (scarceBytesPerMs / 3)
 
 /** Draws the memory of a server's container. Unlike the other amounts, it has its real size. */
-export const containerBytesOf = (seed: number, id: number): number => pick(new Random(seed * 10_000 + 9900 + id), [256, 320, 384]) * 2 ** 20
+export const containerBytesOf = (seed: number, id: number): number => pick(new Random(seed * 10_000 + 9900 + id), [192, 224, 256]) * 2 ** 20
 
 const found = (scene: Scene, what: string): void => scene.found(`LoadOnlySlows: under load, ${what}`)
 
@@ -51,13 +53,13 @@ const keepCheckingMemory = async (scene: Scene, member: SimulatedMember): Promis
   }
 }
 
-/** Sets watches until their paths would fill the container, or until the server closes the connection. */
+/** Sets watches until their paths would fill the container, or until the server refuses one. */
 const fillWithWatches = async (scene: Scene, member: SimulatedMember): Promise<void> => {
   const handle = await openWithNode(scene, member, timeoutMs, scene.newPath(), "Java")
   // V8 hashes a string of more than 16,383 characters only by its length, which would make the run slow.
   const name = "w".repeat(16_000)
   for (let bytes = 0; handle?.isOpen() === true && bytes < (member.machine.memoryBytes ?? 0); bytes += name.length)
-    await handle.ask({ _tag: "exists", path: `/${bytes}${name}`, watch: true })
+    if ((await handle.ask({ _tag: "exists", path: `/${bytes}${name}`, watch: true }))?.err !== errorCode.noNode) return
 }
 
 /** Opens the clients of a server. Returns the function that sends all their writes at once. */
@@ -98,6 +100,67 @@ const writeBesideCrowd = async (scene: Scene, member: SimulatedMember): Promise<
   }
   const results = await Promise.all(crowd.flatMap((handle) => Array.from({ length: depth }, () => keepWriting(handle))))
   if (results.every(Boolean)) found(scene, `a write of ${ownBytes} bytes starves at server ${member.id}, beside writes of ${bytes} bytes`)
+}
+
+/** Clients that all send these requests at once. A request or its answer takes `transferMs` on the link of a slow client. */
+type Crowd = {
+  readonly name: string
+  readonly clients: number
+  readonly requests: readonly Request[]
+  readonly bytes: number
+  readonly transferMs?: number
+}
+
+/** Draws crowds that each need several times the memory for requests and answers. The node at `path` is large. */
+const crowdsIn = (random: Random, path: string): readonly Crowd[] => {
+  const reads = random.between(12, 16)
+  const operations = Array.from({ length: reads }, () => ({ _tag: "getData", path, watch: false }) as const)
+  const small = random.between(1200, 1900)
+  return [
+    {
+      name: "read",
+      clients: random.between(8, 16),
+      requests: [{ _tag: "multiRead", operations }],
+      bytes: reads * overloadValueBytes,
+      transferMs: random.between(1000, 3000),
+    },
+    {
+      name: "upload",
+      clients: random.between(30, 50),
+      requests: [change("/", overloadValueBytes, 7)],
+      bytes: overloadValueBytes,
+      transferMs: random.between(5000, 8000),
+    },
+    {
+      name: "send a batch",
+      clients: random.between(30, 50),
+      requests: Array.from({ length: 30 }, () => change("/", small, 7)),
+      bytes: small,
+    },
+  ]
+}
+
+/** A leader lags behind nobody, so it must serve every client of a crowd. */
+const serveCrowd = async (scene: Scene, { name, clients, requests, bytes, transferMs }: Crowd): Promise<void> => {
+  const { leader } = scene
+  const handles = await Promise.all(Array.from({ length: clients }, () => openWithNode(scene, leader, timeoutMs, scene.newPath(), "Java")))
+  const results = handles.map(async (handle) => {
+    if (transferMs !== undefined) handle?.pace(Math.ceil((bytes * paceMs) / transferMs))
+    const answers = await Promise.all(requests.map(async (request) => handle?.ask(request)))
+    await handle?.ask({ _tag: "closeSession" })
+    return answers.every((answer) => answer?.err === errorCode.ok || answer?.err === errorCode.badVersion)
+  })
+  const lost = (await Promise.all(results)).filter((isServed) => !isServed).length
+  if (lost > 0) found(scene, `server ${leader.id} does not serve ${lost} of ${clients} clients that ${name} at the same time`)
+}
+
+const serveCrowds = async (scene: Scene): Promise<void> => {
+  const path = scene.newPath()
+  const owner = await openWithNode(scene, scene.leader, timeoutMs, path, "Java")
+  await owner?.ask(change(path, overloadValueBytes))
+  for (const crowd of crowdsIn(scene.random, path))
+    if (!(await endsWithin(drainMs, serveCrowd(scene, crowd))))
+      return found(scene, `clients that ${crowd.name} at the same time still wait after ${seconds(drainMs)}`)
 }
 
 /** Sends a write that a learner accepts, but its leader does not. The leader closes the learner's connection for it. */
@@ -149,6 +212,6 @@ export const overloadFaults = (simulation: Simulation, tickMs: number, limits: r
   sceneFaults(
     simulation,
     "overload",
-    { bursts: (scene) => overload(scene, limits) },
+    { bursts: (scene) => overload(scene, limits), crowds: serveCrowds },
     { tickMs, quietMs: 5000, expiryMs: timeoutMs + 2 * tickMs },
   )

@@ -94,6 +94,10 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/loadExactMax": [1, 4],
   "service/loadLargeBytesMin": [60, 200],
   "protocol/windowBytesMax": [1000, 100_000],
+  "server/roomBytesMax": [300_000],
+  "service/spareBytesMax": [20_000],
+  "service/fewWatchesBytes": [500],
+  "prepare/lockBytesMax": [100],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */
@@ -119,7 +123,8 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
     /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":
     /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
-  "it is an estimate for the limits of memory": /^server\/connectionBytes$|^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
+  "it is an estimate for the limits of memory":
+    /^server\/(?:connection|connectionHeap|tls)Bytes$|^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
   "runs with the condition `overload` reach it": /^server\/timedBytesMin$/,
@@ -146,8 +151,9 @@ export const neighbourConstants = {
 /** With the condition `overload`, this size stands for a megabyte. */
 export const overloadValueBytes = 30_000
 
-/** The sizes of flow control at that scale. */
+/** The sizes of the admission at that scale. */
 export const overloadConstants = {
+  "server/roomBytesMax": 16 * overloadValueBytes,
   "server/outstandingBytesMax": 16 * overloadValueBytes,
   "server/waitingRequestBytesMax": overloadValueBytes / 15,
   "service/busyOutstandingBytes": 2 * overloadValueBytes,

@@ -13,14 +13,15 @@ import { Broken, closedText, type Line, silentText, type Target } from "./connec
 
 const tickTimeMs = 2000
 const defaults = defaultServiceSettings(tickTimeMs)
-const settings = serviceSettingsOf(
-  { ...defaults, requests: { ...defaults.requests, ttlEnabled: true } },
-  tickTimeMs,
-  undefined,
-  () => undefined,
-  standaloneId,
-  nodeSystem,
-)
+const newSettings = () =>
+  serviceSettingsOf(
+    { ...defaults, requests: { ...defaults.requests, ttlEnabled: true } },
+    tickTimeMs,
+    undefined,
+    () => undefined,
+    standaloneId,
+    nodeSystem,
+  )
 const authentication = authenticationOf(defaults.authentication, { randomness: nodeRandomness })
 const address = "127.0.0.1"
 
@@ -32,7 +33,7 @@ export const referenceTarget = (): Target => {
   const begunMs = Date.now()
   let [nowMs, counter] = [0, 0]
   const unused = (): void => undefined
-  const service = serviceOf(settings, {
+  const service = serviceOf(newSettings(), {
     wallClockMs: () => begunMs + nowMs,
     elapsedMs: () => nowMs,
     tree: () => tree,

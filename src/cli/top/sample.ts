@@ -174,7 +174,11 @@ export const takeSample = async (
       freeBytes: found?.freeBytes ?? null,
       usedBytes: found?.usedBytes ?? null,
       diskStalls: status.diskStalls,
-      note: status.wrongDigest === undefined ? (found?.note ?? null) : `WRONG DIGEST: ${status.wrongDigest}`,
+      note:
+        (status.wrongDigest && `WRONG DIGEST: ${status.wrongDigest}`) ??
+        (status.memory && `MEMORY: ${status.memory}`) ??
+        found?.note ??
+        null,
     }
   })
   const loads = all.flatMap(({ measurement }) => (measurement instanceof Error ? [] : (measurement?.load ?? [])))

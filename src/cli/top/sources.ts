@@ -19,6 +19,8 @@ export type Status = {
   readonly diskStalls: boolean
   /** The server's text about a wrong digest, with the remedy. */
   readonly wrongDigest: string | undefined
+  /** The same about memory that runs short. */
+  readonly memory?: string | undefined
 }
 
 /** The measures that the lines of a load have. Apache's servers tell no times, and no bytes of sessions. */
@@ -147,6 +149,7 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
         outstanding: numberAfter("Outstanding", answer) ?? 0,
         received: numberAfter("Received", answer) ?? 0,
         diskStalls: /^Disk (?:stalls|hangs)/m.test(answer),
+        memory: /^Memory: (.*)/m.exec(answer)?.[1],
         wrongDigest: /^Wrong digest: (.*)/m.exec(answer)?.[1],
       }
     },
@@ -174,6 +177,7 @@ export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert">): 
         outstanding: Number(stats["outstanding_requests"]),
         received: Number(stats["packets_received"]),
         diskStalls: String(objectIn(await ask("ruok"))?.["error"]).startsWith("the disk hangs"),
+        memory: typeof found["memory_warning"] === "string" ? found["memory_warning"] : undefined,
         wrongDigest: typeof found["wrong_digest"] === "string" ? found["wrong_digest"] : undefined,
       }
     },

@@ -15,6 +15,7 @@ import { configurationOf, connectionObject, ephemeralsBySession, lastSnapshot, w
 import { diskFailure, isServing, learnersOf, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
 import { wrongDigestText } from "./wrong-digest.ts"
+import { memoryWarning } from "./memory-warning.ts"
 
 type View = { readonly [name: string]: Json }
 
@@ -155,6 +156,7 @@ const serverFields = (status: ServerStatus): Fields => {
   const { counters } = service
   const { tree } = replica()
   const mode = service.mode() ?? ""
+  const memory = memoryWarning(status.pool)
   const wrongDigest = wrongDigestText(status)
   const responses = sizes(counters.lastResponseBytes, counters.minResponseBytes, counters.maxResponseBytes)
   const { data, log } = status.disk.sizes()
@@ -185,6 +187,7 @@ const serverFields = (status: ServerStatus): Fields => {
       : {}),
     node_count: countsOf(tree).znodes,
     ...(wrongDigest === undefined ? {} : { wrong_digest: wrongDigest }),
+    ...(memory === undefined ? {} : { memory_warning: memory }),
   }
 }
 

@@ -24,6 +24,7 @@ import { configurationOf, connectionLine, dumpLines, membershipText, sessionText
 import { diskFailure, isServing, notServing, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"
 import { wrongDigestText } from "./wrong-digest.ts"
+import { memoryWarning } from "./memory-warning.ts"
 
 type WordAnswer = string | Iterable<string>
 
@@ -48,6 +49,11 @@ function* connectionLines({ service }: ServerStatus, isBrief: boolean): Generato
 const diskLine = (status: ServerStatus): string => {
   const stall = status.disk.stall()
   return stall === undefined ? "" : `Disk ${diskFailure(status) === undefined ? "stalls" : "hangs"}: ${stallText(stall)}\n`
+}
+
+const memoryLine = ({ pool }: ServerStatus): string => {
+  const text = memoryWarning(pool)
+  return text === undefined ? "" : `Memory: ${text}\n`
 }
 
 const digestLine = (status: ServerStatus): string => {
@@ -104,6 +110,7 @@ const serverLines = (status: ServerStatus): string => {
     mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
     refusalLines(status),
     digestLine(status),
+    memoryLine(status),
     diskLine(status),
   ].join("")
 }

@@ -1,8 +1,7 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
 import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
-import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
 import { type Latency, noLatency } from "../../store/service/statistics.ts"
-import { treeBytesOf } from "../../store/tree/limits.ts"
+import { countedBytes, usedPercent } from "../../store/tree/pool.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import { type Counters as PortCounters, newCounters } from "../client-port/connections.ts"
@@ -19,7 +18,6 @@ import {
   summaryNames,
   type TrafficName,
 } from "../log/metrics.ts"
-import { budgetOf } from "../system/budget.ts"
 import { fileDescriptors } from "./environment.ts"
 import { failureTolerance } from "./failure-tolerance.ts"
 import { type Decimal, decimal } from "./json.ts"
@@ -72,19 +70,6 @@ const descriptorGauges = ({ system }: ServerStatus): GaugeValues => {
   return descriptors === undefined ? {} : { open_file_descriptor_count: descriptors.open, max_file_descriptor_count: descriptors.max }
 }
 
-/** The memory of the transactions that wait in Zab's lists, and of the longest send queue, whose packets the others share. */
-const replicationBytes = ({ state, connections }: NonNullable<ServerStatus["ensemble"]>): number => {
-  const { window, pending, settings } = state().zab
-  const queued = settings.ensemble.members.map(({ id }) => connections.with(id)?.queued() ?? 0)
-  return bytesIn(window) + bytesIn(pending) + Math.max(0, ...queued)
-}
-
-const countedBytes = ({ replica, service, clientPort, ensemble }: ServerStatus): number =>
-  treeBytesOf(replica().tree) +
-  service.memoryBytes() +
-  (clientPort()?.memoryBytes() ?? 0) +
-  (ensemble === null ? 0 : replicationBytes(ensemble))
-
 const gaugeValues = (status: ServerStatus): GaugeValues => {
   const { service, replica, stats } = status
   const { counters } = service
@@ -110,8 +95,9 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     under_repair: Number(isUnderRepair(status.ensemble?.state().repair)),
     data_dir_free_bytes: status.disk.freeBytes("data"),
     log_dir_free_bytes: status.disk.freeBytes("log"),
-    memory_counted_bytes: countedBytes(status),
-    memory_budget_bytes: budgetOf(status.system.machine).countedBytesMax,
+    memory_counted_bytes: Math.round(countedBytes(status.pool)),
+    memory_budget_bytes: status.pool.bytesMax,
+    memory_used_percent: usedPercent(status.pool),
     local_sessions: service.localSessions(),
     auth_failed_count: counters.authFailed,
     last_client_response_size: counters.lastResponseBytes,

@@ -12,6 +12,7 @@ import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
 import type { System } from "../system/system.ts"
 import type { ServerStats } from "./server-stats.ts"
+import type { Pool } from "../../store/tree/pool.ts"
 
 /** The answer of `ok-to-stop`. `not yet` can become `yes` without a change of the members or their programs; `no` and `unknown` cannot. */
 export type StopAnswer = { readonly verdict: "yes" | "not yet" | "no" | "unknown"; readonly reason: string }
@@ -42,6 +43,7 @@ export type ServerStatus = {
   /** True for a member of an ensemble. Its `ensemble` is null until its state machine has started. */
   readonly isMember?: true
   readonly stats: ServerStats
+  readonly pool: Pool
   /** Measures the load of the next seconds. `ms` is their length. */
   readonly load: () => Promise<Load & { readonly ms: number }>
   /** The sizes of the data folders, the free space, and the operations for which the server waits. */

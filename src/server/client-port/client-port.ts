@@ -18,12 +18,11 @@ import { remoteOf } from "../../platform/host-addresses.ts"
 import { type TimeSlices, timeSlicesOf } from "../../platform/time-slices.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { Serving } from "./connection.ts"
-import { clientConnections, type Counters } from "./connections.ts"
+import { clientConnections, type ConnectionsOptions, type Counters } from "./connections.ts"
 import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secure-arrivals.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
-import { budgetOf } from "../system/budget.ts"
 
 /** The server cannot listen on a client port. */
 export class ClientPortError extends Data.TaggedError("ClientPortError")<{
@@ -105,18 +104,24 @@ const listen = ({
  */
 const readBuffer = new Uint8Array(65_536)
 
-/** The first read of new data takes only this part, because a large write may have to wait, and its beginning then stays in memory. */
-const firstReadBuffer = readBuffer.subarray(0, 16_384)
+/** Its beginnings, by the power of two of their length. The service keeps its reader while the array stays the same. */
+const readBuffers = Array.from({ length: 17 }, (_, power) => readBuffer.subarray(0, 2 ** power))
 
 /** The private field in which Node.js stores the handle of a connection. */
 type WithHandle = { _handle: object | null }
 
 /**
  * Moves a connection to a new socket, and returns this socket. Must be called before any data is read from `accepted`. `receive` is called
- * with the shared buffer and the number of received bytes, and may use the buffer only during the call. If this version of Node.js stores
+ * with the shared buffer and the number of received bytes, and may use the buffer only during the call. `bytesMax` limits the
+ * next read; its argument is true if the last one has filled its buffer. If this version of Node.js stores
  * the handle elsewhere, the connection stays on its socket.
  */
-export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: number) => void, network: Network): Socket => {
+export const adopt = (
+  accepted: Socket,
+  receive: (bytes: Uint8Array, count: number) => void,
+  network: Network,
+  bytesMax = (_hasMore: boolean): number => readBuffer.length,
+): Socket => {
   const withHandle = accepted as unknown as WithHandle
   const handle = withHandle._handle
   if (handle === null || typeof handle !== "object") return receiveData(accepted, receive).resume()
@@ -126,7 +131,7 @@ export const adopt = (accepted: Socket, receive: (bytes: Uint8Array, count: numb
   accepted.destroy()
   let hasMore = false
   const onread = {
-    buffer: () => (hasMore ? readBuffer : firstReadBuffer),
+    buffer: () => readBuffers[31 - Math.clz32(bytesMax(hasMore))] ?? readBuffer,
     callback: (count: number, bytes: Uint8Array): boolean => {
       hasMore = count === bytes.length
       receive(bytes, count)
@@ -156,20 +161,11 @@ export type Security = {
   readonly identify: (certificate: X509Certificate) => readonly Identity[]
 }
 
-export type ClientPortOptions = {
+export type ClientPortOptions = Pick<ConnectionsOptions, "refused" | "pool" | "outstandingMax"> & {
   readonly settings: ClientPortSettings
   /** Null if no port accepts TLS. */
   readonly security: Security | null
   readonly serving: Serving
-  /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
-  readonly refused?: (address: string, reason: string, why: string) => void
-  /**
-   * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
-   * and waiting requests of all clients.
-   */
-  readonly behindBytesMax?: number
-  /** Returns the memory of the tree, in bytes. Clients share the rest of the budget. */
-  readonly treeBytes?: () => number
   /** The time limit for sending the last answers when a connection is closed. */
   readonly flushTimeoutMs?: number
   /** Shares the processing time between all clients. */
@@ -194,31 +190,30 @@ export const open = Effect.fnUntraced(function* ({
   settings,
   security,
   serving,
-  refused = () => undefined,
-  treeBytes = () => 0,
   ...others
 }: ClientPortOptions): Effect.fn.Return<ClientPort, ClientPortError, Services | Scope.Scope> {
   const system = yield* readSystem
   // The service reads the clock for each request, so the last reading is recent.
   const slices = others.slices ?? timeSlicesOf({ clock: system.clock, lastReading: system.clock.lastReading })
-  const budget = budgetOf(system.machine, settings.frameBytesMax)
   const connections = clientConnections({
     system,
     settings,
     serving,
-    refused,
     ...defaults,
     ...others,
     slices,
-    behindBytesMax: () => others.behindBytesMax ?? budget.bufferBytesMax(treeBytes()),
-    affordable: () => budget.connectionsMax(treeBytes()),
   })
   const { admit, keep, begin, refuse, counters } = connections
 
   const takePlain = (accepted: Socket): void => {
     const remote = admit(accepted)
     if (remote === undefined) return
-    const socket = adopt(accepted, (bytes, count) => connection.receive(bytes, count), system.network)
+    const socket = adopt(
+      accepted,
+      (bytes, count) => connection.receive(bytes, count),
+      system.network,
+      (hasMore): number => (hasMore ? connection.wantedBytes() : connections.firstReadBytes()),
+    )
     keep(socket, remote)
     const connection = begin(socket, remote, [])
   }

@@ -3,34 +3,19 @@
  * further requests wait. (Apache: NIOServerCnxn, NettyServerCnxn.)
  */
 import type { Socket } from "node:net"
+import { intAt } from "../../base/int-bytes.ts"
 import type { Identity } from "../../store/prepare/access.ts"
 import { opCode } from "../../store/request/request.ts"
 import type { ClientTransport } from "../../store/service/dependencies.ts"
+import * as Admission from "../../store/service/admission.ts"
 import { writes } from "../../store/service/ordering.ts"
+import type { Client } from "../../store/service/service.ts"
 import { isTlsHandshake } from "../../store/wire/decoding.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import type { System } from "../system/system.ts"
 import type { Reason } from "./connections.ts"
 import { framesOf, headerBytes, lengthBytes } from "./frames.ts"
-import type { RequestMemory, Sender } from "./request-memory.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
-
-/** The functions with which the service handles one client connection. */
-export type Client = {
-  /** Handles a request: the bytes from `from` up to `to`, without the length prefix. The array is overwritten after this call. */
-  readonly frame: (bytes: Uint8Array, from: number, to: number) => void
-  /** The most bytes by which the transaction exceeds this frame, which has the operation `type`. */
-  readonly growthOf?: (type: number, bytes: Uint8Array, from: number, to: number) => number
-  /** True if a large request for the leader may be read or handled now. Otherwise the service pauses the transport. */
-  readonly admits?: (bytes: number, isComplete: boolean) => boolean
-  /**
-   * Called when a request must wait, and when the client reads answers while the server has stopped reading its requests. Both show that
-   * the client is alive, so the service renews the client's session.
-   */
-  readonly heard: () => void
-  /** Called when the connection has ended, unless the service has closed it. */
-  readonly ended: () => void
-}
 
 type WordAnswer = string | Iterable<string>
 
@@ -48,6 +33,8 @@ export type Serving = {
   readonly fourLetterWord: (word: string, transport: ClientTransport, rest: Uint8Array) => WordAnswer | Promise<WordAnswer> | undefined
 }
 
+type Closing = { readonly reason: string; readonly session: bigint }
+
 export type ConnectionOptions = {
   readonly system: System
   readonly socket: Socket
@@ -59,7 +46,7 @@ export type ConnectionOptions = {
   readonly outgoing: Outgoing
   /** Shares the processing time between all clients. */
   readonly slices: TimeSlices
-  readonly incoming: RequestMemory
+  readonly admission: Admission.Admission
   /**
    * Called when the time limit for creating a session no longer applies: when the service sends its first answer, which confirms or refuses
    * the session, or when a long answer to a four-letter word begins.
@@ -68,14 +55,16 @@ export type ConnectionOptions = {
   /**
    * Called when the connection begins to close. The server then processes no more requests. Some answers may still be unsent. `reason` is
    * set if the port closes the connection for one of the reasons in `Reason`, and undefined otherwise. `why` has details for the log.
-   * `ofService` is the service's reason.
+   * `ofService` is the service's reason, and the session.
    */
-  readonly closed: (reason?: Reason, why?: string, ofService?: string) => void
+  readonly closed: (reason?: Reason, why?: string, ofService?: Closing) => void
 }
 
 export type Connection = {
   /** Handles the first `count` of these bytes. The array may be overwritten after this call. */
   readonly receive: (bytes: Uint8Array, count: number) => void
+  /** The most bytes that the next read from the socket should take. */
+  readonly wantedBytes: () => number
   readonly close: (reason?: Reason) => void
 }
 
@@ -91,16 +80,21 @@ const wordOf = (length: number): string | undefined => {
   return /^[a-z]{4}$/.test(word) ? word : undefined
 }
 
+const lengthText = (length: number, bytesMax: number): string => {
+  const word = wordOf(length)
+  if (word !== undefined) return `the four-letter word ${word} is unknown`
+  if (length < 0) return "the data is no request of ZooKeeper's protocol"
+  return `a request has ${length} bytes, but jute.maxbuffer is ${bytesMax}; send less, or raise it on all servers and clients`
+}
+
 /**
  * True if the data is a single ping or small write. Handling it takes about as long as storing it. By its used time, a client that writes
  * steadily would wait behind thousands of others with one long answer each.
  */
-const isCheap = (client: Client | undefined, bytes: Uint8Array, count: number, bytesMax: number): boolean => {
-  if (count < headerBytes || count > bytesMax) return false
-  const view = new DataView(bytes.buffer, bytes.byteOffset)
-  const type = view.getInt32(headerBytes - lengthBytes)
-  if (view.getInt32(0) !== count - lengthBytes) return false
-  return type === opCode.ping || (writes.has(type) && count + (client?.growthOf?.(type, bytes, lengthBytes, count) ?? 0) <= bytesMax)
+const isCheap = (client: Client, bytes: Uint8Array, count: number, bytesMax: number): boolean => {
+  if (count < headerBytes || count > bytesMax || intAt(bytes, 0) !== count - lengthBytes) return false
+  const type = intAt(bytes, headerBytes - lengthBytes)
+  return type === opCode.ping || (writes.has(type) && client.costOf(bytes, lengthBytes, count).bytes <= bytesMax)
 }
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
@@ -114,7 +108,7 @@ export const connectionOver = ({
   frameBytesMax,
   outgoing,
   slices,
-  incoming,
+  admission,
   answered,
   closed,
 }: ConnectionOptions): Connection => {
@@ -135,13 +129,36 @@ export const connectionOver = ({
   let answer: Iterator<string> | undefined
 
   /** True while requests must wait. */
-  const isBlocked = (): boolean => isClosed || isPaused || output.isBehind()
+  const isBlocked = (): boolean => isClosed || isPaused || ticket.line !== undefined || output.isBehind()
 
-  /** Closes the connection after the last answers. Does not notify the service. */
-  const finish = (reason?: Reason, why?: string, ofService?: string): void => {
-    if (isClosed) return
+  const stop = (): void => {
     isClosed = true
     slices.cancel(job)
+    frames.drop()
+    Admission.leave(ticket)
+  }
+
+  const ticket = Admission.ticketOf(admission, {
+    changed: () => {
+      if (ticket.uploadBytes > 0) setReading(ticket.line === undefined)
+      slices.later(job)
+    },
+    close: (why) => {
+      const wasOpen = !isClosed
+      stop()
+      socket.destroy()
+      output.forget()
+      if (!wasOpen) return
+      closed("too_slow", why)
+      // Called later, because the service may be in the middle of sending an answer.
+      process.nextTick(() => client?.ended())
+    },
+  })
+
+  /** Closes the connection after the last answers. Does not notify the service. */
+  const finish = (reason?: Reason, why?: string, ofService?: Closing): void => {
+    if (isClosed) return
+    stop()
     output.finish()
     socket.end()
     // Data that still arrives is discarded until the client closes its side.
@@ -156,26 +173,30 @@ export const connectionOver = ({
     client?.ended()
   }
 
+  /** Passes a request to the service. Returns false if it must wait for the admission. */
+  const handle = (bytes: Uint8Array, from: number, to: number): boolean => {
+    wasHeard = true
+    client ??= serving.accept(transport)
+    if (client === undefined) {
+      close("not_serving")
+      return true
+    }
+    const cost = client.costOf(bytes, from, to)
+    if (!Admission.mayHandle(ticket, cost)) return false
+    client.frame(bytes, from, to, cost)
+    return true
+  }
+
   const frames = framesOf({
     bytesMax: frameBytesMax,
     isHeld: () => isBlocked() || slices.isOver(),
-    lacksRoom: (type, bytes, from, to, isComplete) => {
-      const size = to - from + (isComplete ? (client?.growthOf?.(type, bytes, from, to) ?? 0) : 0)
-      return size > smallWriteBytes && (writes.has(type) || type === opCode.sync) && client?.admits?.(size, isComplete) === false
-    },
-    frame: (bytes, from, to) => {
-      wasHeard = true
-      leaveRoom()
-      client ??= serving.accept(transport)
-      if (client === undefined) close("not_serving")
-      else client.frame(bytes, from, to)
-    },
+    frame: handle,
     refused: (length, rest) => {
       const word = wasHeard ? undefined : wordOf(length)
       const reply = word === undefined ? undefined : serving.fourLetterWord(word, transport, rest)
       if (reply === undefined && !wasHeard && isTlsHandshake(length))
         return close("tls_handshake", "the client uses TLS, but this port does not; TLS needs secureClientPort or client.portUnification")
-      if (reply === undefined) return close("frame_length")
+      if (reply === undefined) return close("frame_length", lengthText(length, frameBytesMax))
       if (typeof reply !== "string") return answerLater(reply)
       output.send(Buffer.from(reply))
       close()
@@ -213,42 +234,29 @@ export const connectionOver = ({
     return false
   }
 
-  /** The part of `incoming` that this client uses, in bytes. */
-  let usedBytes = 0
-  /** Defined while a large request arrives, or waits for room in `incoming`. */
-  let sender: Sender | undefined
-  const leaveRoom = (): void => {
-    if (sender === undefined) return
-    incoming.leave(sender)
-    sender = undefined
-    if (isSocketPaused) wake()
-  }
-  const closeAsSlow = (): void => {
-    close("too_slow")
-    frames.drop()
-    updateMemory()
-  }
-  /** Updates `incoming`. Stops reading a request that lacks room there, and closes the connection if this client uses too much. */
-  const updateMemory = (): void => {
-    const before = usedBytes
-    usedBytes = isClosed ? 0 : frames.length()
-    if (usedBytes !== before && incoming.update(before, usedBytes, sender)) return closeAsSlow()
-    const missing = isBlocked() ? 0 : frames.missing()
-    // A request keeps its room until its last byte, or a client could stall shortly before that.
-    if (missing <= (sender === undefined ? smallWriteBytes : 0) || missing > frameBytesMax) return leaveRoom()
-    sender ??= {
-      bytes: frames.length,
-      admitted: wake,
-      isDelayed: () => job.isWaiting,
-      stalled: () => (isBlocked() ? updateMemory() : closeAsSlow()),
-    }
-    if (!incoming.admits(sender, missing)) pauseSocket()
-    else if (isSocketPaused) wake()
+  const setReading = (isReading: boolean): void => {
+    if (isReading !== isSocketPaused) return
+    isSocketPaused = !isReading
+    if (isReading) socket.resume()
+    else socket.pause()
   }
 
-  const pauseSocket = (): void => {
-    if (!isSocketPaused) socket.pause()
-    isSocketPaused = true
+  /**
+   * Tells the admission about the stored bytes, and leaves further data in the socket unless it has room. Some requests are read ahead,
+   * because pausing and resuming a socket are system calls.
+   */
+  const limitReading = (): void => {
+    if (isClosed) return frames.drop()
+    const length = frames.length()
+    const missing = frames.missing()
+    Admission.stored(ticket, frames.memoryBytes())
+    if (missing > 0 && length + missing > smallWriteBytes) {
+      setReading(Admission.mayReceive(ticket, length + missing))
+      if (Admission.arrived(ticket, length)) client?.heard()
+      return
+    }
+    Admission.received(ticket)
+    setReading(length < lengthBytes || missing > 0 || length < Admission.readAheadBytes(admission))
   }
 
   /** Continues a long answer, or handles waiting requests. Returns true if the time slice is over, and work is left. */
@@ -256,14 +264,9 @@ export const connectionOver = ({
     if (answer === undefined) frames.release()
     // The first waiting bytes may have been a four-letter word with a long answer.
     if (answer !== undefined) return sendPieces(answer)
-    if (isClosed) frames.drop()
     if (isBlocked()) return false
-    if (slices.isOver() && frames.length() > 0) return true
+    if (slices.isOver() && frames.length() > 0 && frames.missing() === 0) return true
     if (isEnded) close()
-    else if (isSocketPaused) {
-      isSocketPaused = false
-      socket.resume()
-    }
     return false
   }
 
@@ -272,7 +275,8 @@ export const connectionOver = ({
       turn.begin()
       const isLeft = continueWork()
       turn.end()
-      updateMemory()
+      if (isBlocked()) Admission.decline(ticket)
+      limitReading()
       return isLeft && !isClosed
     },
     () => frames.length() / sizes.waitingRequestBytesMax,
@@ -283,39 +287,21 @@ export const connectionOver = ({
    * operation.
    */
   const wake = (): void => {
-    if (!isBlocked() && (frames.length() > 0 || isSocketPaused || isEnded || answer !== undefined)) slices.later(job)
-  }
-
-  /**
-   * Leaves further data in the socket if enough waits here, or if a large request begins: thousands of clients can have one. Otherwise the
-   * socket is not paused, because pausing and resuming it are system calls.
-   */
-  const limitReading = (): void => {
-    if (frames.length() >= sizes.waitingRequestBytesMax || frames.missing() > smallWriteBytes) pauseSocket()
+    if (!isBlocked() && ((frames.length() > 0 && frames.missing() === 0) || isEnded || answer !== undefined)) slices.later(job)
   }
 
   /** Stores requests that must wait. */
   const keep = (bytes: Uint8Array, count: number): void => {
     if (frames.keep(bytes, count)) client?.heard()
     limitReading()
-    updateMemory()
     wake()
   }
 
-  const output = writeBuffer(socket, outgoing, {
+  const output = writeBuffer(socket, outgoing, ticket, {
     caughtUp: wake,
     // While the socket is paused, the client's pings are not read. But a client that reads its answers is alive, too.
-    progressed: () => {
+    hasRead: () => {
       if (isSocketPaused) client?.heard()
-    },
-    tooSlow: () => {
-      if (isClosed) return
-      isClosed = true
-      slices.cancel(job)
-      socket.destroy()
-      closed("too_slow")
-      // Called later, because the service may be in the middle of sending an answer.
-      process.nextTick(() => client?.ended())
     },
   })
 
@@ -331,7 +317,9 @@ export const connectionOver = ({
       }
       output.send(bytes)
     },
-    close: (reason, why) => finish(undefined, why, reason),
+    close: (reason, why, session = 0n) => finish(undefined, why, { reason, session }),
+    ticket,
+    isDelayed: () => ticket.line !== undefined || job.isWaiting,
     pause: () => {
       isPaused = true
     },
@@ -354,7 +342,6 @@ export const connectionOver = ({
   socket.once("close", () => {
     close()
     output.forget()
-    updateMemory()
   })
 
   return {
@@ -362,20 +349,22 @@ export const connectionOver = ({
       if (isClosed || answer !== undefined) return
       if (job.isWaiting || isBlocked()) return keep(bytes, count)
       if (!slices.begin()) {
-        if (wasHeard && frames.length() === 0 && isCheap(client, bytes, count, Math.min(smallWriteBytes, frameBytesMax)))
-          client?.frame(bytes, lengthBytes, count)
-        else keep(bytes, count)
+        const isQuick =
+          wasHeard &&
+          client !== undefined &&
+          frames.length() === 0 &&
+          isCheap(client, bytes, count, Math.min(smallWriteBytes, frameBytesMax))
+        if (!isQuick || !handle(bytes, lengthBytes, count)) keep(bytes, count)
         return
       }
       turn.begin()
       frames.arrived(bytes, count)
       turn.end()
       slices.end()
-      if (isClosed) frames.drop()
-      else if (isPaused) limitReading()
-      else if (slices.isOver()) wake()
-      updateMemory()
+      limitReading()
+      wake()
     },
+    wantedBytes: () => frames.missing() + Admission.readAheadBytes(admission),
     close,
   }
 }

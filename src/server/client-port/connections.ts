@@ -4,18 +4,18 @@ import type { Identity } from "../../store/prepare/access.ts"
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import { type Remote, remoteOf } from "../../platform/host-addresses.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
-import { connectionBytes } from "../system/budget.ts"
+import { admissionOf, measureRoom, review, reviewMs, usedBytes } from "../../store/service/admission.ts"
+import { clientRefusal, type Pool, roomBytes } from "../../store/tree/pool.ts"
 import type { System } from "../system/system.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"
-import { admissionOf, deadlinesOf } from "./limits.ts"
-import { requestMemoryOf } from "./request-memory.ts"
+import { connectionCountsOf, deadlinesOf } from "./limits.ts"
 import { sharedOutgoing } from "./write-buffer.ts"
 
 /** The reasons for which the port closes a connection. The service has reasons and counters of its own. */
 export type Reason =
   /** The limit for connections from this address (`maxClientCnxns`) is reached. */
   | "too_many_from_address"
-  /** The limit for all connections (`maxCnxns`, or that of the memory budget) is reached. */
+  /** The limit for all connections (`maxCnxns`) is reached, or the memory pool is full. */
   | "too_many"
   /** The client has sent a request while the server does not serve clients. */
   | "not_serving"
@@ -24,8 +24,8 @@ export type Reason =
   /** The client has not created a session within the time limit. */
   | "no_session_in_time"
   /**
-   * The memory for all clients was exhausted, and this client used too much of it for unread answers or unprocessed requests. Or the client
-   * stopped reading a long answer to a four-letter word.
+   * The client has stopped sending or reading while others need its memory, or does not keep up with its events. Or it has stopped
+   * reading a long answer to a four-letter word.
    */
   | "too_slow"
   | "tls_handshake"
@@ -39,15 +39,12 @@ export type Counters = {
   accepted: number
   /** The connections whose TLS handshake is incomplete. */
   handshakes: number
-  /** The memory of the connections, their unread answers and their incomplete requests, in bytes. */
-  readonly memoryBytes: () => number
   /** The connections that the port has closed, by reason. */
   readonly closed: Record<Reason, number>
 }
 
 /** Counters that start at zero. */
-export const newCounters = (memoryBytes = () => 0): Counters => ({
-  memoryBytes,
+export const newCounters = (): Counters => ({
   accepted: 0,
   handshakes: 0,
   closed: {
@@ -63,19 +60,15 @@ export const newCounters = (memoryBytes = () => 0): Counters => ({
   },
 })
 
-type ConnectionsOptions = {
+export type ConnectionsOptions = {
   readonly system: System
   readonly settings: ClientPortSettings
   readonly serving: Serving
-  /** Called each time the port closes a connection for one of the reasons in `Reason`. `why` contains details, and may be empty. */
-  readonly refused: (address: string, reason: string, why: string) => void
-  /**
-   * Limit for the unsent answers to all clients that read too slowly, in bytes. A separate limit of the same size applies to the incomplete
-   * and waiting requests of all clients.
-   */
-  readonly behindBytesMax: () => number
-  /** The number of connections for which the server has memory. */
-  readonly affordable: () => number
+  /** Called each time the port or the service closes a connection. `why` contains details, and may be empty. `session` is 0 if it is unknown. */
+  readonly refused: (address: string, reason: string, why: string, session: bigint) => void
+  readonly pool: Pool
+  /** The limit for the number of unanswered requests (globalOutstandingLimit). */
+  readonly outstandingMax: number
   /** The time limit for sending the last answers when a connection is closed. */
   readonly flushTimeoutMs: number
   /** Shares the processing time between all clients. */
@@ -84,6 +77,8 @@ type ConnectionsOptions = {
 
 type Connections = {
   readonly counters: Counters
+  /** The most bytes that the first read of new data should take. All connections can get data at once, which may have to wait. */
+  readonly firstReadBytes: () => number
   /** Counts a new connection, and returns the client's address. If a limit is reached, closes the connection and returns undefined. */
   readonly admit: (socket: Socket) => Remote | undefined
   /** Tracks an admitted connection until its socket is closed. */
@@ -99,26 +94,51 @@ type Connections = {
 /** The time limit for a client to close its side after the server has closed the connection, in ms. */
 const lingerTimeoutMs = 1000
 
+/** The measured memory of an idle connection with its socket, the part of it on the JavaScript heap, and the further memory for TLS. */
+const connectionBytes = 9 * 1024
+const connectionHeapBytes = 8 * 1024
+const tlsBytes = 42 * 1024
+
+/** This many connections without a session are accepted beyond the pool, so that probes get their answers. */
+const probesMax = 64
+
 /** Creates a tracker without connections. */
 export const clientConnections = ({
   system,
   settings,
   serving,
   refused,
-  behindBytesMax,
-  affordable,
+  pool,
+  outstandingMax,
   flushTimeoutMs,
   slices,
 }: ConnectionsOptions): Connections => {
   const { clock, sizes } = system
-  const counters = newCounters((): number => served.size * connectionBytes + outgoing.behindBytes + incoming.bytes())
-  const admission = admissionOf(settings, affordable)
-  const outgoing = sharedOutgoing(behindBytesMax, sizes)
-  const incoming = requestMemoryOf(behindBytesMax, system)
-  /** The open sockets. Each has a function that removes its connection from the counts in `admission`. */
+  const counters = newCounters()
+  const counts = connectionCountsOf(settings)
+  const outgoing = sharedOutgoing(sizes)
+  let reviewing: NodeJS.Timeout | undefined
+  const admission = admissionOf({
+    sizes: sizes.store.service,
+    outstandingMax,
+    outstandingBytesMax: sizes.outstandingBytesMax,
+    readAheadBytesMax: sizes.waitingRequestBytesMax,
+    smallOutputBytesMax: 4 * sizes.largeAnswerBytes,
+    roomBytes: () => Math.min(roomBytes(pool), sizes.roomBytesMax),
+    nowMs: clock.lastReading,
+    planReview: () => {
+      reviewing = clock.setTimeout(() => review(admission), reviewMs)
+    },
+  })
+  /** The open sockets. Each has a function that removes its connection from `counts`. */
   const sockets = new Map<Socket, () => void>()
   const served = new Set<Connection>()
+  /** The number of connections with TLS. */
+  let secured = 0
   let emptied = (): void => undefined
+  pool.lasting.connections = () => sockets.size * connectionBytes + (secured + counters.handshakes) * tlsBytes
+  pool.onHeap.connections = () => sockets.size * connectionHeapBytes
+  pool.transit.clients = () => usedBytes(admission)
 
   const destroy = (socket: Socket): void => void socket.destroy()
   const flushing = deadlinesOf(flushTimeoutMs, destroy, clock)
@@ -127,27 +147,30 @@ export const clientConnections = ({
 
   const count = (address: string, reason: Reason, why: string): void => {
     counters.closed[reason] += 1
-    refused(address, reason, why)
+    refused(address, reason, why, 0n)
   }
 
   return {
     counters,
+    firstReadBytes: () => (sockets.size * sizes.waitingRequestBytesMax < admission.roomBytes ? 4 : 1) * sizes.store.service.smallWriteBytes,
     admit: (socket) => {
       // Node.js accepts only one connection in each turn, and thousands can wait behind this one.
       slices.shortenTurn()
       counters.accepted += 1
+      measureRoom(admission)
       const remote = remoteOf(socket)
       const { address } = remote
+      const lack = sessionless.size() + counters.handshakes < probesMax ? undefined : clientRefusal(pool, "probe")
       // A connection without a remote address has already ended.
-      const reason = address === "" ? undefined : admission.enter(address)
+      const reason = address === "" ? undefined : lack === undefined ? counts.enter(address) : "too_many"
       if (address !== "" && reason === undefined) return remote
       socket.destroy()
-      if (reason !== undefined) count(address, reason, "")
+      if (reason !== undefined) count(address, reason, lack ?? "")
     },
     keep: (socket, { address }) => {
       let isCounted = true
       const leave = (): void => {
-        if (isCounted) admission.leave(address)
+        if (isCounted) counts.leave(address)
         isCounted = false
       }
       sockets.set(socket, leave)
@@ -168,7 +191,7 @@ export const clientConnections = ({
         frameBytesMax: settings.frameBytesMax,
         outgoing,
         slices,
-        incoming,
+        admission,
         answered: () => sessionless.remove(connection),
         closed: (reason, why = "", ofService) => {
           served.delete(connection)
@@ -178,10 +201,11 @@ export const clientConnections = ({
           // the end.
           sockets.get(kept)?.()
           if (reason !== undefined) count(address, reason, why)
-          else if (why !== "") refused(address, ofService === "repeated_too_often" ? ofService : "authentication", why)
+          else if (ofService !== undefined) refused(address, ofService.reason, why, ofService.session)
         },
       })
       served.add(connection)
+      secured += Number(kept !== socket)
       sessionless.add(connection)
       socket.once("finish", () => {
         flushing.remove(socket)
@@ -190,6 +214,7 @@ export const clientConnections = ({
       socket.once("close", () => {
         flushing.remove(socket)
         lingering.remove(socket)
+        secured -= Number(kept !== socket)
       })
       return connection
     },
@@ -202,6 +227,7 @@ export const clientConnections = ({
     close: (closed) => {
       const done = (): void => {
         for (const deadlines of [flushing, lingering, sessionless]) deadlines.stop()
+        clock.clearTimeout(reviewing)
         closed()
       }
       if (sockets.size === 0) return done()

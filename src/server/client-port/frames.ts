@@ -9,11 +9,9 @@ export type FramesOptions = {
   /** Called before each frame. Returns true if the frame must wait. */
   readonly isHeld: () => boolean
   /**
-   * Called with the operation and the place of a request, also before its bytes up to `to` are complete. Returns true if it must wait.
+   * Handles a request: the bytes from `from` up to `to`. Returns false if it must wait instead. The array may be overwritten after this call.
    */
-  readonly lacksRoom?: (type: number, bytes: Uint8Array, from: number, to: number, isComplete: boolean) => boolean
-  /** Handles a request: the bytes from `from` up to `to`. The array may be overwritten after this call. */
-  readonly frame: (bytes: Uint8Array, from: number, to: number) => void
+  readonly frame: (bytes: Uint8Array, from: number, to: number) => boolean
   /** Called if a length is invalid. The data after it, `rest`, cannot be split into frames. */
   readonly refused: (length: number, rest: Uint8Array) => void
 }
@@ -27,7 +25,9 @@ export type Frames = {
   readonly release: () => void
   /** The number of stored bytes. */
   readonly length: () => number
-  /** The number of bytes that the first stored frame lacks, if its length is known. */
+  /** The memory in which they are stored. */
+  readonly memoryBytes: () => number
+  /** The number of bytes that the first stored frame lacks, if its length is known and valid. */
   readonly missing: () => number
   /** Discards the stored bytes. */
   readonly drop: () => void
@@ -42,7 +42,7 @@ const noBytes = new Uint8Array(0)
 const allocated = (bytes: number): Uint8Array => new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer)
 
 /** Creates a splitter without stored data. */
-export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: FramesOptions): Frames => {
+export const framesOf = ({ bytesMax, isHeld, frame, refused }: FramesOptions): Frames => {
   // The stored bytes are in `space`, from `start` up to `end`.
   let space: Uint8Array = noBytes
   let start = 0
@@ -63,13 +63,7 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
         return to
       }
       const next = at + lengthBytes + length
-      if (
-        to - at >= headerBytes &&
-        lacksRoom?.(intAt(bytes, at + headerBytes - lengthBytes), bytes, at + lengthBytes, next, next <= to) === true
-      )
-        return at
-      if (next > to) return at
-      frame(bytes, at + lengthBytes, next)
+      if (next > to || !frame(bytes, at + lengthBytes, next)) return at
       at = next
     }
     return at
@@ -82,6 +76,19 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
     unfinished = 0
   }
 
+  const missing = (): number => {
+    const length = end - start < lengthBytes ? -1 : intAt(space, start)
+    return length < 0 || length > bytesMax ? 0 : Math.max(start + lengthBytes + length - end, 0)
+  }
+
+  const moveTo = (other: Uint8Array): void => {
+    other.set(space.subarray(start, end))
+    space = other
+    unfinished = Math.max(unfinished - start, 0)
+    end -= start
+    start = 0
+  }
+
   const release = (): void => {
     const bytes = space
     const at = handleFrames(bytes, start, end)
@@ -89,18 +96,17 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
     if (space !== bytes) return
     start = at
     if (start === end) drop()
+    // The beginning of a request must not keep the memory of a large one before it.
+    else if (4 * (end - start) < space.length) moveTo(allocated(end - start))
   }
 
   const keep = (bytes: Uint8Array, count: number): void => {
     const waiting = end - start
     if (end + count > space.length) {
       // The size doubles, so that a long frame that arrives in many small parts is not copied for each part.
-      const grown = allocated(waiting === 0 ? count : 2 * (waiting + count))
-      grown.set(space.subarray(start, end))
-      space = grown
-      unfinished = Math.max(unfinished - start, 0)
-      start = 0
-      end = waiting
+      const lacking = missing()
+      const bytesMost = waiting === 0 || lacking > 0 ? waiting + Math.max(lacking, count) : Number.POSITIVE_INFINITY
+      moveTo(allocated(Math.min(2 * (waiting + count), bytesMost)))
     }
     space.set(bytes.subarray(0, count), end)
     end += count
@@ -139,7 +145,8 @@ export const framesOf = ({ bytesMax, isHeld, lacksRoom, frame, refused }: Frames
     },
     release,
     length: () => end - start,
-    missing: () => (end - start < lengthBytes ? 0 : Math.max(start + lengthBytes + intAt(space, start) - end, 0)),
+    memoryBytes: () => space.length,
+    missing,
     drop,
   }
 }

@@ -4,24 +4,24 @@ import type { ClientPortSettings } from "../config/service-settings.ts"
 import type { Reason } from "./connections.ts"
 
 /** Limits the number of client connections, in total and from one address. (Apache: maxCnxns, maxClientCnxns.) */
-type Admission = {
+type ConnectionCounts = {
   /** Counts a new connection from this address. If a limit is reached, returns the reason instead. */
   readonly enter: (address: string) => Reason | undefined
   /** Must be called when a counted connection ends. */
   readonly leave: (address: string) => void
 }
 
-/** Creates an `Admission` that has counted no connections yet. */
-export const admissionOf = (
-  { connectionsMax, connectionsPerAddressMax }: Pick<ClientPortSettings, "connectionsMax" | "connectionsPerAddressMax">,
-  affordable: () => number,
-): Admission => {
+/** Creates `ConnectionCounts` that have counted no connections yet. */
+export const connectionCountsOf = ({
+  connectionsMax,
+  connectionsPerAddressMax,
+}: Pick<ClientPortSettings, "connectionsMax" | "connectionsPerAddressMax">): ConnectionCounts => {
   const byAddress = new Map<string, number>()
   let all = 0
   return {
     enter: (address) => {
       const count = byAddress.get(address) ?? 0
-      if ((connectionsMax > 0 && all >= connectionsMax) || all >= affordable()) return "too_many"
+      if (connectionsMax > 0 && all >= connectionsMax) return "too_many"
       if (connectionsPerAddressMax > 0 && count >= connectionsPerAddressMax) return "too_many_from_address"
       byAddress.set(address, count + 1)
       all += 1
@@ -42,6 +42,7 @@ type Deadlines<A> = {
   readonly add: (one: A) => void
   /** Cancels the deadline of an item. */
   readonly remove: (one: A) => void
+  readonly size: () => number
   /** Cancels all deadlines. */
   readonly stop: () => void
 }
@@ -71,6 +72,7 @@ export const deadlinesOf = <A>(timeoutMs: number, passed: (one: A) => void, cloc
       timer ??= clock.setTimeout(check, timeoutMs)
     },
     remove: (one) => void waiting.delete(one),
+    size: () => waiting.size,
     stop: () => {
       if (timer !== null) clock.clearTimeout(timer)
       waiting.clear()

@@ -1,9 +1,9 @@
 /**
  * The write buffer of one client. Merges the answers of one turn of the event loop into one write. A client is behind while the operating
- * system does not accept more data for it. Its requests then wait until it has read its answers. If the unsent answers to all such clients
- * use too much memory, the server disconnects the clients whose unsent answers have at least the average size.
+ * system does not accept more data for it. Its requests then wait until it has read its answers.
  */
 import type { Socket } from "node:net"
+import { progressed, type Ticket, unsent } from "../../store/service/admission.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 
 /** A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones. */
@@ -66,36 +66,34 @@ export const newTurn = (): Turn => {
   }
 }
 
+/** A long answer without its header. The watchers of a node read the same data at the same time, so they share one copy. */
+type Body = { readonly bytes: Buffer; users: number }
+
+/** The length, xid, zxid and error code of an answer. */
+const replyHeaderBytes = 20
+
 /** The data that the write buffers of all clients share. */
 export type Outgoing = {
   readonly sizes: ServerSizes
   readonly turn: Turn
   readonly small: BufferPool
   readonly large: BufferPool
-  /** Limit for the unsent bytes of all clients that are behind. */
-  readonly behindBytesMax: () => number
-  /** The number of clients that are behind. */
-  behind: number
-  /** The unsent bytes of all clients that are behind. */
-  behindBytes: number
+  /** The latest unsent body of each length. */
+  readonly bodies: Map<number, Body>
 }
 
 /** Creates the shared data, without unsent bytes. */
-export const sharedOutgoing = (behindBytesMax: () => number, sizes: ServerSizes): Outgoing => ({
+export const sharedOutgoing = (sizes: ServerSizes): Outgoing => ({
   sizes,
   turn: newTurn(),
   small: bufferPool(sizes.smallAnswerBytes, 2048),
   large: bufferPool(sizes.largeAnswerBytes, 64),
-  behindBytesMax,
-  behind: 0,
-  behindBytes: 0,
+  bodies: new Map(),
 })
 
 type WriteBuffer = {
-  /** Sends bytes at the end of the turn. The array may be overwritten after this call. */
+  /** Sends bytes at the end of the turn. The array may be overwritten after this call, unless it exceeds `keptFrameBytes`. */
   readonly send: (bytes: Uint8Array) => void
-  /** Writes the bytes of this turn now. */
-  readonly flush: () => void
   /** Passes all unsent bytes to the socket. The caller can then close the socket. */
   readonly finish: () => void
   /** True while the client is behind: the operating system has not accepted all earlier answers to it. */
@@ -107,71 +105,86 @@ type WriteBuffer = {
 type WriteBufferOptions = {
   /** Called when a client that was behind has caught up. */
   readonly caughtUp: () => void
-  /** Called when a client has read some data, but is still behind. */
-  readonly progressed: () => void
-  /** Called when the client must be disconnected, because its unsent answers use too much memory. */
-  readonly tooSlow: () => void
+  /** Called when a client that was behind has read some data. */
+  readonly hasRead: () => void
 }
 
 /** Creates the write buffer of an open socket. */
-export const writeBuffer = (socket: Socket, outgoing: Outgoing, { caughtUp, progressed, tooSlow }: WriteBufferOptions): WriteBuffer => {
-  const { turn, small, large } = outgoing
-  const { smallAnswerBytes: smallBytes, largeAnswerBytes: largeBytes, answerPieceBytes: pieceBytes } = outgoing.sizes
-  /** The buffer with the answers of this turn, and the number of its used bytes. */
+export const writeBuffer = (socket: Socket, outgoing: Outgoing, ticket: Ticket, { caughtUp, hasRead }: WriteBufferOptions): WriteBuffer => {
+  const { turn, small, large, bodies, sizes } = outgoing
+  const { smallAnswerBytes: smallBytes, largeAnswerBytes: largeBytes, answerPieceBytes: pieceBytes } = sizes
+  /** The buffer with the answers of this turn, or with the latest ones while the client is behind, and the number of its used bytes. */
   let block: Buffer | null = null
   let end = 0
-  /** The unsent bytes of this client in `outgoing.behindBytes`; 0 if the client is not behind. */
-  let unsentBytes = 0
-  /** Data that was not passed to the socket yet, because the client is behind. */
-  let waiting: Buffer[] = []
+  let isBehind = false
+  /** The data that had to wait, and its size. Each item counts until the socket has sent all of it. */
+  const waiting: Body[] = []
   let waitingBytes = 0
+  /** The socket has got this many items, and this many bytes of the next one. */
+  let passed = 0
+  let passedBytes = 0
 
   const giveBack = (one: Buffer): void => (one.length === smallBytes ? small : large).give(one)
 
-  const setUnsentBytes = (bytes: number): void => {
-    outgoing.behind += Number(bytes > 0) - Number(unsentBytes > 0)
-    outgoing.behindBytes += bytes - unsentBytes
-    unsentBytes = bytes
+  const report = (): void => unsent(ticket, waitingBytes + (isBehind ? socket.writableLength + end : 0))
+
+  const add = (body: Body): void => {
+    if (body.users > 0) ticket.admission.sharedBytes += body.bytes.length
+    body.users += 1
+    waiting.push(body)
+    waitingBytes += body.bytes.length
   }
 
-  const forget = (): void => {
-    waiting = []
-    waitingBytes = 0
-    setUnsentBytes(0)
+  const remove = (body: Body): void => {
+    const { length } = body.bytes
+    waitingBytes -= length
+    body.users -= 1
+    if (body.users > 0) ticket.admission.sharedBytes -= length
+    else if (bodies.get(length) === body) bodies.delete(length)
   }
 
-  /** Writes waiting data in pieces, until the socket accepts no more. Returns false in that case, and true if all data was written. */
-  const writePieces = (): boolean => {
+  const sent = (): void => {
+    const body = waiting.shift()
+    if (body === undefined) return
+    passed -= 1
+    remove(body)
+    report()
+  }
+
+  /** Passes waiting data to the socket, up to this many bytes. Returns false if the socket wants no more. */
+  const pass = (bytesMax: number): boolean => {
     let isReady = true
-    while (isReady && waiting.length > 0) {
-      socket.cork()
-      for (let left = pieceBytes; left > 0 && waiting.length > 0;) {
-        const first = waiting[0] as Buffer
-        const part = first.subarray(0, left)
-        if (part.length === first.length) waiting.shift()
-        else waiting[0] = first.subarray(left)
-        left -= part.length
-        waitingBytes -= part.length
-        isReady = socket.write(part)
-      }
-      socket.uncork()
-      isReady ||= socket.writableLength === 0
+    socket.cork()
+    for (let left = bytesMax; left > 0 && passed < waiting.length;) {
+      const { bytes } = waiting[passed] as Body
+      const part = bytes.subarray(passedBytes, passedBytes + left)
+      const isLast = passedBytes + part.length === bytes.length
+      left -= part.length
+      passed += Number(isLast)
+      passedBytes = isLast ? 0 : passedBytes + part.length
+      isReady = socket.write(part, isLast ? sent : undefined)
     }
-    return isReady
+    socket.uncork()
+    return isReady || socket.writableLength === 0
   }
 
-  const write = (bytes: Buffer): void => {
+  /** Writes waiting data in pieces, until the socket accepts no more. */
+  const writePieces = (): void => {
+    while (!isBehind && passed < waiting.length) isBehind = !pass(pieceBytes)
+    report()
+  }
+
+  const writeLong = (answer: Uint8Array): void => {
     if (socket.destroyed) return
-    if (unsentBytes === 0 && bytes.length <= pieceBytes) {
-      if (socket.write(bytes) || socket.writableLength === 0) return
-    } else {
-      waiting.push(bytes)
-      waitingBytes += bytes.length
-      if (unsentBytes === 0 && writePieces()) return
+    const rest = Buffer.from(answer.buffer, answer.byteOffset + replyHeaderBytes, answer.length - replyHeaderBytes)
+    let body = bodies.get(rest.length)
+    if (body?.bytes.equals(rest) !== true) {
+      body = { bytes: answer.length > sizes.store.service.keptFrameBytes ? rest : Buffer.from(rest), users: 0 }
+      bodies.set(rest.length, body)
     }
-    setUnsentBytes(waitingBytes + socket.writableLength)
-    // Only a client with at least the average number of unsent bytes is disconnected.
-    if (outgoing.behindBytes > outgoing.behindBytesMax() && unsentBytes * outgoing.behind >= outgoing.behindBytes) tooSlow()
+    add({ bytes: Buffer.from(answer.subarray(0, replyHeaderBytes)), users: 0 })
+    add(body)
+    writePieces()
   }
 
   const flush = (): void => {
@@ -180,15 +193,21 @@ export const writeBuffer = (socket: Socket, outgoing: Outgoing, { caughtUp, prog
     const written = bytes.subarray(0, end)
     block = null
     end = 0
-    if (unsentBytes > 0 || socket.writableLength > 0) {
+    if (socket.destroyed) return giveBack(bytes)
+    if (isBehind || socket.writableLength > 0) {
       // The data must wait, so it is copied to a buffer of its exact size, and the block can be reused.
-      write(Buffer.from(written))
-      return giveBack(bytes)
+      add({ bytes: Buffer.from(written), users: 0 })
+      giveBack(bytes)
+      return writePieces()
     }
-    write(written)
+    isBehind = !socket.write(written) && socket.writableLength > 0
     // If the operating system has not taken all bytes, the socket still needs the block.
     if (socket.writableLength === 0) giveBack(bytes)
+    if (isBehind) report()
   }
+
+  /** The events for a client that is behind fill whole blocks, because a buffer for each would take several times their size. */
+  const endTurn = (): void => (isBehind ? report() : flush())
 
   /** Returns a block with space for `count` more bytes; null if they do not fit into the largest block. */
   const blockFor = (count: number): Buffer | null => {
@@ -200,38 +219,39 @@ export const writeBuffer = (socket: Socket, outgoing: Outgoing, { caughtUp, prog
     }
     flush()
     if (count > largeBytes) return null
-    turn.atEnd(flush)
+    turn.atEnd(endTurn)
     return count > smallBytes ? large.take() : small.take()
   }
 
   socket.on("drain", () => {
-    if (writePieces()) {
-      setUnsentBytes(0)
-      caughtUp()
-    } else {
-      setUnsentBytes(waitingBytes + socket.writableLength)
-      progressed()
-    }
+    isBehind = false
+    progressed(ticket)
+    writePieces()
+    endTurn()
+    hasRead()
+    if (!isBehind) caughtUp()
   })
 
   return {
     send: (bytes) => {
       if (block === null || end + bytes.length > block.length) {
         const next = blockFor(bytes.length)
-        if (next === null) return write(Buffer.from(bytes))
+        if (next === null) return writeLong(bytes)
         block = next
       }
       block.set(bytes, end)
       end += bytes.length
     },
-    flush,
     finish: () => {
       flush()
-      if (!socket.destroyed) for (const bytes of waiting) socket.write(bytes)
-      waiting = []
-      waitingBytes = 0
+      if (!socket.destroyed) pass(Number.POSITIVE_INFINITY)
+      isBehind = false
     },
-    isBehind: () => unsentBytes > 0,
-    forget,
+    isBehind: () => isBehind,
+    forget: () => {
+      for (const body of waiting.splice(0)) remove(body)
+      isBehind = false
+      report()
+    },
   }
 }

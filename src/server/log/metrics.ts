@@ -42,6 +42,7 @@ export const gauges = {
     "Time for which the oldest unfinished file operation is overdue, in ms, in steps of a second. ZooKeeper has no such metric.",
   data_dir_free_bytes: "Free space in the file system of dataDir, in bytes. ZooKeeper has no such metric.",
   log_dir_free_bytes: "Free space in the file system of dataLogDir, in bytes. ZooKeeper has no such metric.",
+  memory_used_percent: "The share of the memory pool in use. Growth is refused at 100. ZooKeeper has no such metric.",
   memory_counted_bytes: "Memory of the tree, of clients and of queues, in bytes. ZooKeeper has no such metric.",
   memory_budget_bytes: "The budget for the counted memory, in bytes. ZooKeeper has no such metric.",
   failure_tolerance: "Further voters that may fail before the ensemble of this leader loses its quorum. ZooKeeper has no such metric.",

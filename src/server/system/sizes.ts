@@ -36,6 +36,8 @@ const own = {
    * the quorum port).
    */
   outstandingBytesMax: 2 ** 24,
+  /** Requests and answers use the free memory of the pool, up to this size. */
+  roomBytesMax: 2 ** 30,
   /** The two kinds of buffers for the answers that a client gets in one turn of the event loop. */
   smallAnswerBytes: 2048,
   largeAnswerBytes: 65_536,

@@ -153,7 +153,11 @@ export const create = (draft: Draft, request: Create): number => {
   const parentCVersion = request.parentCVersionMin === undefined ? next : Math.max(next, request.parentCVersionMin)
   const node = write(draft, request, path, acl, parentCVersion)
   if (isTooLong(draft) || (isEphemeral(node) && makesClosingTooLong(draft, path))) return errorCode.marshallingError
-  const growth = { nodes: 1, bytes: bytesIn(path) + node.dataLength, acl }
+  const bytes = bytesIn(path) + node.dataLength
+  // Curator does not retry a refused latch, and creates its parents as containers.
+  const isLock = bytes <= draft.sizes.lockBytesMax && (isEphemeral(node) || node.kind === kind.container)
+  const siblingBytes = parent.childCount * (4 + path.length - above.length)
+  const growth = { nodes: 1, bytes, acl, need: isLock ? "lock" : "growth", siblingBytes } as const
   if (exceedsNodeLimits(draft, growth) || exceedsHeapLimits(draft, path, acl)) return errorCode.marshallingError
   changeNode(draft, parent, withChild(parent, parentCVersion, draft))
   changeNode(draft, undefined, node)

@@ -4,6 +4,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { WriteRequest } from "../request/request.ts"
 import type { ParsedAcl } from "../tree/acl-cache.ts"
 import type { TreeLimits } from "../tree/limits.ts"
+import type { Pool } from "../tree/pool.ts"
 import type { NodeState } from "../tree/node-state.ts"
 import type { Tree } from "../tree/tree.ts"
 import type { Writer } from "../wire/jute-writer.ts"
@@ -44,6 +45,7 @@ export type PrepareSettings = AccessSettings & {
   readonly txnBytesMax: number
   /** The limits for the size of the tree. */
   readonly limits: TreeLimits
+  readonly pool: Pool
   /** Called when a request exceeds a limit of the tree, with the reason and the remedy. */
   readonly refused: (why: string) => void
 }

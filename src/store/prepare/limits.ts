@@ -4,7 +4,8 @@
  */
 import { writeAcl } from "../tree/acl.ts"
 import { indexOf, type ParsedAcl, usersAt } from "../tree/acl-cache.ts"
-import { heapExceeds, nodesExceed } from "../tree/limits.ts"
+import { heapExceeds, nodeBytes, nodesExceed } from "../tree/limits.ts"
+import { heapRefusal, type Need, treeRefusal } from "../tree/pool.ts"
 import { hardLimitsOf, topNameOf } from "../tree/quota.ts"
 import { findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
@@ -62,18 +63,35 @@ type Growth = {
   readonly acl?: ParsedAcl
   /** The access control list that `acl` replaces. */
   readonly replaced?: ParsedAcl
+  readonly need?: Need
+  /** The expected size of the list of the new node and its siblings. */
+  readonly siblingBytes?: number
+}
+
+/** The reason why the tree cannot grow by these nodes, and by `bytes` of content; undefined if it can. */
+const growthRefusal = ({ tree, settings, outstanding }: Draft, growth: Growth, bytes: number): string | undefined => {
+  const { limits, pool } = settings
+  const { nodes, need = "growth", siblingBytes = 0 } = growth
+  const allBytes = nodes * nodeBytes + bytes + outstanding.growthBytes
+  const why = nodesExceed(tree, limits, nodes, bytes) ?? treeRefusal(pool, need, allBytes)
+  // Nobody can delete a queue that cannot be listed.
+  const listBytes = Math.min(siblingBytes, tree.bytes) - pool.reserveBytes / 2
+  if (why !== undefined || listBytes <= 0) return why
+  const withList = treeRefusal(pool, need, allBytes + listBytes)
+  return withList && `a node would have more children than the free memory can list, and ${withList}`
 }
 
 /** True if a request would exceed the limits for nodes and their content. Logs the reason. */
-export const exceedsNodeLimits = (draft: Draft, { nodes, bytes, acl, replaced }: Growth): boolean => {
-  const { tree, settings, writer, from } = draft
+export const exceedsNodeLimits = (draft: Draft, growth: Growth): boolean => {
+  const { nodes, bytes, acl, replaced } = growth
+  const { settings, writer, from } = draft
   // The transaction is longer than the list in it. So if there is enough memory for a list as long as the transaction, the list need not be
   // looked up.
   const listBytesMax = acl === undefined ? 0 : writer.at - from
-  if (nodesExceed(tree, settings.limits, nodes, bytes + listBytesMax) === undefined) return false
+  if (growthRefusal(draft, growth, bytes + listBytesMax) === undefined) return false
   const added = acl === undefined ? 0 : newBytes(draft, acl)
   const total = bytes + added - (replaced === undefined ? 0 : freedBytes(draft, replaced))
-  const why = nodes + total <= 0 ? undefined : nodesExceed(tree, settings.limits, nodes, total)
+  const why = nodes + total <= 0 ? undefined : growthRefusal(draft, growth, total)
   if (why !== undefined) settings.refused(why)
   return why !== undefined
 }
@@ -86,7 +104,7 @@ const quotas = "/zookeeper/quota/"
  */
 export const exceedsHeapLimits = (draft: Draft, path: string, acl: ParsedAcl, replaced?: ParsedAcl): boolean => {
   const { tree, settings } = draft
-  const why = heapExceeds(tree, settings.limits)
+  const why = heapExceeds(tree, settings.limits) ?? heapRefusal(settings.pool, "growth")
   if (why === undefined) return false
   const isQuota = replaced === undefined && path.startsWith(quotas)
   if (!isQuota && (newBytes(draft, acl) === 0 || (replaced !== undefined && freedBytes(draft, replaced) > 0))) return false

@@ -8,6 +8,7 @@ import { ephemeralPathsOf, findText, ownerlessPathsOf } from "../tree/reading.ts
 import { kind } from "../tree/owner.ts"
 import { bytesIn } from "./path.ts"
 import type { Tree, Usage } from "../tree/tree.ts"
+import { nodeBytes } from "../tree/limits.ts"
 
 /** The state of a node after an outstanding transaction; undefined if the transaction deletes it. */
 type Change = {
@@ -15,6 +16,8 @@ type Change = {
   readonly node: NodeState | undefined
   readonly zxidHigh: number
   readonly zxidLow: number
+  /** The memory by which the change enlarges the tree, in bytes. */
+  readonly growthBytes: number
 }
 
 /** A change, the previous outstanding change of the same node, and the state of the node before the change. */
@@ -27,6 +30,8 @@ export type Outstanding = {
   /** All changes in order. The first `done` of them are applied. */
   changes: Change[]
   done: number
+  /** The sum for the changes that are not applied. */
+  growthBytes: number
   /** The paths of the ephemeral nodes in `latest`, by session. */
   readonly ephemerals: Map<bigint, Set<string>>
   /** The total size of the paths in a session's closeSession transaction, for sessions where it was computed. */
@@ -45,6 +50,7 @@ export const nothingOutstanding = (): Outstanding => ({
   latest: new Map(),
   changes: [],
   done: 0,
+  growthBytes: 0,
   ephemerals: new Map(),
   closingBytes: new Map(),
   usages: new PathMap(),
@@ -157,6 +163,8 @@ export const beginChanges = (outstanding: Outstanding, tree: Tree): void => {
   outstanding.digestLow = tree.digestLow
 }
 
+const memoryOf = (node: NodeState | undefined): number => (node === undefined ? 0 : nodeBytes + node.path.length + node.dataLength)
+
 /** Records that a transaction changes a node from `before` to `after`. Undefined means that the node does not exist. */
 export const recordChange = (
   outstanding: Outstanding,
@@ -166,7 +174,8 @@ export const recordChange = (
   zxidLow: number,
 ): void => {
   const path = (after ?? before)?.path ?? "/"
-  const made = { path, node: after, zxidHigh, zxidLow }
+  const made = { path, node: after, zxidHigh, zxidLow, growthBytes: memoryOf(after) - memoryOf(before) }
+  outstanding.growthBytes += made.growthBytes
   addDigest(outstanding, (after === undefined ? 0 : digestOfNode(after)) - (before === undefined ? 0 : digestOfNode(before)))
   const last = outstanding.latest.get(path)
   outstanding.replaced?.push({ change: made, last, before })
@@ -183,7 +192,7 @@ export const recordChange = (
 export const removeUntouched = (outstanding: Outstanding, tree: Tree, path: string, zxidHigh: number, zxidLow: number): void => {
   addDigest(outstanding, -digestAt(tree, findText(tree, path)))
   if (outstanding.usages.size > 0) updateUsages(outstanding, path, stateAt(tree, path), undefined)
-  const made = { path, node: undefined, zxidHigh, zxidLow }
+  const made = { path, node: undefined, zxidHigh, zxidLow, growthBytes: 0 }
   outstanding.latest.set(path, made)
   outstanding.changes.push(made)
 }
@@ -198,6 +207,7 @@ export const attempt = (outstanding: Outstanding, make: () => boolean): void => 
   if (isDone) return
   for (const { change: made, last, before } of replaced.reverse()) {
     replace(outstanding, made.path, made, last)
+    outstanding.growthBytes -= made.growthBytes
     updateClosingBytes(outstanding, made.node, before)
     updateUsages(outstanding, made.path, made.node, before)
   }
@@ -207,7 +217,7 @@ export const attempt = (outstanding: Outstanding, make: () => boolean): void => 
 }
 
 /** Takes the place of an applied change, whose path and access control list can need megabytes. */
-const applied: Change = { path: "", node: undefined, zxidHigh: 0, zxidLow: 0 }
+const applied: Change = { path: "", node: undefined, zxidHigh: 0, zxidLow: 0, growthBytes: 0 }
 
 /** Removes the changes of transactions up to this zxid, which are now applied to the tree. Compacts the list after `appliedMax` of them. */
 export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLow: number, appliedMax: number): void => {
@@ -218,6 +228,7 @@ export const removeApplied = (outstanding: Outstanding, zxidHigh: number, zxidLo
     if (latest.get(oldest.path) === oldest) replace(outstanding, oldest.path, oldest, undefined)
     changes[outstanding.done] = applied
     outstanding.done += 1
+    outstanding.growthBytes -= oldest.growthBytes
   }
   if (outstanding.done === changes.length) changes.length = 0
   else if (outstanding.done >= appliedMax) outstanding.changes = changes.slice(outstanding.done)

@@ -11,11 +11,11 @@ import * as Jute from "../wire/jute.ts"
 import { writeBuffer } from "../wire/jute-writer.ts"
 import type { Connection } from "./connection.ts"
 import type { SaslAnswer } from "./dependencies.ts"
-import { continueReading } from "./flow.ts"
+import { continueReading } from "./pauses.ts"
 import { beginBareReply, closeConnection, send, type ServiceContext } from "./service-context.ts"
 import { entryPoint } from "./time.ts"
 import { sendWithheldEvents } from "./watching.ts"
-import { treeBytesOf } from "../tree/limits.ts"
+import { clientRefusal } from "../tree/pool.ts"
 
 /** The size of the identities, in bytes. Each request to the leader contains them. */
 const bytesOf = (identities: readonly Identity[]): number =>
@@ -33,12 +33,15 @@ const addIdentities = (context: ServiceContext, connection: Connection, identiti
     connection.identities.every((one) => one.scheme !== scheme || one.id !== id)
   const all = [...identities.filter(isNew), ...connection.identities]
   if (all.length === connection.identities.length) return true
-  const { settings, dependencies } = context
+  const { settings } = context
   const bytes = bytesOf(all)
   if (bytes > settings.identityBytesMax) return false
   const growth = Math.max(identityBytes * all.length + 2 * bytes - includedBytes, 0) - connection.identitiesBytes
-  if (growth > 0 && context.identitiesBytes + growth > settings.identitiesBytesMax(treeBytesOf(dependencies.tree())))
+  const why = growth > 0 ? clientRefusal(settings.prepare.pool, "growth", growth) : undefined
+  if (why !== undefined) {
+    settings.prepare.refused(why)
     return false
+  }
   context.identitiesBytes += growth
   connection.identitiesBytes += growth
   connection.identities = all

@@ -3,9 +3,11 @@
  * which may have been to another server. (Apache: ZooKeeperServer.processConnectRequest,
  * reopenSession, finishSessionInit.)
  */
-import type { Zxid } from "../../base/zxid.ts"
+import { format, type Zxid } from "../../base/zxid.ts"
 import { type ConnectRequest, readConnectRequest, writeConnectResponse } from "../request/connect.ts"
+import { lastZxid } from "../tree/apply.ts"
 import { heapExceeds } from "../tree/limits.ts"
+import { clientRefusal } from "../tree/pool.ts"
 import * as Jute from "../wire/jute.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import { awaitsCommit, type Connection } from "./connection.ts"
@@ -13,7 +15,7 @@ import { heard } from "./expiring.ts"
 import type { MoveAnswer } from "./guard.ts"
 import { isPassword, passwordOf } from "./password.ts"
 import { requestSession } from "./requests.ts"
-import { continueReading } from "./flow.ts"
+import { continueReading } from "./pauses.ts"
 import { beginFrame, closeConnection, ordersTransactions, send, type ServiceContext } from "./service-context.ts"
 import { isReserved } from "./session-id.ts"
 import type { Owner } from "./session-registry.ts"
@@ -35,7 +37,8 @@ const respond = (
 /** Confirms the session to the client, and starts to read requests. */
 export const openSession = (context: ServiceContext, connection: Connection): void => {
   connection.phase = "open"
-  const { session, stats } = connection
+  const { session, stats, transport } = connection
+  if (transport.ticket !== undefined) transport.ticket.silentMsMax = stats.timeoutMs / 2
   stats.lastOperation = "SESS"
   connection.greeting = undefined
   if (!connection.isLocal)
@@ -63,13 +66,21 @@ const isClientAhead = (context: ServiceContext, { lastZxidSeen: { epoch, counter
   return epoch > zxidHigh || (epoch === zxidHigh && counter > zxidLow >>> 0)
 }
 
+const refuseAhead = (context: ServiceContext, connection: Connection, { lastZxidSeen }: ConnectRequest): void => {
+  const zxids = `the client has seen zxid ${format(lastZxidSeen)}, but this server has ${format(lastZxid(context.dependencies.tree()))}`
+  closeConnection(
+    context,
+    connection,
+    "client_zxid_ahead",
+    `${zxids}; after a restore or a new installation, restart the client`,
+  )
+}
+
 const startSession = (context: ServiceContext, connection: Connection): void => {
   const { sessions, dependencies, settings } = context
-  const why = heapExceeds(dependencies.tree(), settings.prepare.limits, sessions.localTracker().size)
-  if (why !== undefined) {
-    settings.prepare.refused(why)
-    return closeConnection(context, connection, "no_memory_for_session")
-  }
+  const { limits, pool } = settings.prepare
+  const why = heapExceeds(dependencies.tree(), limits, sessions.localTracker().size) ?? clientRefusal(pool, "session")
+  if (why !== undefined) return closeConnection(context, connection, "no_memory_for_session", why)
   connection.session = sessions.next()
   connection.stats.session = connection.session
   context.bySession.set(connection.session, connection)
@@ -125,6 +136,8 @@ const resumeSession = (
   const former = context.bySession.get(sessionId)
   if (former !== undefined) closeConnection(context, former, "client_reconnect")
   if (!isPassword(sessionId, passwd)) return refuseSession(context, connection, "wrong_password")
+  const why = clientRefusal(context.settings.prepare.pool, "return")
+  if (why !== undefined) return closeConnection(context, connection, "no_memory_for_session", why)
   if (isReserved(sessionId)) return refuseSession(context, connection, "session_expired")
   connection.session = sessionId
   connection.stats.session = sessionId
@@ -178,7 +191,7 @@ export const beginSession = (context: ServiceContext, connection: Connection): v
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
   if (context.mode === "read-only" && request.readOnly !== true)
     return closeConnection(context, connection, "not_read_only_client")
-  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")
+  if (isClientAhead(context, request)) return refuseAhead(context, connection, request)
   if (request.sessionId === 0n) startSession(context, connection)
   else resumeSession(context, connection, request)
 }

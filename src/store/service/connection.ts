@@ -7,7 +7,8 @@ import * as Zxid from "../../base/zxid.ts"
 import type { Identity } from "../prepare/access.ts"
 import type { ConnectRequest } from "../request/connect.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
-import type { PauseReason } from "./flow.ts"
+import type { Cost, Ticket } from "./admission.ts"
+import type { PauseReason } from "./pauses.ts"
 import { type ConnectionStats, noLatency } from "./statistics.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
 
@@ -26,12 +27,9 @@ export type Pending = {
   awaits: "commit" | "sync" | "turn"
   /** The length of the request without its header. */
   readonly length: number
-  /** See growth.ts. */
-  readonly growth: number
-  /** The expected size of a read's answer, unless it is small. */
-  readonly answerBytes: number
-  /** The size for flow control. It includes many identities, because each request to the leader repeats them. */
-  readonly bytes: number
+  readonly cost: Cost
+  /** The ticket that bears the cost, also after the end of its connection. */
+  readonly ticket: Ticket | undefined
   /**
    * The reader of a copy of the request, which begins at `from`. Undefined for a ping, and for a
    * request that is answered at once.
@@ -63,7 +61,7 @@ export type Connection = {
   /** The memory of the identities beyond that of a usual connection, in bytes. */
   identitiesBytes: number
   sasl: SaslExchange | undefined
-  /** The reasons for which this connection is not read, apart from flow control. */
+  /** The reasons for which this connection is not read, apart from the admission. */
   readonly pauses: Set<PauseReason>
   /**
    * Transactions of the session up to this zxid belong to requests of its earlier connections.
@@ -84,10 +82,6 @@ export type Connection = {
    * the same tick, the server that expires the session need not record the renewal.
    */
   touchedTick: number
-  /** The size of the unanswered requests. */
-  outstandingBytes: number
-  /** The sum of their `answerBytes`. */
-  answerBytes: number
   /** The longest write since all requests were answered. */
   longestWrite: number
   /** The first request, until the session is confirmed. */
@@ -127,8 +121,6 @@ export const newConnection = (transport: ClientTransport, nowOnWallMs: number): 
   pending: [],
   pendingFrom: 0,
   touchedTick: -1,
-  outstandingBytes: 0,
-  answerBytes: 0,
   longestWrite: 0,
   identitiesBytes: 0,
   greeting: undefined,

@@ -10,6 +10,7 @@ import type { Tree } from "../tree/tree.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Audit } from "./auditing.ts"
 import type { ThrottleSettings } from "./throttle.ts"
+import type { Ticket } from "./admission.ts"
 
 export type Settings = {
   /** The id in myid, which is part of this server's session ids. 1 on a standalone server. */
@@ -26,16 +27,6 @@ export type Settings = {
    */
   readonly localSessionsUpgrade: boolean
   /**
-   * The maximum number of unanswered requests. Above it, the server stops reading connections that
-   * send more (globalOutstandingLimit).
-   */
-  readonly outstandingMax: number
-  /**
-   * The maximum total size of unanswered requests, in bytes. Above it, the server stops reading
-   * connections that send more.
-   */
-  readonly outstandingBytesMax: number
-  /**
    * A client must authenticate with one of these schemes before its first request. Empty if
    * authentication is optional.
    */
@@ -45,22 +36,11 @@ export type Settings = {
    * ZooKeeper adds jute.maxbuffer.extrasize, which has the same value by default).
    */
   readonly lengthMax: number
-  /** The limit for the withheld output of all connections, in bytes. */
-  readonly withheldBytesMax: number
-  /** The maximum length of a response, in bytes. */
-  readonly answerBytesMax: (treeBytes: number) => number
   /**
    * The limits of one multiRead: its operations, and the bytes of data and names in its results. 0
    * means no limit.
    */
   readonly multiRead: { readonly operationsMax: number; readonly bytesMax: number }
-  /**
-   * The maximum memory for all watches, in bytes. Above it, the connection with the most watch
-   * memory is closed.
-   */
-  readonly watchBytesMax: (treeBytes: number) => number
-  /** The maximum memory for the identities of all connections that have many, in bytes. */
-  readonly identitiesBytesMax: (treeBytes: number) => number
   /**
    * The maximum total length of all identities of one connection, in bytes. They are sent to the
    * leader with every request.
@@ -76,7 +56,9 @@ export type Settings = {
   readonly throttle: ThrottleSettings
   /** Treats nodes with a time to live in the format of ZooKeeper 3.5.3 as such (emulate353TTLNodes). */
   readonly ttlOf353Enabled: boolean
-  /** Access control, and limits of transactions. */
+  /** Called when this server ends a session whose client was silent for its timeout. */
+  readonly expired: (session: bigint, timeoutMs: number) => void
+  /** Access control, the memory pool, and limits of transactions. */
   readonly prepare: PrepareSettings
 }
 
@@ -92,15 +74,18 @@ export type ClientTransport = {
   readonly identities: readonly Identity[]
   /**
    * Sends bytes in the order of the calls. The caller may overwrite the array after the call
-   * returns.
+   * returns, unless it is longer than `keptFrameBytes`.
    */
   readonly send: (bytes: Uint8Array) => void
   /**
    * Stops reading, and closes the connection after all data is sent. `reason` is the name under
-   * which the service counts the closed connection. `why` is set if the client is refused and its
-   * operator needs the reason.
+   * which the service counts the closed connection. `why` has details for the operator.
    */
-  readonly close: (reason: string, why?: string) => void
+  readonly close: (reason: string, why?: string, session?: bigint) => void
+  /** The connection's state in the admission. A transport without one delivers each request at once. */
+  readonly ticket?: Ticket | undefined
+  /** True while a request waits for the admission, or for processor time. */
+  readonly isDelayed?: (() => boolean) | undefined
   /** Stops reading until `resume`, so that TCP slows the client down. */
   readonly pause: () => void
   readonly resume: () => void

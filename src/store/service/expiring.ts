@@ -1,6 +1,5 @@
 /** Renews and expires sessions. (Apache: ZooKeeperServer.touch and expire.) */
 import type { Connection } from "./connection.ts"
-import { isThrottled } from "./flow.ts"
 import { orderRequest } from "./ordering.ts"
 import { closeConnection, ordersTransactions, type ServiceContext } from "./service-context.ts"
 import { readTime } from "./time.ts"
@@ -45,6 +44,7 @@ export const expireGlobal = (context: ServiceContext): void =>
       if (!mayEnd(session) || nodesLeft <= 0) return false
       nodesLeft -= 1 + (dependencies.tree().ephemerals.get(session.id)?.size ?? 0)
       expiry.ending.add(session.id)
+      context.settings.expired(session.id, session.timeoutMs)
       return true
     })
     counters.sessionsExpired += expired.length
@@ -56,9 +56,9 @@ export const expireGlobal = (context: ServiceContext): void =>
 export const expireSessions = (context: ServiceContext): void => {
   const { sessions, counters, dependencies } = context
   if (context.mode === undefined) return
-  // Pings may be waiting in a paused connection. Other clients can keep it paused for any time,
-  // so only its own requests keep its session.
-  for (const connection of context.connections) if (isThrottled(context, connection)) heard(context, connection)
+  // Pings may wait behind a request that this server delays.
+  for (const connection of context.connections)
+    if (connection.phase === "open" && connection.transport.isDelayed?.() === true) heard(context, connection)
   const nowMs = dependencies.elapsedMs()
   // A client that has moved may have left its connection open, and its session can last for any
   // time. So the connection is closed after one timeout of silence.
@@ -67,7 +67,10 @@ export const expireSessions = (context: ServiceContext): void => {
       closeConnection(context, connection, "session_moved")
   context.expiry.tickedAtMs = nowMs
   expireGlobal(context)
-  const local = sessions.localTracker().expire(nowMs)
+  const local = sessions.localTracker().expire(nowMs, ({ id, timeoutMs }) => {
+    context.settings.expired(id, timeoutMs)
+    return true
+  })
   counters.sessionsExpired += local.length
   for (const session of local) {
     sessions.endLocal(session)

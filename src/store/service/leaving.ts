@@ -5,9 +5,9 @@
 import * as Zxid from "../../base/zxid.ts"
 import { isIdle } from "./connection.ts"
 import { noExpiry } from "./expiring.ts"
-import { noFlow, pauseAll } from "./flow.ts"
+import { pauseAll } from "./pauses.ts"
 import { leaveOwn } from "./own-requests.ts"
-import { closeConnection, type ServiceContext } from "./service-context.ts"
+import { closeConnection, forgetAbandoned, type ServiceContext } from "./service-context.ts"
 
 /** Reads no more requests. */
 export const stopReading = (context: ServiceContext): void => pauseAll(context, "stopping")
@@ -22,8 +22,7 @@ export const owesAnswers = ({ mode, connections }: ServiceContext): boolean =>
 /** Closes all connections, and drops all requests. */
 export const closeAll = (context: ServiceContext): void => {
   for (const connection of context.connections) closeConnection(context, connection, "server_stops_serving")
-  context.abandoned.clear()
-  context.flow = noFlow()
+  for (const session of context.abandoned.keys()) forgetAbandoned(context, session)
 }
 
 /** Forgets everything that belongs to the role, except the connections. */

@@ -13,6 +13,7 @@ import { readRequest } from "../request/reading.ts"
 import { writeAcl } from "../tree/acl.ts"
 import {
   aclAt,
+  childrenBytesAt,
   descendantsAt,
   ephemeralPathsOf,
   findPath,
@@ -27,12 +28,12 @@ import type { Tree } from "../tree/tree.ts"
 import { countTraffic } from "./statistics.ts"
 import type { WatchSelection } from "./watch/watches.ts"
 import * as Jute from "../wire/jute.ts"
-import { type Writer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
+import { makeRoom, type Writer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
 import { encodeUtf8 } from "../wire/utf8.ts"
 import type { Connection } from "./connection.ts"
 import { beginReply, type ServiceContext, send } from "./service-context.ts"
-import { addWatch, setWatches } from "./watching.ts"
-import { treeBytesOf } from "../tree/limits.ts"
+import { addWatch, refusesWatch, setWatches } from "./watching.ts"
+import { freeBytes } from "../tree/pool.ts"
 
 /** Sends a response that consists only of a header. */
 const answerError = (context: ServiceContext, connection: Connection, tree: Tree, xid: number, err: number): void => {
@@ -58,7 +59,7 @@ type PathRead = keyof typeof watchTable
 
 const isPathRead = (type: number): type is PathRead => type in watchTable
 
-const writeNode = (writer: Writer, tree: Tree, row: number, type: PathRead, bytesMax: number): void => {
+const writeNode = (writer: Writer, tree: Tree, row: number, type: PathRead): void => {
   switch (type) {
     case opCode.exists:
       return writeStatAt(writer, tree, row)
@@ -66,11 +67,32 @@ const writeNode = (writer: Writer, tree: Tree, row: number, type: PathRead, byte
       writeDataAt(writer, tree, row)
       return writeStatAt(writer, tree, row)
     case opCode.getChildren:
-      return writeChildrenAt(writer, tree, row, bytesMax)
+      return writeChildrenAt(writer, tree, row)
     case opCode.getChildren2:
-      writeChildrenAt(writer, tree, row, bytesMax)
+      writeChildrenAt(writer, tree, row)
       return writeStatAt(writer, tree, row)
   }
+}
+
+/** The most bytes of an answer beside its list: its header and a stat. */
+const besideListBytes = 100
+
+/**
+ * Prepares the writer for the names of a node's children, because a long list must not be copied
+ * while it grows. Returns false if the list exceeds the free memory, and logs that.
+ */
+const makeRoomForList = ({ settings, sizes }: ServiceContext, writer: Writer, tree: Tree, row: number): boolean => {
+  const { pool, refused } = settings.prepare
+  const bytes = childrenBytesAt(tree, row) + besideListBytes
+  if (bytes > sizes.firstFrameBytes && writer.at + bytes > freeBytes(pool)) {
+    const sizesText = `${bytes} bytes, but only ${Math.floor(freeBytes(pool))} are free`
+    refused(
+      `the list of the children of ${pathTextAt(tree, row)} needs ${sizesText}; delete other nodes, or give the server more memory`,
+    )
+    return false
+  }
+  makeRoom(writer, bytes)
+  return true
 }
 
 /**
@@ -96,30 +118,25 @@ const answerPathRead = (
   const row = findPath(tree, reader.bytes, from, to)
   if (row !== Row.none && !hasPermissionAt(tree, row, permission.read, identities, access(context)))
     return answerError(context, connection, tree, xid, errorCode.noAuth)
+  // An exists request can set a watch on a missing node.
+  const isWatched = row === Row.none ? watch && type === opCode.exists : watch
+  const path = isWatched ? textBetween(reader.bytes, from, to) : ""
+  if (isWatched && refusesWatch(context, connection, path, watchTable[type]))
+    return answerError(context, connection, tree, xid, errorCode.marshallingError)
   if (row === Row.none) {
-    // An exists request can set a watch on a missing node.
-    if (watch && type === opCode.exists) addWatch(context, connection, textBetween(reader.bytes, from, to), "data")
+    if (isWatched) addWatch(context, connection, path, "data")
     return answerError(context, connection, tree, xid, errorCode.noNode)
   }
-  const { prepare } = context.settings
-  const answerBytesMax = context.settings.answerBytesMax(treeBytesOf(tree))
   const writer = beginReply(context, tree, xid)
   const begin = writer.at
-  writeNode(writer, tree, row, type, answerBytesMax)
-  if (writer.at > answerBytesMax) {
-    const path = pathTextAt(tree, row)
-    prepare.refused(
-      type === opCode.getData
-        ? `the data of ${path} does not fit into an answer of ${answerBytesMax} bytes; divide it among several nodes`
-        : `the names of the children of ${path} exceed ${answerBytesMax} bytes; create the children below several parents`,
-    )
+  if ((type === opCode.getChildren || type === opCode.getChildren2) && !makeRoomForList(context, writer, tree, row))
     return answerError(context, connection, tree, xid, errorCode.marshallingError)
-  }
+  writeNode(writer, tree, row, type)
   countTraffic(context.counters.readTraffic, reader.bytes, from, to, writer.at - begin)
   send(context, connection)
   // Only a successful request sets a watch, except for exists on a missing node. No change can be
   // applied between the answer and this line, so the watch does not miss one.
-  if (watch) addWatch(context, connection, textBetween(reader.bytes, from, to), watchTable[type])
+  if (watch) addWatch(context, connection, path, watchTable[type])
 }
 
 const lengthBytes = 4
@@ -143,7 +160,8 @@ const writeMultiRead = (
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
 ): number => {
   const { multiRead, prepare } = context.settings
-  const answerBytesMax = context.settings.answerBytesMax(treeBytesOf(tree))
+  // The buffer is copied each time that it doubles.
+  const answerBytesMax = Math.floor(freeBytes(prepare.pool) / 2)
   const refuse = (what: string, key: string): number => {
     prepare.refused(`a multiRead has more than ${what}; divide it into several requests, or raise multiRead.${key}`)
     return errorCode.badArguments
@@ -162,14 +180,20 @@ const writeMultiRead = (
     writePartHeader(writer, err === errorCode.ok ? opCode[_tag] : opCode.error, err)
     const begin = writer.at
     if (err === errorCode.ok) {
-      writeNode(writer, tree, row, opCode[_tag], answerBytesMax)
+      if (_tag !== "getData" && !makeRoomForList(context, writer, tree, row)) return errorCode.marshallingError
+      writeNode(writer, tree, row, opCode[_tag])
       content += contentBytes(tree, row, opCode[_tag], writer.at - begin)
       const bytes = encodeUtf8(path)
       countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
     } else writeInt(writer, err)
     if (multiRead.bytesMax > 0 && content > multiRead.bytesMax)
       return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
-    if (writer.at > answerBytesMax) return errorCode.marshallingError
+    if (writer.at > answerBytesMax) {
+      prepare.refused(
+        `a multiRead exceeds ${answerBytesMax} bytes, half of the free memory; divide it into several requests`,
+      )
+      return errorCode.marshallingError
+    }
   }
   writePartsEnd(writer)
   return errorCode.ok
@@ -242,7 +266,7 @@ const writeRead = (
     }
     case "addWatch": {
       const mode = watchModes[request.mode]
-      if (mode === undefined) return errorCode.marshallingError
+      if (mode === undefined || refusesWatch(context, connection, request.path, mode)) return errorCode.marshallingError
       addWatch(context, connection, request.path, mode)
       // An ErrorResponse with code 0.
       writeInt(begin(), errorCode.ok)

@@ -10,16 +10,17 @@ import { opCode } from "../request/request.ts"
 import * as Jute from "../wire/jute.ts"
 import { writeBytes } from "../wire/jute-writer.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "./connection.ts"
-import { expectedAnswerBytes, growthOf } from "./growth.ts"
+import { noCost } from "./cost.ts"
 import { createsEphemeral, orderRequest, parseWrite, writes } from "./ordering.ts"
 import { answerRead } from "./reads.ts"
-import { addOutstanding, removeOutstanding, resumeReading } from "./flow.ts"
+import { type Cost, queued } from "./admission.ts"
 import {
   beginFrame,
   beginReply,
   closeConnection,
   countAnswer,
   ordersTransactions,
+  removeOutstanding,
   send,
   type ServiceContext,
 } from "./service-context.ts"
@@ -70,19 +71,20 @@ export const requestSession = (context: ServiceContext, session: bigint, timeout
   context.dependencies.forward({ sessionId: session, cxid: 0, opcode: opCode.createSession, request, authinfo: null })
 }
 
-/** Queues a request. If too many requests are unanswered, the connection is paused. */
+/** Queues a request until it is answered. */
 const enqueue = (context: ServiceContext, connection: Connection, pending: Pending): void => {
   connection.pending.push(pending)
   connection.stats.outstanding += 1
-  addOutstanding(context, connection, pending)
+  context.outstanding += 1
+  if (pending.ticket !== undefined) queued(pending.ticket, pending.cost)
+  if (pending.awaits === "commit") connection.longestWrite = Math.max(connection.longestWrite, pending.length)
 }
 
 /** Removes the oldest request of a connection from the queue, to answer it. */
 export const dequeue = (context: ServiceContext, connection: Connection, oldest: Pending): void => {
   shiftPending(connection, context.sizes)
   connection.stats.outstanding -= 1
-  removeOutstanding(context, oldest, connection)
-  resumeReading(context)
+  removeOutstanding(context, oldest, true)
 }
 
 /** Sends a request to the leader. */
@@ -175,9 +177,8 @@ export const receivePing = (
     identities: connection.identities,
     awaits: "turn",
     length: 0,
-    growth: 0,
-    answerBytes: 0,
-    bytes: 0,
+    cost: noCost,
+    ticket: connection.transport.ticket,
     copy: undefined,
     from: 0,
     create2Parts: noParts,
@@ -252,6 +253,7 @@ export const receiveRequest = (
   connection: Connection,
   { xid, type, receivedAtMs }: Pick<Pending, "xid" | "type" | "receivedAtMs">,
   reader: Jute.Reader,
+  cost: Cost,
 ): void => {
   const waitsFor = waitConditionOf(context, connection, type)
   if (waitsFor === undefined) {
@@ -261,8 +263,6 @@ export const receiveRequest = (
     return closeConnection(context, connection, "unknown_operation")
   }
   const length = reader.end - reader.at
-  const growth = waitsFor === "commit" ? growthOf(context, connection, type, reader.bytes, reader.at, reader.end) : 0
-  const bytes = waitsFor === "turn" ? length : length + growth + connection.identitiesBytes
   const { identities } = connection
   if (waitsFor === "turn" && isIdle(connection))
     return answerRequest(
@@ -275,16 +275,14 @@ export const receiveRequest = (
         identities,
         awaits: waitsFor,
         length,
-        growth,
-        answerBytes: 0,
-        bytes,
+        cost,
+        ticket: undefined,
         copy: undefined,
         from: 0,
         create2Parts: noParts,
       },
       reader,
     )
-  const answerBytes = expectedAnswerBytes(context, connection, type, reader)
   const copy = context.copyRequest(reader)
   const parts = type === opCode.multi ? create2Parts(reader) : noParts
   const pending: Pending = {
@@ -294,9 +292,8 @@ export const receiveRequest = (
     identities,
     awaits: waitsFor,
     length,
-    growth,
-    answerBytes,
-    bytes,
+    cost,
+    ticket: connection.transport.ticket,
     copy,
     from: copy.at,
     create2Parts: parts,

@@ -4,7 +4,8 @@ import type { Zxid } from "../../base/zxid.ts"
 import type { Preparation } from "../prepare/prepare.ts"
 import type { Tree } from "../tree/tree.ts"
 import type { Expiry } from "./expiring.ts"
-import { type Flow, leaveFlow, type PauseReason, removeOutstanding, resumeReading } from "./flow.ts"
+import { dequeued } from "./admission.ts"
+import type { PauseReason } from "./pauses.ts"
 import type { Guard } from "./guard.ts"
 import type { LoadCounter } from "./load.ts"
 import type { MemberChange } from "./ordering.ts"
@@ -51,7 +52,8 @@ export type ServiceContext = {
   readonly copyRequest: CopyRequest
   /** The buffer for all frames to clients, which are written one after the other. */
   frame: Writer
-  flow: Flow
+  /** The number of unanswered requests, with the abandoned ones. */
+  outstanding: number
   /** The sum of `identitiesBytes` of all connections. */
   identitiesBytes: number
   /**
@@ -93,6 +95,12 @@ export type OrderOutcome = "decided" | "unsupported" | "ended"
 /** True if this server orders transactions itself. */
 export const ordersTransactions = ({ mode }: ServiceContext): boolean => mode === "leader" || mode === "standalone"
 
+/** Ends the count of a request that is answered or dropped. */
+export const removeOutstanding = (context: ServiceContext, { ticket, cost }: Pending, isAnswered = false): void => {
+  context.outstanding -= 1
+  if (ticket !== undefined) dequeued(ticket, cost, isAnswered)
+}
+
 /**
  * Drops the requests of a closed connection. Its writes still count as unanswered until their
  * transactions are applied.
@@ -116,7 +124,6 @@ export const isAbandoned = (context: ServiceContext, session: bigint, xid: numbe
   writes.shift()
   if (writes.length === 0) context.abandoned.delete(session)
   removeOutstanding(context, oldest)
-  resumeReading(context)
   return true
 }
 
@@ -127,7 +134,6 @@ export const isAbandoned = (context: ServiceContext, session: bigint, xid: numbe
 export const forgetAbandoned = (context: ServiceContext, session: bigint): void => {
   for (const write of context.abandoned.get(session) ?? []) removeOutstanding(context, write)
   context.abandoned.delete(session)
-  resumeReading(context)
 }
 
 /** The reasons for closing a connection that the last answer tells the client. */
@@ -152,22 +158,25 @@ export const closeConnection = (
   const isConnecting = connection.phase === "connecting"
   connection.phase = "closed"
   context.connections.delete(connection)
-  leaveFlow(context, connection)
   if (context.bySession.get(connection.session) === connection) context.bySession.delete(connection.session)
   context.watches.forget(connection)
   context.identitiesBytes -= connection.identitiesBytes
   abandon(context, connection)
   connection.pending = []
   connection.pendingFrom = 0
-  resumeReading(context)
   context.counters.closed.set(reason, (context.counters.closed.get(reason) ?? 0) + 1)
   const last = reasonsWithAnswer.has(reason) ? "answer" : isConnecting ? "refusal" : "none"
-  context.guard.close(connection, last, () => connection.transport.close(reason, why))
+  context.guard.close(connection, last, () => connection.transport.close(reason, why, connection.session))
+}
+
+/** Gives up a large buffer. A transport may have kept it. */
+const dropLargeFrame = (context: ServiceContext): void => {
+  if (context.frame.bytes.length > context.sizes.keptFrameBytes) context.frame = writerOf(context.sizes.firstFrameBytes)
 }
 
 /** Starts a frame. Write its fields into the returned writer. */
 export const beginFrame = (context: ServiceContext): Writer => {
-  if (context.frame.bytes.length > context.sizes.keptFrameBytes) context.frame = writerOf(context.sizes.firstFrameBytes)
+  dropLargeFrame(context)
   const { frame } = context
   clear(frame)
   writeInt(frame, 0)
@@ -201,6 +210,7 @@ export const send = (context: ServiceContext, connection: Connection, isAnswer =
   context.frame.view.setInt32(0, bytes - lengthBytes)
   connection.stats.sent += 1
   context.guard.send(connection, frame, isAnswer)
+  dropLargeFrame(context)
   context.counters.sent += 1
   context.counters.bytesSent += bytes
   countResponse(context.counters, bytes - lengthBytes)

@@ -10,10 +10,12 @@
  *
  * Apache's servers have nothing like the folder `extensions`, which stands behind guard.ts.
  */
+import { intAt } from "../../base/int-bytes.ts"
 import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
+import { aclAndQuotaBytesOf, sessionBytes, treeBytesOf } from "../tree/limits.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { writerOf } from "../wire/jute-writer.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
@@ -34,14 +36,14 @@ import { auditDeletions, auditWrite } from "./auditing.ts"
 import { answerCommit } from "./commits.ts"
 import { type Connection, firstPending, newConnection } from "./connection.ts"
 import { expireGlobal, expireSessions, heard, noExpiry } from "./expiring.ts"
-import { growthOf } from "./growth.ts"
+import { costOf, noCost } from "./cost.ts"
 import { type MoveAnswer, passThrough } from "./guard.ts"
 import { answerLearnerSyncs, syncLearner } from "./learner-syncs.ts"
 import { countLoad, type Load } from "./load.ts"
 import { closeAll, endRole, owesAnswers, sendAway, stopReading } from "./leaving.ts"
 import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
 import { endOwn, orderForLearner, orderNothing, orderOwn, syncSelf } from "./own-requests.ts"
-import { admits, noFlow, reviewFlow } from "./flow.ts"
+import type { Cost } from "./admission.ts"
 import {
   beginReply,
   closeConnection,
@@ -63,13 +65,11 @@ import { limitWatches, sendEvents } from "./watching.ts"
 export type Client = {
   /**
    * Handles the frame in `bytes.subarray(from, to)`, without its length prefix. The service does
-   * not keep the array.
+   * not keep the array. `cost` is the one that the admission has accepted.
    */
-  readonly frame: (bytes: Uint8Array, from: number, to: number) => void
-  /** The most bytes by which the transaction exceeds this frame, which has the operation `type`. */
-  readonly growthOf: (type: number, bytes: Uint8Array, from: number, to: number) => number
-  /** True if a large write of this size may be read or handled now. Otherwise the transport is paused. */
-  readonly admits: (bytes: number, isComplete: boolean) => boolean
+  readonly frame: (bytes: Uint8Array, from: number, to: number, cost?: Cost) => void
+  /** The cost of such a frame, if it were handled now. */
+  readonly costOf: (bytes: Uint8Array, from: number, to: number) => Cost
   /**
    * Renews the session, because the client is alive. Called when a request has arrived but must
    * wait, and when the client reads responses while the server has stopped reading its requests.
@@ -125,7 +125,7 @@ export type Service = {
    */
   readonly takeTouched: () => readonly SessionTimeout[]
   /**
-   * Adapts the window of large writes, and disconnects the clients whose sessions are at risk here.
+   * Disconnects the clients whose sessions are at risk here.
    * Must be called many times within the shortest session timeout.
    */
   readonly review: () => void
@@ -156,6 +156,7 @@ export type Service = {
   readonly status: ServiceStatus
 }
 
+const xidBytes = 4
 const headerBytes = 8
 
 /** The state of a service without a role and without clients. */
@@ -187,7 +188,7 @@ export const contextOf = (
     preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
     copyRequest: requestCopies(settings.lengthMax, sizes),
     frame: writerOf(sizes.firstFrameBytes),
-    flow: noFlow(),
+    outstanding: 0,
     identitiesBytes: 0,
     abandoned: new Map(),
     revalidating: new Map(),
@@ -199,12 +200,27 @@ export const contextOf = (
   }
 }
 
+/** Lets the pool count the data of this service. */
+const joinPool = (context: ServiceContext): void => {
+  const { settings, dependencies, sessions, watches } = context
+  const { lasting, onHeap, transit } = settings.prepare.pool
+  lasting.tree = () => treeBytesOf(dependencies.tree())
+  onHeap.tree = () => aclAndQuotaBytesOf(dependencies.tree())
+  lasting.sessions = () =>
+    sessionBytes * (dependencies.tree().sessions.size + sessions.localTracker().size) + context.identitiesBytes
+  onHeap.sessions = lasting.sessions
+  lasting.watches = () => watches.bytes
+  onHeap.watches = () => watches.heapBytes
+  transit.withheld = context.guard.waitingBytes
+}
+
 /** The functions of the service with this state. The caller makes them entry points. */
 export const serviceOver = (context: ServiceContext): Service => {
   const { settings, dependencies, sessions, counters, guard } = context
+  joinPool(context)
   const hasClients = (): boolean => context.mode !== undefined || guard.keepsConnections()
 
-  const request = (connection: Connection, reader: Jute.Reader): void => {
+  const request = (connection: Connection, reader: Jute.Reader, cost: Cost): void => {
     const xid = Jute.readInt(reader, "xid")
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
@@ -217,13 +233,13 @@ export const serviceOver = (context: ServiceContext): Service => {
       return closeConnection(context, connection, "authentication_required")
     }
     if (type === opCode.ping) receivePing(context, connection, xid, now)
-    else receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader)
+    else receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader, cost)
   }
 
   /** One reader is reused for all frames of a buffer. */
   let reader = Jute.readerOf(new Uint8Array(0), 0, 0, settings.lengthMax)
 
-  const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number): void => {
+  const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number, cost: Cost): void => {
     // The wrapper `entryPoint` would slow each request down.
     context.nowMs = undefined
     if (connection.phase === "closed") return
@@ -239,8 +255,8 @@ export const serviceOver = (context: ServiceContext): Service => {
     if (to - from < headerBytes) return closeConnection(context, connection, "malformed_request")
     counters.requests += 1
     return context.load === undefined
-      ? request(connection, reader)
-      : context.load.countRequest(connection, reader, request)
+      ? request(connection, reader, cost)
+      : context.load.countRequest(connection, reader, () => request(connection, reader, cost))
   }
 
   const addSession = (session: bigint, timeoutMs: number): void => {
@@ -338,9 +354,11 @@ export const serviceOver = (context: ServiceContext): Service => {
       const connection = newConnection(transport, dependencies.wallClockMs())
       context.connections.add(connection)
       return {
-        frame: (bytes, from, to) => frame(connection, bytes, from, to),
-        growthOf: (type, bytes, from, to) => growthOf(context, connection, type, bytes, from, to),
-        admits: (bytes, isComplete) => admits(context, connection, bytes, isComplete),
+        frame: (bytes, from, to, cost = noCost) => frame(connection, bytes, from, to, cost),
+        costOf: (bytes, from, to) =>
+          connection.phase === "open" && to - from >= headerBytes
+            ? costOf(context, connection, intAt(bytes, from + xidBytes), bytes, from + headerBytes, to)
+            : noCost,
         heard: () => {
           if (connection.phase === "open") heard(context, connection)
         },
@@ -375,7 +393,6 @@ export const serviceOver = (context: ServiceContext): Service => {
       expireSessions(context)
       removeContainers()
       removeOwnerless()
-      // A growing tree takes memory back.
       limitWatches(context)
     },
     forwarded,
@@ -397,10 +414,7 @@ export const serviceOver = (context: ServiceContext): Service => {
       context.pingedAtMs = readTime(context)
       return sessions.takeTouched()
     },
-    review: () => {
-      sendAway(context)
-      reviewFlow(context)
-    },
+    review: () => sendAway(context),
     revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
     synced: () => synced(context),
     orderNothing: () => orderNothing(context),

@@ -194,8 +194,6 @@ export type ServiceStatus = {
   readonly connections: () => readonly ConnectionStats[]
   /** The number of unanswered requests on all connections. */
   readonly outstanding: () => number
-  /** The memory of watches, identities, unanswered requests and withheld output, in bytes. */
-  readonly memoryBytes: () => number
   /**
    * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a
    * learner, because only the leader expires global sessions.
@@ -331,9 +329,7 @@ export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
   mode: () => context.mode,
   counters: context.counters,
   connections: () => Array.from(context.connections, ({ stats }) => stats),
-  outstanding: () => context.flow.count,
-  memoryBytes: () =>
-    context.watches.bytes + context.identitiesBytes + context.flow.bytes + context.guard.waitingBytes(),
+  outstanding: () => context.outstanding,
   sessionBuckets: () => context.sessions.tracker().buckets(),
   sessions: () => context.dependencies.tree().sessions,
   localSessions: () => context.sessions.localTracker().size,

@@ -14,7 +14,7 @@ import type { Tree } from "../tree/tree.ts"
 import type { Layout } from "../tree/txn-layout.ts"
 import type { Connection } from "./connection.ts"
 import { beginFrame, closeConnection, type ServiceContext, send } from "./service-context.ts"
-import { treeBytesOf } from "../tree/limits.ts"
+import { clientRefusal, type Need } from "../tree/pool.ts"
 
 /** KeeperState.SyncConnected, the only state in events from a server. */
 const connected = 3
@@ -57,22 +57,49 @@ export const sendEvents = (context: ServiceContext, { txn, changes, changeCount 
     fireWatches(context, changes[index] as Change, txn)
 }
 
-/** Closes the connections whose watches use the most memory, while all watches together use too much. */
+/**
+ * Closes the connections with the most watches, while the pool is overfull. That happens on a
+ * learner, because it cannot refuse the growth of its tree.
+ */
 export const limitWatches = (context: ServiceContext): void => {
-  const { watches, settings, dependencies } = context
-  const bytesMax = settings.watchBytesMax(treeBytesOf(dependencies.tree()))
-  if (watches.bytes <= bytesMax) return
-  for (const watcher of watches.largestFirst())
-    if (watches.bytes > bytesMax) closeConnection(context, watcher, "too_many_watches")
+  const { watches, settings, sizes } = context
+  const { pool } = settings.prepare
+  if (clientRefusal(pool, "survival") === undefined) return
+  for (const watcher of watches.largestFirst()) {
+    const why = clientRefusal(pool, "survival")
+    if (why === undefined || watches.bytesFor(watcher) <= sizes.fewWatchesBytes) return
+    closeConnection(context, watcher, "too_many_watches", why)
+  }
+}
+
+/** A client must leave this share of its watches' memory free, so that a single one cannot fill the pool. */
+const leftShare = 1 / 8
+
+const watchRefusal = ({ watches, settings }: ServiceContext, connection: Connection, need: Need): string | undefined =>
+  clientRefusal(settings.prepare.pool, need, leftShare * watches.bytesFor(connection))
+
+/** True if the pool has no room for this watch. Its request must then fail. Logs the reason. */
+export const refusesWatch = (
+  context: ServiceContext,
+  connection: Connection,
+  path: string,
+  kind: WatchKind,
+): boolean => {
+  const { watches, settings, sizes } = context
+  const bytes = watches.bytesFor(connection)
+  // A client that waits for a lock needs a watch.
+  const why = watchRefusal(context, connection, bytes + path.length <= sizes.fewWatchesBytes ? "return" : "growth")
+  if (why === undefined || watches.has(connection, path, kind)) return false
+  settings.prepare.refused(
+    `too_many_watches: a client at ${connection.stats.address} has watches of ${bytes} bytes, and ${why}`,
+  )
+  return true
 }
 
 /** Adds a watch. */
 export const addWatch = (context: ServiceContext, connection: Connection, path: string, kind: WatchKind): void => {
-  // A setWatches request adds several watches. If one of them exceeds the memory limit, the
-  // connection can be closed before the next one is added.
-  if (connection.phase === "closed") return
-  context.watches.add(connection, path, kind)
-  limitWatches(context)
+  // The answer or an event can have ended the connection.
+  if (connection.phase !== "closed") context.watches.add(connection, path, kind)
 }
 
 const isAfter = (rows: Int32Array, at: number, { epoch, counter }: Zxid): boolean =>
@@ -113,7 +140,6 @@ const restore = (
   if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
     return sendEvent(context, connection, missedEvents[list], path)
   context.watches.withhold(connection, path, list)
-  limitWatches(context)
 }
 
 /**
@@ -130,6 +156,9 @@ export const setWatches = (
     for (const path of request[list]) restore(context, connection, tree, list, path, request.relativeZxid)
   for (const path of request.persistent) addWatch(context, connection, path, "persistent")
   for (const path of request.persistentRecursive) addWatch(context, connection, path, "recursive")
+  // Clients ignore an error of this request, and would wait for their events in vain.
+  const why = watchRefusal(context, connection, "return")
+  if (why !== undefined) closeConnection(context, connection, "too_many_watches", why)
 }
 
 /**

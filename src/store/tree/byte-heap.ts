@@ -48,6 +48,9 @@ export type ByteHeap = {
   compacting: number
   readonly large: Uint8Array[]
   readonly freeLarge: number[]
+  /** The size of the blocks in use, and of the freed ones in chunks that remain. */
+  usedBytes: number
+  freedBytes: number
 }
 
 /** An address has this many bits for the offset in a chunk, which is enough for 4 MiB. */
@@ -75,6 +78,8 @@ export const emptyHeap = (sizes = usualSizes.tree, isMovable = true): ByteHeap =
   compacting: 0,
   large: [],
   freeLarge: [],
+  usedBytes: 0,
+  freedBytes: 0,
 })
 
 const isLarge = (address: Address): boolean => address < 0 && address >= -largeMax
@@ -161,6 +166,7 @@ const allocateLarge = (heap: ByteHeap, length: number): Address => {
   const index = heap.freeLarge.pop() ?? heap.large.length
   assert(index < largeMax - 1, "a tree has 33,554,431 large values at most")
   heap.large[index] = block
+  heap.usedBytes += block.length
   return index - largeMax
 }
 
@@ -182,6 +188,8 @@ export const allocate = (heap: ByteHeap, length: number): Address => {
   const slab = open?.[open.length - 1] ?? addSlab(heap, sizeClass, sizeFor(heap, length))
   const { index, size, free } = slab
   slab.used += 1
+  heap.usedBytes += size
+  if (free !== none) heap.freedBytes -= size
   let place = free
   if (free === none) {
     place = slab.filled
@@ -195,6 +203,7 @@ export const allocate = (heap: ByteHeap, length: number): Address => {
 const dropSlab = (heap: ByteHeap, slab: Slab): void => {
   if (slab.isCompacting) heap.compacting -= 1
   else closeSlab(heap, slab)
+  heap.freedBytes -= slab.filled
   slab.filled = 0
   heap.chunks[slab.index] = nothing
   heap.freeChunks.push(slab.index)
@@ -202,6 +211,7 @@ const dropSlab = (heap: ByteHeap, slab: Slab): void => {
 
 /** Frees a block. */
 export const release = (heap: ByteHeap, address: Address): void => {
+  heap.usedBytes -= sizeAt(heap, address)
   if (isLarge(address)) {
     heap.large[address + largeMax] = nothing
     heap.freeLarge.push(address + largeMax)
@@ -210,6 +220,7 @@ export const release = (heap: ByteHeap, address: Address): void => {
   const slab = heap.slabs[address >>> chunkUnitBits] as Slab
   const chunk = heap.chunks[slab.index] as Uint8Array
   slab.used -= 1
+  heap.freedBytes += slab.size
   if (slab.used === 0 && (slab.isCompacting || chunk.length > heap.sizes.keptChunkBytes)) return dropSlab(heap, slab)
   if (isFull(heap, slab) && !slab.isCompacting) heap.open[slab.sizeClass]?.push(slab)
   const place = offsetOf(address)

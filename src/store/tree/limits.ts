@@ -1,7 +1,4 @@
-/**
- * Limits for the size of a tree. The leader refuses requests that exceed them, because each server has the whole tree in memory.
- * Sizes are computed from the content of the tree alone, so they are equal on all servers.
- */
+/** The size of a tree, and the limits of its data structures. pool.ts has the limit of memory. */
 import type { Tree } from "./tree.ts"
 
 export type TreeLimits = {
@@ -26,13 +23,13 @@ export const largestTree: TreeLimits = { nodesMax: 66_000_000, nodeBytesMax: 32 
 export const nodesInPlaceMax = 33_000_000
 
 /** The memory of a row and its hash table entry, in bytes. */
-const nodeBytes = 160
+export const nodeBytes = 160
 
 /**
  * Estimated memory for one session, one access control list and one quota, in bytes. A session needs the most, because several tables
  * contain it.
  */
-const sessionBytes = 500
+export const sessionBytes = 500
 const listBytes = 150
 const quotaBytes = 300
 
@@ -45,20 +42,25 @@ export const contentBytesOf = ({ bytes, acls }: Tree): number => bytes + acls.by
 /** Estimates the memory of nodes with their content, in bytes. */
 export const nodeBytesOf = (tree: Tree): number => nodeBytes * tree.table.count + contentBytesOf(tree)
 
-const heapBytesOf = ({ sessions, acls, quotas, quotaPathsLength }: Tree): number =>
-  sessionBytes * sessions.size +
-  listBytes * (acls.entries.length - acls.free.length) +
-  quotaBytes * quotas.size +
-  characterBytes * quotaPathsLength
+/** The memory of the tables of access control lists and quotas, which are on the JavaScript heap, in bytes. */
+export const aclAndQuotaBytesOf = ({ acls, quotas, quotaPathsLength }: Tree): number =>
+  listBytes * (acls.entries.length - acls.free.length) + quotaBytes * quotas.size + characterBytes * quotaPathsLength
 
-/** Estimates the memory of the whole tree, in bytes. */
-export const treeBytesOf = (tree: Tree): number => nodeBytesOf(tree) + heapBytesOf(tree)
+/**
+ * The memory of the tree without its sessions, in bytes. A freed block stays in memory until data of its size comes, or until a third of
+ * all blocks are free. It counts half, so that each deletion makes room.
+ */
+export const treeBytesOf = (tree: Tree): number => {
+  const { usedBytes, freedBytes } = tree.heap
+  const blockBytes = usedBytes + Math.min(freedBytes, usedBytes / 2) / 2 + tree.acls.heap.usedBytes
+  return nodeBytes * tree.table.count + blockBytes + aclAndQuotaBytesOf(tree)
+}
 
 const mebibyte = 2 ** 20
 
 /** Rounds the two sizes in opposite directions, because they usually differ by less than 1 MiB. */
 const exceeding = (bytes: number, limit: number): string =>
-  `${Math.ceil(bytes / mebibyte)} MiB, but the limit of this server is ${Math.floor(limit / mebibyte)} MiB; delete some, or give each server more memory`
+  `${Math.ceil(bytes / mebibyte)} MiB, but the limit of this server is ${Math.floor(limit / mebibyte)} MiB; delete some`
 
 /** Describes the limit that `nodes` more nodes and `bytes` more content would exceed; undefined if there is enough memory. */
 export const nodesExceed = (tree: Tree, limits: TreeLimits, nodes: number, bytes: number): string | undefined => {
@@ -71,7 +73,7 @@ export const nodesExceed = (tree: Tree, limits: TreeLimits, nodes: number, bytes
 
 /** Describes the exceeded limit for sessions, access control lists and quotas; undefined if there is enough memory. */
 export const heapExceeds = (tree: Tree, limits: TreeLimits, localSessions = 0): string | undefined => {
-  const used = heapBytesOf(tree) + sessionBytes * localSessions
+  const used = aclAndQuotaBytesOf(tree) + sessionBytes * (tree.sessions.size + localSessions)
   if (used < limits.heapBytesMax) return undefined
   const lists = tree.acls.entries.length - tree.acls.free.length
   const counts = `${tree.sessions.size + localSessions} sessions, ${lists} access control lists and ${tree.quotas.size} quotas`

@@ -71,22 +71,28 @@ export const writeDataAt = (writer: Writer, tree: Tree, row: number): void => {
   writeBytes(writer, chunkAt(tree.heap, address), place, place + length)
 }
 
-/**
- * Writes the names of a node's children as a vector, in no particular order. Stops when the writer contains more than `bytesMax` bytes. The
- * caller must then discard the response, because the vector is incomplete.
- */
-export const writeChildrenAt = (writer: Writer, tree: Tree, row: number, bytesMax: number): void => {
+/** Writes the names of a node's children as a vector, in no particular order. */
+export const writeChildrenAt = (writer: Writer, tree: Tree, row: number): void => {
   const { rows } = tree.table
   const prefix = (rows[row + Row.pathLength] as number) + 1
   writeInt(writer, rows[row + Row.childCount] as number)
   const first = rows[row + Row.firstChild] as number
-  for (let child = first; child !== Row.none && writer.at <= bytesMax; child = rows[child + Row.nextSibling] as number) {
+  for (let child = first; child !== Row.none; child = rows[child + Row.nextSibling] as number) {
     const address = rows[child + Row.block] as number
     const place = offsetOf(address)
     const length = rows[child + Row.pathLength] as number
     writeInt(writer, length - prefix)
     writeBytes(writer, chunkAt(tree.heap, address), place + prefix, place + length)
   }
+}
+
+/** The number of bytes that `writeChildrenAt` writes. */
+export const childrenBytesAt = ({ table: { rows } }: Tree, row: number): number => {
+  const prefix = (rows[row + Row.pathLength] as number) + 1
+  let bytes = 4
+  for (let child = rows[row + Row.firstChild] as number; child !== Row.none; child = rows[child + Row.nextSibling] as number)
+    bytes += 4 + (rows[child + Row.pathLength] as number) - prefix
+  return bytes
 }
 
 /** The parsed access control list of a node. */

@@ -46,6 +46,9 @@ const take = (writer: Writer, count: number): number => {
   return at
 }
 
+/** Enlarges the buffer, so that `count` more bytes need no further copy. */
+export const makeRoom = (writer: Writer, count: number): void => void (writer.at = take(writer, count))
+
 /** Stores a 32-bit number. In a server, V8 does not inline `DataView.setInt32`, and a response needs dozens of calls. */
 const putInt = ({ bytes }: Writer, at: number, value: number): void => {
   bytes[at] = value >> 24

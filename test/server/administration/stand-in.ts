@@ -27,6 +27,7 @@ import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { poolWith } from "../../store/pools.ts"
 
 const { start } = protocolServer
 
@@ -170,6 +171,7 @@ export const standIn = (given: Given): StandIn => {
     config,
     configurationText: null,
     clientPort: newCounters,
+    pool: poolWith(),
     replica: () => ({ tree, differing: { count: 0, first: undefined } }),
     ensemble:
       state === undefined
@@ -192,7 +194,6 @@ export const standIn = (given: Given): StandIn => {
       localSessionBuckets: () => [],
       sessions: () => tree.sessions,
       localSessions: () => 0,
-      memoryBytes: () => 0,
       pendingSyncs: () => 0,
       watches: () => ({ connections: 0, paths: 0, watches: 0, childWatches: 0 }),
       watchesBySession: () => new Map(),

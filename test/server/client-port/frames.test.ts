@@ -28,6 +28,7 @@ const receiverOf = (allowed = Number.POSITIVE_INFINITY): Receiver => {
     frame: (bytes, from, to) => {
       receiver.allowed -= 1
       receiver.bodies.push(bytes.slice(from, to))
+      return true
     },
     refused: (length) => void receiver.refused.push(length),
   })

@@ -10,6 +10,8 @@ import type { TimeSlices } from "../../../src/platform/time-slices.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import type { ClientTransport } from "../../../src/store/service/dependencies.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
+import { noCost } from "../../../src/store/service/cost.ts"
+import { poolWith } from "../../store/pools.ts"
 
 /** A connection from the view of the service. */
 export type Guest = {
@@ -32,7 +34,7 @@ export type OpenPort = ClientPort & {
 export type PortOptions = {
   readonly settings?: Partial<ClientPortOptions["settings"]>
   readonly security?: ClientPortOptions["security"]
-  readonly behindBytesMax?: number
+  readonly poolBytes?: number
   readonly flushTimeoutMs?: number
   readonly slices?: TimeSlices
   /** The reaction of the service to a frame. */
@@ -56,7 +58,7 @@ export const framed = (body: Uint8Array): Uint8Array => {
 }
 
 /** Opens a port, by default without TLS. Its service answers the four-letter words `ruok`, `long`, and `stat` in pieces. */
-export const openPort = async ({ settings = {}, security = null, answer, ...others }: PortOptions = {}): Promise<OpenPort> => {
+export const openPort = async ({ settings = {}, security = null, answer, poolBytes, ...others }: PortOptions = {}): Promise<OpenPort> => {
   const guests = journal<Guest>()
   const refusals = journal<{ readonly reason: string; readonly why: string }>()
   let isServing = true
@@ -67,6 +69,8 @@ export const openPort = async ({ settings = {}, security = null, answer, ...othe
     Scope.provide(
       open({
         ...others,
+        pool: poolWith(poolBytes),
+        outstandingMax: 1000,
         settings: { ...defaultServiceSettings(2000).clientPort, plain: anywhere, ...settings },
         security,
         refused: (_address, reason, why) => refusals.add({ reason, why }),
@@ -81,6 +85,7 @@ export const openPort = async ({ settings = {}, security = null, answer, ...othe
                 guest.frames.add(frame)
                 answer?.(line, frame)
               },
+              costOf: () => noCost,
               heard: () => guest.signs.add("heard"),
               ended: () => guest.ended.add("ended"),
             }

@@ -7,6 +7,7 @@ import { defaultServiceSettings } from "../../../src/server/config/service-setti
 import { timeSlicesOf } from "../../../src/platform/time-slices.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import { call, callerOver, framed, openPort } from "./harness.ts"
+import { poolWith } from "../../store/pools.ts"
 
 const one = framed(Uint8Array.of(1))
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
@@ -90,7 +91,9 @@ describe("a client port closes a connection", () => {
     expect((await caller.rest()).length).toBe(0)
     const { frames, ended } = await port.guest(0)
     expect([frames.entries, ended.entries]).toEqual([[Uint8Array.of(1)], ["ended"]])
-    expect(port.refusals.entries).toEqual([{ reason: "frame_length", why: "" }])
+    expect(port.refusals.entries).toEqual([
+      { reason: "frame_length", why: expect.stringMatching(/is no request|has 1048576 bytes, but jute.maxbuffer is 1048575/) },
+    ])
   })
 
   it("with a request while the server does not serve clients, but not one that waits", async () => {
@@ -145,6 +148,9 @@ describe("opening a client port", () => {
         Effect.scoped(
           open({
             settings: { ...defaultServiceSettings(2000).clientPort, plain: address },
+            pool: poolWith(),
+            outstandingMax: 1000,
+            refused: () => undefined,
             security: null,
             serving: { accept: () => undefined, fourLetterWord: () => undefined },
           }).pipe(Effect.provide(nodeLayer)),

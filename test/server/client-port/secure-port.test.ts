@@ -179,7 +179,7 @@ describe("a client port with TLS", () => {
     const next = callSecure(port)
     next.send(one)
     expect(await next.frame()).toEqual(Uint8Array.of(1))
-    expect(port.refusals.entries).toEqual([])
+    expect(port.refusals.entries).toEqual([{ reason: "session closed", why: "" }])
   })
 
   it("begins at most one handshake in a turn of the event loop", async () => {

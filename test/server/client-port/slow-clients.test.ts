@@ -35,14 +35,14 @@ describe("a client that does not read", () => {
   })
 
   it("is disconnected when too many bytes wait, but clients with few waiting bytes are not", async () => {
-    const port = await openPort({ ...answering, behindBytesMax: 64 * kib * kib })
+    const port = await openPort({ ...answering, poolBytes: 64 * kib * kib })
     const [slow, friend] = [call(port), call(port)]
     await port.guest(1)
     const [line, other] = port.guests.entries.map((guest) => guest.line).toSorted((a) => (a.port === slow.socket.localPort ? -1 : 1))
     slow.socket.pause()
     const event = new Uint8Array(kib * kib)
-    for (let count = 0; count < 100; count += 1) line?.send(event)
-    expect(port.refusals.entries).toEqual([{ reason: "too_slow", why: "" }])
+    for (let count = 0; count < 100; count += 1) line?.send(event.fill(count))
+    expect(port.refusals.entries).toEqual([{ reason: "too_slow", why: expect.stringContaining("events and answers wait") }])
     const guest = port.guests.entries.find((one) => one.line === line)
     await guest?.ended.until((entries) => entries.length === 1)
     other?.send(framed(Uint8Array.of(1)))
@@ -73,18 +73,18 @@ describe("a client that does not read", () => {
   })
 
   it("cannot exhaust the memory with incomplete requests", async () => {
-    const port = await openPort({ ...answering, behindBytesMax: 1_000_000, settings: { sessionlessTimeoutMs: 300_000 } })
+    const port = await openPort({ ...answering, poolBytes: 1_000_000, settings: { sessionlessTimeoutMs: 300_000 } })
     const begun = (count: number): Uint8Array => {
       const bytes = Buffer.alloc(count)
       bytes.writeInt32BE(1_000_000)
       return bytes
     }
     const little = call(port)
-    little.send(begun(1000))
+    little.send(request(1).subarray(0, -1))
     const much = [call(port), call(port)]
     for (const client of much) client.send(begun(600_000))
     await port.refusals.until((all) => all.length === 1)
-    expect(port.refusals.entries).toEqual([{ reason: "too_slow", why: "" }])
+    expect(port.refusals.entries).toEqual([{ reason: "too_slow", why: expect.stringContaining("not continued its request") }])
     await Promise.race(much.map((client) => client.rest()))
     const friend = call(port)
     friend.send(request(1))
@@ -104,7 +104,7 @@ describe("a client that does not read", () => {
 })
 
 describe("large requests that exceed the memory together", () => {
-  const behindBytesMax = 4096 * kib
+  const poolBytes = 4096 * kib
   const large = (kibs: number): Uint8Array => framed(new Uint8Array(kibs * kib))
 
   it("all arrive, with any sizes and speeds", async () => {
@@ -113,7 +113,7 @@ describe("large requests that exceed the memory together", () => {
       pieceKibs: fc.integer({ min: 8, max: 60 }),
     })
     const property = fc.asyncProperty(fc.array(sender, { minLength: 15, maxLength: 20 }), async (senders) => {
-      const port = await openPort({ behindBytesMax, answer: (line, frame) => line.send(framed(new Uint8Array(frame.length / kib))) })
+      const port = await openPort({ poolBytes, answer: (line, frame) => line.send(framed(new Uint8Array(frame.length / kib))) })
       const sending = senders.map(async ({ kibs, pieceKibs }) => {
         const client = call(port)
         const bytes = Buffer.concat(kibs.map(large))
@@ -128,11 +128,10 @@ describe("large requests that exceed the memory together", () => {
     await fc.assert(property, { seed: 1, numRuns: 10, endOnFailure: true })
   })
 
-  it("get the room of clients that stall, which keep no session by waiting", async () => {
-    const port = await openPort({ ...answering, behindBytesMax, settings: { sessionlessTimeoutMs: 300_000 } })
+  it("get the room of clients that stall", async () => {
+    const port = await openPort({ ...answering, poolBytes, settings: { sessionlessTimeoutMs: 300_000 } })
     for (let client = 0; client < 6; client += 1) call(port).send(large(1000).subarray(0, -1))
     await port.refusals.until((all) => all.length > 0)
-    expect(port.guests.entries.some(({ signs }) => signs.entries.length > 0)).toBe(false)
     const friend = call(port)
     friend.send(large(1000))
     expect(await friend.frame()).toHaveLength(0)

@@ -6,6 +6,7 @@ import type { SubmittedRequest } from "../../../src/store/prepare/prepare.ts"
 import type { Operation, WriteRequest } from "../../../src/store/request/request.ts"
 import { type Acl, openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
 import { largestTree } from "../../../src/store/tree/limits.ts"
+import { poolWith } from "../pools.ts"
 
 /** ZooKeeper's defaults, with extendedTypesEnabled. */
 export const settings: PrepareSettings = {
@@ -20,6 +21,7 @@ export const settings: PrepareSettings = {
   digestEnabled: true,
   txnBytesMax: 2 * 0xf_ffff,
   limits: largestTree,
+  pool: poolWith(),
   refused: () => undefined,
 }
 

@@ -15,6 +15,10 @@ import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { largestTree } from "../../../src/store/tree/limits.ts"
 import { readerOf } from "../../../src/store/wire/jute.ts"
 import type { SessionTimeout } from "../../../src/store/wire/quorum-packet-data.ts"
+import { usualSizes } from "../../../src/base/sizes.ts"
+import { admissionOf, type AdmissionOptions, leave, mayHandle, ticketOf } from "../../../src/store/service/admission.ts"
+import type { Pool } from "../../../src/store/tree/pool.ts"
+import { poolWith } from "../pools.ts"
 
 export const settings: Settings = {
   serverId: 1,
@@ -23,20 +27,16 @@ export const settings: Settings = {
   maxSessionTimeoutMs: 40_000,
   localSessions: false,
   localSessionsUpgrade: false,
-  outstandingMax: 1000,
   requiredSchemes: [],
   lengthMax: 2 * 0xfffff,
-  outstandingBytesMax: 2 ** 24,
-  answerBytesMax: () => 2 ** 28,
   multiRead: { operationsMax: 0, bytesMax: 2 ** 26 },
-  withheldBytesMax: 2 ** 26,
-  identitiesBytesMax: () => 2 ** 26,
-  watchBytesMax: () => 2 ** 29,
   identityBytesMax: 2 ** 16,
   containers: { checkIntervalMs: 60_000, perMinuteMax: 10_000, neverUsedMs: 0 },
   throttle: noThrottle,
   ttlOf353Enabled: false,
+  expired: () => undefined,
   prepare: {
+    pool: poolWith(),
     skipAcl: false,
     extendedTypesEnabled: true,
     enforceQuota: false,
@@ -52,12 +52,26 @@ export const settings: Settings = {
   },
 }
 
+/** An admission with the limits of a large server. */
+export const admissionWith = (options: Partial<AdmissionOptions> = {}) =>
+  admissionOf({
+    sizes: usualSizes.service,
+    outstandingMax: 1000,
+    outstandingBytesMax: 2 ** 24,
+    readAheadBytesMax: 2 ** 16,
+    smallOutputBytesMax: 2 ** 18,
+    roomBytes: () => 2 ** 30,
+    nowMs: () => 0,
+    planReview: () => undefined,
+    ...options,
+  })
+
 /** The client's end of a connection. It records all received frames. */
 export type Talk = {
   /** Sends a frame, with its length field. */
   readonly say: (frame: Uint8Array) => void
-  /** Offers the beginning of a large write, or all of it. Returns true if the server wants it. */
-  readonly announce: (bytes: number, isComplete?: boolean) => boolean
+  /** Sends a frame if the admission lets it pass, and returns true then. */
+  readonly offer: (frame: Uint8Array) => boolean
   /** Sends data that the server reads later. */
   readonly sayLater: () => void
   /** The frames that were received since the last call, with their length fields. */
@@ -83,6 +97,8 @@ const lengthBytes = 4
 
 export type AloneOptions = {
   readonly settings?: Partial<Settings>
+  readonly admission?: Partial<AdmissionOptions>
+  readonly pool?: Pool
   readonly authentication?: Authentication
   readonly mode?: Mode
   /** True if transactions wait for `flush`. */
@@ -110,6 +126,8 @@ export const revalidate = (leader: ExtendedService, learner: number, session: Se
 /** Starts the server. */
 export const alone = ({
   settings: given = {},
+  admission: limits,
+  pool = poolWith(),
   authentication,
   mode = "standalone",
   holds = false,
@@ -125,8 +143,9 @@ export const alone = ({
   let now = beganMs
   let last: Zxid = lastZxid(tree)
   const outstanding: Uint8Array[] = []
+  const admission = admissionWith(limits)
   const service = extendedServiceOf(
-    { ...settings, ...given },
+    { ...settings, ...given, prepare: { ...(given.prepare ?? settings.prepare), pool } },
     {
       wallClockMs: () => wallClockMs + now - beganMs,
       elapsedMs: () => now,
@@ -163,13 +182,17 @@ export const alone = ({
     let frames: Uint8Array[] = []
     let closed: string | undefined
     let isPaused = false
+    const ticket = ticketOf(admission, { changed: () => undefined, close: () => undefined })
     const line: ClientTransport = {
+      ticket,
+      isDelayed: () => ticket.line !== undefined,
       address: "127.0.0.1",
       port: 50_000,
       identities,
       send: (bytes) => void frames.push(bytes.slice()),
       close: (reason) => {
         closed ??= reason
+        leave(ticket)
       },
       pause: () => {
         isPaused = true
@@ -182,10 +205,15 @@ export const alone = ({
     if (client === undefined) closed = "not_served"
     return {
       say: (frame) => {
-        client?.frame(frame, lengthBytes, frame.length)
+        client?.frame(frame, lengthBytes, frame.length, client.costOf(frame, lengthBytes, frame.length))
         if (!holds) flush()
       },
-      announce: (bytes, isComplete = false) => client?.admits(bytes, isComplete) === true,
+      offer: (frame) => {
+        const cost = client?.costOf(frame, lengthBytes, frame.length)
+        if (cost === undefined || !mayHandle(ticket, cost)) return false
+        client?.frame(frame, lengthBytes, frame.length, cost)
+        return true
+      },
       sayLater: () => client?.heard(),
       heard: () => {
         const taken = frames
@@ -193,7 +221,7 @@ export const alone = ({
         return taken
       },
       closed: () => closed,
-      isPaused: () => isPaused,
+      isPaused: () => isPaused || ticket.line !== undefined,
       leave: () => client?.ended(),
     }
   }

@@ -1,6 +1,7 @@
 /** The unanswered requests of a connection. */
 import { expect, it } from "vitest"
 import { firstPending, isIdle, newConnection, type Pending, shiftPending } from "../../../src/store/service/connection.ts"
+import { noCost } from "../../../src/store/service/cost.ts"
 
 it("unanswered requests are removed in order, and each one is copied at most once on average", () => {
   const transport = { address: "::1", port: 1, identities: [], send: () => undefined } as unknown as Parameters<typeof newConnection>[0]
@@ -13,9 +14,8 @@ it("unanswered requests are removed in order, and each one is copied at most onc
     receivedAtMs: 0,
     awaits: "turn",
     length: 0,
-    bytes: 0,
-    growth: 0,
-    answerBytes: 0,
+    cost: noCost,
+    ticket: undefined,
     copy: undefined,
     from: 0,
     create2Parts: [],

@@ -4,18 +4,19 @@ import { openAcl } from "../../../src/store/tree/acl.ts"
 import { largestTree } from "../../../src/store/tree/limits.ts"
 import { alone, settings } from "./alone.ts"
 import { answered, asking, begun, connecting } from "./talking.ts"
+import type { Request } from "../../../src/store/request/request.ts"
+import { usedPercent } from "../../../src/store/tree/pool.ts"
+import { poolWith, poolWithFree } from "../pools.ts"
 
 it("closes the connection of a new client if the tree has no memory for its session", () => {
-  const reasons: string[] = []
   const limits = { ...largestTree, heapBytesMax: 1000 }
-  const { connect, service } = alone({ settings: { prepare: { ...settings.prepare, limits, refused: (why) => void reasons.push(why) } } })
+  const { connect, service } = alone({ settings: { prepare: { ...settings.prepare, limits } } })
   const clients = Array.from({ length: 4 }, () => {
     const client = connect()
     client.say(connecting())
     return client
   })
   expect(clients.map((client) => client.closed())).toEqual([undefined, undefined, "no_memory_for_session", "no_memory_for_session"])
-  expect(reasons[0]).toMatch(/2 sessions/)
   clients[0]?.leave()
   const { sessionId } = begun(clients[1] as (typeof clients)[number])
   const again = connect()
@@ -24,45 +25,113 @@ it("closes the connection of a new client if the tree has no memory for its sess
   expect(service.status.counters.closed.get("no_memory_for_session")).toBe(2)
 })
 
-it("answers with an error if a reply would be too long, and keeps the connection", () => {
+const { ok, noNode, marshallingError: refused } = errorCode
+const create = (path: string, bytes = 0, flags = 0): Request => ({
+  _tag: flags === container ? "createContainer" : "create",
+  path,
+  data: new Uint8Array(bytes),
+  acl: openAcl,
+  flags,
+  ttl: -1n,
+})
+const watch = (path: string): Request => ({ _tag: "exists", path, watch: true })
+const list: Request = { _tag: "getChildren", path: "/", watch: true }
+const [ephemeral, container] = [1, 4]
+
+const small = (pool = poolWith(1_000_000, 200_000), holds = false) => {
   const reasons: string[] = []
-  const prepare = { ...settings.prepare, refused: (why: string) => void reasons.push(why) }
-  const { connect } = alone({ settings: { prepare, answerBytesMax: () => 200 } })
-  const client = connect()
-  client.say(connecting())
-  client.heard()
-  const errors = Array.from({ length: 12 }, (_, index) => {
-    client.say(asking(index, { _tag: "create", path: `/${"x".repeat(20)}${index}`, data: null, acl: openAcl, flags: 0, ttl: -1n }))
-    client.heard()
-    client.say(asking(index, { _tag: "getChildren", path: "/", watch: false }))
-    return answered(client).map(({ err }) => err)
-  })
-  expect(errors.flat()).toEqual([...Array(6).fill(0), ...Array(6).fill(errorCode.marshallingError)])
-  expect(reasons).toHaveLength(6)
-  expect(client.closed()).toBeUndefined()
+  const server = alone({ pool, holds, settings: { prepare: { ...settings.prepare, refused: (why) => void reasons.push(why) } } })
+  const open = (sessionId = 0n) => {
+    const talk = server.connect()
+    talk.say(connecting({ sessionId }))
+    server.flush()
+    const ask = (request: Request) => {
+      talk.say(asking(1, request))
+      return answered(talk).at(-1)?.err
+    }
+    /** Repeats a request until it is refused, and returns the number of the others. */
+    const fill = (next: (count: number) => Request): number => {
+      let count = 0
+      while (count < 100_000 && ask(next(count)) !== refused) count += 1
+      return count
+    }
+    return { ...talk, ask, fill, sessionId: talk.closed() === undefined ? begun(talk).sessionId : 0n }
+  }
+  return { ...server, pool, reasons, open }
+}
+
+it("a full pool serves each urgent need, also after the less urgent ones have used their part of the reserve", () => {
+  const { open, pool, reasons } = small()
+  const first = open()
+  first.fill((count) => create(`/${count}`, 1000))
+  expect(usedPercent(pool)).toBe(100)
+  expect(reasons).toEqual([expect.stringMatching(/^the memory pool holds .*tree 1,/)])
+  expect([create("/large", 5000, ephemeral), create("/latch", 1500, container)].map(first.ask)).toEqual([refused, ok])
+  expect(first.fill((count) => create(`/latch/${count}`, 0, ephemeral))).toBeGreaterThan(100)
+  const newcomers = Array.from({ length: 200 }, () => open().closed())
+  expect([newcomers[0], newcomers.at(-1)]).toEqual([undefined, "no_memory_for_session"])
+  const { ask } = open(first.sessionId)
+  expect([watch("/latch/0"), list].map(ask)).toEqual([ok, ok])
+  for (let count = 0; count < 200; count += 1) expect(ask({ _tag: "delete", path: `/${count}`, version: -1 })).toBe(ok)
+  expect(ask(create("/again", 1000))).toBe(ok)
 })
 
-it("names the data or the children that would make a reply too long, and sets no watch", () => {
-  const reasons: string[] = []
-  const prepare = { ...settings.prepare, refused: (why: string) => void reasons.push(why) }
-  const { connect, service } = alone({ settings: { prepare, answerBytesMax: () => 200 } })
-  const client = connect()
-  client.say(connecting())
-  client.say(asking(1, { _tag: "create", path: "/large", data: new Uint8Array(300), acl: openAcl, flags: 0, ttl: -1n }))
-  client.say(asking(2, { _tag: "create", path: `/${"x".repeat(200)}`, data: null, acl: openAcl, flags: 0, ttl: -1n }))
-  client.heard()
-  client.say(asking(3, { _tag: "getData", path: "/large", watch: true }))
-  client.say(asking(4, { _tag: "getChildren", path: "/", watch: true }))
-  expect(answered(client).map(({ err }) => err)).toEqual([errorCode.marshallingError, errorCode.marshallingError])
-  expect(reasons).toEqual([
-    "the data of /large does not fit into an answer of 200 bytes; divide it among several nodes",
-    "the names of the children of / exceed 200 bytes; create the children below several parents",
-  ])
-  expect(service.status.watches()).toMatchObject({ watches: 0, childWatches: 0 })
+it("simultaneous writes leave the reserve free", () => {
+  const { open, pool, flush } = small(undefined, true)
+  const { ask } = open()
+  for (let count = 0; count < 2000; count += 1) ask(create(`/${count}`, 1000))
+  flush()
+  expect(usedPercent(pool)).toBeOneOf([100, 101, 102])
+})
 
-  client.say(asking(5, { _tag: "exists", path: "/large", watch: true }))
-  client.say(asking(6, { _tag: "getChildren", path: "/large", watch: true }))
-  client.say(asking(7, { _tag: "exists", path: "/missing", watch: true }))
-  expect(answered(client).map(({ err }) => err)).toEqual([errorCode.ok, errorCode.ok, errorCode.noNode])
-  expect(service.status.watches()).toMatchObject({ watches: 2, childWatches: 1 })
+it("a node gets no more children than can be listed", () => {
+  const { open, reasons } = small()
+  const { ask, fill } = open()
+  expect(fill((count) => create(`/${count}`.padEnd(1000, "x")))).toBeGreaterThan(400)
+  expect(reasons).toEqual([expect.stringContaining("more children than the free memory can list")])
+  expect(ask(list)).toBe(ok)
+})
+
+it("a list that exceeds the free memory fails, sets no watch, and keeps the connection", () => {
+  const { open, reasons, service } = small(poolWithFree(5000))
+  const { ask, closed } = open()
+  expect([create("/".padEnd(5000, "x")), list].map(ask)).toEqual([ok, refused])
+  expect(reasons).toEqual([expect.stringContaining("the children of / needs 5120 bytes, but only 5000 are free")])
+  expect([closed(), service.status.watches().childWatches]).toEqual([undefined, 0])
+})
+
+it("a client with endless watches gets errors, keeps its watches, and leaves room for the others", () => {
+  const { open, service } = small()
+  const [greedy, modest] = [open(), open()]
+  const count = greedy.fill((at) => watch(`/w${at}`))
+  expect([greedy.closed(), service.status.watches().watches]).toEqual([undefined, count])
+  expect([watch("/w0"), { _tag: "addWatch", path: "/p", mode: 0 } as const].map(greedy.ask)).toEqual([noNode, refused])
+  expect([watch("/modest"), create("/w0", 20_000)].map(modest.ask)).toEqual([noNode, ok])
+  expect(answered(greedy)).toMatchObject([{ xid: -1 }])
+})
+
+it("returning watches that do not fit close only their own connection", () => {
+  const { open } = small()
+  const [present, returning] = [open(), open()]
+  const exist = Array.from({ length: present.fill((at) => watch(`/w${at}`)) / 2 }, (_, at) => `/r${at}`)
+  returning.ask({
+    _tag: "setWatches",
+    relativeZxid: { epoch: 0, counter: 0 },
+    exist,
+    data: [],
+    child: [],
+    persistent: [],
+    persistentRecursive: [],
+  })
+  expect([present.closed(), returning.closed()]).toEqual([undefined, "too_many_watches"])
+})
+
+it("a tree that a leader has enlarged beyond the pool displaces many watches, but no other client", () => {
+  const { open, pool, pass } = small()
+  const [greedy, modest] = [open(), open()]
+  greedy.fill((at) => watch(`/w${at}`))
+  modest.ask(watch("/modest"))
+  pool.lasting.tree = () => 2_000_000
+  pass(2000)
+  expect([greedy, modest, open()].map(({ closed }) => closed())).toEqual(["too_many_watches", undefined, undefined])
 })

@@ -11,6 +11,7 @@ import { packetStream } from "../../../src/store/wire/packet-stream.ts"
 import { identityBytesMax } from "../../../src/server/clients.ts"
 import { alone, settings } from "./alone.ts"
 import { answered, asking, begun, connecting } from "./talking.ts"
+import { poolWithFree } from "../pools.ts"
 
 const create = (path: string, flags = 0, data: Uint8Array | null = null): Request => ({
   _tag: "create",
@@ -102,7 +103,7 @@ it.each([
   ["getChildren", 4, { operationsMax: 0, bytesMax: 20 }, errorCode.badArguments],
   ["getData", 5, { operationsMax: 0, bytesMax: 0 }, errorCode.marshallingError],
 ] as const)("a multiRead may have %s %i times with the limits %j", (_tag, count, multiRead, err) => {
-  const client = alone({ settings: { multiRead, answerBytesMax: () => 1000 } }).connect()
+  const client = alone({ settings: { multiRead }, pool: poolWithFree(2000) }).connect()
   client.say(connecting())
   begun(client)
   client.say(asking(1, create("/a", 0, new Uint8Array(100))))
@@ -127,32 +128,6 @@ it("a multi is refused if its expanded access control lists make the transaction
   expect(service.status.counters.maxProposalBytes).toBeLessThanOrEqual(settings.prepare.txnBytesMax)
   client.say(asking(3, { _tag: "multi", operations: [expanded] }))
   expect(tree.table.count).toBe(count + 1)
-})
-
-it("the connection with the most watches is closed if all watches together need too much memory", () => {
-  const { connect, service } = alone({ settings: { watchBytesMax: () => 100_000 } })
-  const [modest, greedy] = [connect(), connect()]
-  for (const client of [modest, greedy]) {
-    client.say(connecting())
-    begun(client)
-  }
-  modest.say(asking(1, { _tag: "exists", path: "/modest", watch: true }))
-  const paths = Array.from({ length: 2000 }, (_, index) => `/greedy/${index}`)
-  for (const [index, path] of paths.entries()) greedy.say(asking(index, { _tag: "exists", path, watch: true }))
-  expect(greedy.closed()).toBe("too_many_watches")
-  expect(modest.closed()).toBeUndefined()
-  expect(service.status.watches()).toMatchObject({ watches: 1 })
-
-  // One setWatches request has the same effect, and its other paths are ignored.
-  const again = connect()
-  again.say(connecting())
-  const none = { relativeZxid: { epoch: 0, counter: 0 }, data: [], child: [], persistent: [], persistentRecursive: [] }
-  again.say(asking(1, { _tag: "setWatches", ...none, exist: paths }))
-  expect(again.closed()).toBe("too_many_watches")
-  modest.heard()
-  modest.say(asking(2, create("/modest")))
-  expect(answered(modest)).toMatchObject([{ xid: -1 }, { xid: 2 }])
-  expect(service.status.watches()).toMatchObject({ watches: 0, childWatches: 0 })
 })
 
 it("a connection cannot have more identities than fit into a forwarded request", () => {

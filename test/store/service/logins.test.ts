@@ -21,7 +21,7 @@ const open = (options: AloneOptions = {}) => {
 }
 
 it("a connection is not read until its token is checked, even if the server's backlog ends meanwhile", () => {
-  const { server, client, answer } = open({ holds: true, settings: { outstandingMax: 0 } })
+  const { server, client, answer } = open({ holds: true, admission: { outstandingMax: 0 } })
   client.say(asking(1, { _tag: "create", path: "/a", data: null, acl: openAcl, flags: 0, ttl: -1n }))
   client.say(token)
   server.flush()

@@ -10,15 +10,12 @@ const create = (path: string, bytes: number) =>
   ({ _tag: "create", path, data: new Uint8Array(bytes), acl: openAcl, flags: 0, ttl: -1n }) as const
 
 it("outstanding requests are limited by their size, too", () => {
-  const { connect, flush, service } = alone({ holds: true, settings: { outstandingBytesMax: 10_000 } })
+  const { connect, flush, service } = alone({ holds: true, admission: { outstandingBytesMax: 10_000 } })
   const client = connect()
   client.say(connecting())
   flush()
   begun(client)
-  client.say(asking(1, create("/a", 5000)))
-  expect(client.isPaused()).toBe(false)
-  client.say(asking(2, create("/b", 6000)))
-  expect(client.isPaused()).toBe(true)
+  expect([5000, 6000, 0].map((bytes) => client.offer(asking(1, create("/a", bytes))))).toEqual([true, true, false])
   // A request counts as outstanding until it is done, even if its client has left.
   client.leave()
   const other = connect()
@@ -35,7 +32,7 @@ it.each([
   ["the data of that write", { _tag: "getData", path: "/new", watch: false }, 50_000, true],
   ["small data", { _tag: "getData", path: "/new", watch: false }, 100, false],
 ] as const)("reads behind a write wait before their answers exceed the buffer: %s", (_, read, written, isPaused) => {
-  const { connect, flush } = alone({ holds: true, settings: { answerBytesMax: () => 1_000_000 } })
+  const { connect, flush } = alone({ holds: true, admission: { roomBytes: () => 1_000_000 } })
   const client = connect()
   client.say(connecting())
   flush()
@@ -44,7 +41,7 @@ it.each([
   flush()
   client.heard()
   client.say(asking(2, create("/new", written)))
-  for (let xid = 3; xid < 100 && !client.isPaused(); xid += 1) client.say(asking(xid, read))
+  for (let xid = 3; xid < 100 && !client.isPaused(); xid += 1) client.offer(asking(xid, read))
   expect(client.isPaused()).toBe(isPaused)
   flush()
   expect(Buffer.concat(client.heard()).length).toBeLessThan(1_000_000)
@@ -53,12 +50,12 @@ it.each([
 
 it("the identities that each write carries count as its size", () => {
   const authentication = { authenticate: () => [{ scheme: "digest", id: "a".repeat(20_000) }], sasl: undefined }
-  const { connect, flush } = alone({ holds: true, authentication, settings: { outstandingBytesMax: 10_000 } })
+  const { connect, flush } = alone({ holds: true, authentication, admission: { outstandingBytesMax: 10_000 } })
   const client = connect()
   client.say(connecting())
   flush()
   client.say(asking(-4, { _tag: "auth", scheme: "digest", auth: new Uint8Array(1) }))
-  client.say(asking(1, create("/a", 0)))
+  for (const xid of [1, 2]) client.offer(asking(xid, create("/a", 0)))
   expect(client.isPaused()).toBe(true)
   flush()
   expect(client.isPaused()).toBe(false)
@@ -69,12 +66,13 @@ it.each([
   ["world", false],
 ])("a list with the scheme %s counts with its size in the transaction", (scheme, isPaused) => {
   const authentication = { authenticate: () => [{ scheme: "digest", id: "a".repeat(500) }], sasl: undefined }
-  const { connect, flush } = alone({ holds: true, authentication, settings: { outstandingBytesMax: 10_000 } })
+  const { connect, flush } = alone({ holds: true, authentication, admission: { outstandingBytesMax: 10_000 } })
   const client = connect()
   client.say(connecting())
   flush()
   client.say(asking(-4, { _tag: "auth", scheme: "digest", auth: new Uint8Array(1) }))
-  client.say(asking(1, { ...create("/a", 0), acl: Array.from({ length: 20 }, (_, perms) => ({ perms, scheme, id: "anyone" })) }))
+  for (const xid of [1, 2])
+    client.offer(asking(xid, { ...create("/a", 0), acl: Array.from({ length: 20 }, (_, perms) => ({ perms, scheme, id: "anyone" })) }))
   expect(client.isPaused()).toBe(isPaused)
   flush()
   expect(client.isPaused()).toBe(false)
@@ -86,8 +84,8 @@ it("a client with large writes is paused before it delays the others much", () =
   for (const client of [greedy, modest]) client.say(connecting())
   flush()
   let count = 0
-  while (!greedy.isPaused()) greedy.say(asking((count += 1), create(`/${count}`, 500_000)))
-  for (let xid = 1; xid <= 100; xid += 1) modest.say(asking(xid, create(`/small${xid}`, 100)))
+  while (greedy.offer(asking(count + 1, create(`/${count}`, 500_000)))) count += 1
+  for (let xid = 1; xid <= 100; xid += 1) modest.offer(asking(xid, create(`/small${xid}`, 100)))
   expect([count, modest.isPaused()]).toEqual([5, false])
   flush()
   expect(greedy.isPaused()).toBe(false)
@@ -103,18 +101,16 @@ const withLargeWrites = () => {
   /** Sends the writes for which the server has room, and returns their number. */
   const send = (): number => {
     const before = unsent.size
-    for (const client of unsent)
-      if (!client.isPaused() && client.announce(1e6) && client.announce(1e6, true) && unsent.delete(client))
-        client.say(asking(1, create("/a", 1e6)))
+    for (const client of unsent) if (client.offer(asking(1, create("/a", 1e6)))) unsent.delete(client)
     return before - unsent.size
   }
   return { ...server, modest: modest!, unsent, send }
 }
 
-it("large writes wait in their sockets, while small ones pass, and the window grows with the answers", () => {
+it("large writes wait, while small ones pass, and the window grows with the answers", () => {
   const { send, flush, modest, unsent } = withLargeWrites()
   expect(send()).toBe(3)
-  modest.say(asking(1, create("/small", 10)))
+  modest.offer(asking(1, create("/small", 10)))
   expect(modest.isPaused()).toBe(false)
   const rounds = Array.from({ length: 4 }, () => {
     flush()
@@ -123,35 +119,11 @@ it("large writes wait in their sockets, while small ones pass, and the window gr
   expect([rounds, unsent.size]).toEqual([[6, 12, 17, 2], 0])
 })
 
-it("clients that do not send their announced writes lose their room to the next ones", () => {
-  const { send, flush, pass, service, unsent } = withLargeWrites()
-  send()
-  flush()
-  for (const client of unsent) if (!client.isPaused()) unsent.delete(client)
-  expect(send()).toBe(0)
-  pass(250)
-  service.review()
-  expect(send()).toBe(3)
-})
-
 it("small writes, and large reads behind them, cannot keep a large write out of the window", () => {
   const { unsent, modest } = withLargeWrites()
-  for (const client of unsent) for (let xid = 1; xid <= 15; xid += 1) client.say(asking(xid, create("/small", 4000)))
-  for (const client of unsent) client.say(asking(16, { _tag: "exists", path: "/".padEnd(100_000, "a"), watch: false }))
-  expect(modest.announce(1e6)).toBe(true)
-})
-
-it("slow clients are read without a reservation, and delay no complete write", () => {
-  const { send, flush, pass, service, unsent, modest } = withLargeWrites()
-  send()
-  flush()
-  const slow = [...unsent].find((client) => !client.isPaused())!
-  unsent.delete(slow)
-  pass(250)
-  service.review()
-  expect([slow.announce(1e6), modest.announce(5000, true)]).toEqual([true, true])
-  send()
-  expect(slow.announce(1e6, true)).toBe(false)
+  for (const client of unsent) for (let xid = 1; xid <= 15; xid += 1) client.offer(asking(xid, create("/small", 4000)))
+  for (const client of unsent) client.offer(asking(16, { _tag: "exists", path: "/".padEnd(100_000, "a"), watch: false }))
+  expect(modest.offer(asking(1, create("/a", 1e6)))).toBe(true)
 })
 
 it("a write gets its turn while many ephemeral nodes expire", () => {
@@ -173,12 +145,12 @@ it("a write gets its turn while many ephemeral nodes expire", () => {
 })
 
 it("a session does not expire while the server has paused reading from its client", () => {
-  const { connect, flush, pass, tree } = alone({ holds: true, settings: { outstandingMax: 0 } })
+  const { connect, flush, pass, tree } = alone({ holds: true, admission: { outstandingMax: 0 } })
   const client = connect()
   client.say(connecting({ timeOut: 4000 }))
   flush()
   begun(client)
-  client.say(asking(1, create("/a", 0)))
+  for (const xid of [1, 2]) client.offer(asking(xid, create("/a", 0)))
   expect(client.isPaused()).toBe(true)
   for (let times = 0; times < 10; times += 1) pass(2000)
   flush()
@@ -217,9 +189,9 @@ it("outstanding syncs of a learner are discarded when it disconnects", () => {
   expect(service.status.pendingSyncs()).toBe(0)
 })
 
-it("a silent client loses its session while the requests of others keep its connection paused", () => {
+it("a silent client loses its session while the requests of others exceed the limit", () => {
   const proposals: ((zxid: Zxid) => Uint8Array)[] = []
-  const { connect, apply, pass, tree } = alone({ settings: { outstandingMax: 1 }, leading: { propose: (make) => proposals.push(make) } })
+  const { connect, apply, pass, tree } = alone({ admission: { outstandingMax: 0 }, leading: { propose: (make) => proposals.push(make) } })
   let counter = 0
   const commit = (at: number): void => {
     for (const make of proposals.splice(at, 1)) apply(make({ epoch: 0, counter: (counter += 1) }))
@@ -232,7 +204,6 @@ it("a silent client loses its session while the requests of others keep its conn
   busy.say(asking(1, create("/a", 0)))
   silent.say(asking(1, create("/b", 0)))
   commit(1)
-  expect(silent.isPaused()).toBe(true)
   for (let times = 0; times < 3; times += 1) {
     busy.sayLater()
     pass(2000)

@@ -40,7 +40,7 @@ describe("a node", () => {
           writeStatAt(writer, tree, row)
           expect(writer.at).toBe(68)
           writeDataAt(writer, tree, row)
-          writeChildrenAt(writer, tree, row, 1e6)
+          writeChildrenAt(writer, tree, row)
           const reader = readerOf(written(writer))
           expect(readClientStat(reader)).toEqual(clientStat(node))
           expect(readBuffer(reader, "data")).toEqual(node.data)

@@ -10,6 +10,8 @@ export type Identity = { readonly sessionId: bigint; readonly passwd: Uint8Array
 
 export type Connection = {
   readonly send: (frame: Uint8Array) => void
+  /** From now on, sends and reads only this many bytes in each step of `paceMs`, as over a slow link. */
+  readonly pace: (bytes: number) => void
   /** Closes the connection. None of the callbacks is called afterwards. */
   readonly close: () => void
 }
@@ -21,6 +23,8 @@ type ConnectionCallbacks = {
   /** The connection has ended, or could not be opened. */
   readonly ended: () => void
 }
+
+export const paceMs = 100
 
 const frames = requestFrames(Number.POSITIVE_INFINITY)
 
@@ -64,8 +68,20 @@ export const openConnection = (port: number, { opened, frame, ended }: Connectio
   })
   socket.on("error", end)
   socket.on("close", end)
+  let unsent: Buffer | undefined
+  const keepPace = async (bytes: number): Promise<void> => {
+    socket.pause()
+    for (unsent = Buffer.alloc(0); !socket.destroyed; await sleep(paceMs)) {
+      if (unsent.length > 0 && socket.writableLength === 0) {
+        socket.write(unsent.subarray(0, bytes))
+        unsent = unsent.subarray(bytes)
+      }
+      socket.read(Math.min(bytes, socket.readableLength))
+    }
+  }
   return {
-    send: (bytes) => void socket.write(bytes),
+    send: (bytes) => void (unsent === undefined ? socket.write(bytes) : (unsent = Buffer.concat([unsent, bytes]))),
+    pace: (bytes) => void keepPace(bytes),
     close: () => {
       isOver = true
       socket.destroy()

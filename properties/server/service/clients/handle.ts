@@ -6,7 +6,7 @@ import { readReply, readReplyHeader, type Reply } from "../../../../src/store/re
 import type { Request } from "../../../../src/store/request/request.ts"
 import * as Jute from "../../../../src/store/wire/jute.ts"
 import { encodeUtf8 } from "../../../../src/store/wire/utf8.ts"
-import { connectFrame, type Identity, openConnection, requestFrame } from "./connection.ts"
+import { connectFrame, type Connection, type Identity, openConnection, requestFrame } from "./connection.ts"
 import type { Credentials } from "./users.ts"
 
 /** The reserved xids. (Apache: ClientCnxn.) */
@@ -34,6 +34,7 @@ export type Handle = {
   /** Adds an identity, without waiting for earlier requests. */
   readonly logIn: (user: Credentials) => void
   readonly ping: () => void
+  readonly pace: Connection["pace"]
   /** Sends no more pings, and leaves the connection open, as a machine without power does. */
   readonly die: () => void
   readonly isOpen: () => boolean
@@ -120,6 +121,7 @@ export const openHandle = (
         ask,
         logIn: (user) => connection.send(requestFrame(authXid, { _tag: "auth", scheme: "digest", auth: encodeUtf8(user) })),
         ping,
+        pace: connection.pace,
         die: () => clearInterval(timer),
         isOpen: () => phase === "open",
         close,

@@ -9,7 +9,6 @@ import { usualSizes } from "../../../base/sizes.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { txnType } from "../../tree/txn.ts"
 import type { ServiceDependencies, Settings } from "../dependencies.ts"
-import { reviewFlow } from "../flow.ts"
 import type { Guard } from "../guard.ts"
 import { endRole } from "../leaving.ts"
 import { contextOf, type Service, serviceOf, serviceOver } from "../service.ts"
@@ -167,7 +166,6 @@ const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): 
     takeTouched: () => takeReport(leases),
     review: () => {
       sendAway(leases, holds)
-      reviewFlow(context)
       renewLease(leases)
     },
   }

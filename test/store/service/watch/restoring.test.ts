@@ -9,6 +9,7 @@ import * as Jute from "../../../../src/store/wire/jute.ts"
 import { encodeUtf8 } from "../../../../src/store/wire/utf8.ts"
 import { alone, type AloneOptions, type Talk } from "../alone.ts"
 import { asking, begun, connecting } from "../talking.ts"
+import { poolWith } from "../../pools.ts"
 
 const identityOf = (name: string) => ({ scheme: "digest", id: `${name}:hash` })
 const onlyAnn: readonly Acl[] = [{ perms: 31, ...identityOf("ann") }]
@@ -42,9 +43,9 @@ const eventsAfter = (client: Talk, ...requests: readonly Request[]): readonly st
 }
 
 /** A server with the node /secret, which only `ann` may read, and a client without a login. */
-const server = (settings: AloneOptions["settings"] = {}) => {
+const server = (settings: AloneOptions["settings"] = {}, pool = poolWith()) => {
   const authenticate = (_scheme: string, auth: Uint8Array) => [identityOf(new TextDecoder().decode(auth))]
-  const { connect } = alone({ settings, authentication: { authenticate, sasl: undefined } })
+  const { connect } = alone({ settings, pool, authentication: { authenticate, sasl: undefined } })
   const [ann, other] = [[identityOf("ann")], []].map((identities) => {
     const client = connect(identities)
     client.say(connecting())
@@ -121,8 +122,8 @@ it.each<readonly [string, Request, readonly string[]]>([
 })
 
 it("withheld events count towards the memory of watches", () => {
-  const { ann, other } = server({ watchBytesMax: () => 1000 })
-  const paths = Array.from({ length: 20 }, (_, number) => `/secret/${number}`)
+  const { ann, other } = server({}, poolWith(200_000))
+  const paths = Array.from({ length: 10 }, (_, number) => `/secret/${number}`.padEnd(12_000, "x"))
   eventsAfter(ann, ...paths.map((path) => create(path)))
   eventsAfter(other, restore({ data: paths }))
   expect(other.closed()).toBe("too_many_watches")

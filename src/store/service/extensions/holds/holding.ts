@@ -3,11 +3,11 @@ import { assert } from "../../../../base/assert.ts"
 import { opCode } from "../../../request/request.ts"
 import { beginSession } from "../../connecting.ts"
 import { awaitsCommit, type Connection } from "../../connection.ts"
-import { continueReading, pauseAll, removeOutstanding, resumeReading } from "../../flow.ts"
+import { continueReading, pauseAll } from "../../pauses.ts"
 import { closeAll } from "../../leaving.ts"
 import { syncSelf } from "../../own-requests.ts"
 import { requestSession } from "../../requests.ts"
-import { closeConnection } from "../../service-context.ts"
+import { closeConnection, forgetAbandoned } from "../../service-context.ts"
 import type { Mode } from "../../statistics.ts"
 import type { Holds } from "./holds.ts"
 import { hasFailedTooOften, repeatRequests } from "./repeating.ts"
@@ -77,8 +77,7 @@ const release = (holds: Holds): void => {
   assert(context.mode !== undefined, "a hold ends in a role")
   holds.hold = undefined
   context.pauses.delete("between roles")
-  for (const writes of abandoned.values()) for (const write of writes) removeOutstanding(context, write)
-  abandoned.clear()
+  for (const session of abandoned.keys()) forgetAbandoned(context, session)
   holds.gate.open()
   for (const end of hold?.closing ?? []) end(true)
   for (const connection of connections) {
@@ -92,7 +91,6 @@ const release = (holds: Holds): void => {
   // A resumed session closes its former connection. The writes of that one count as abandoned, so
   // they must have been repeated before.
   for (const connection of connections) if (connection.phase === "connecting") beginSession(context, connection)
-  resumeReading(context)
 }
 
 /** Ends the hold, now or soon, after the service has got its new role. (Spec: EndHold in module Holding.) */

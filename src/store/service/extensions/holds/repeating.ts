@@ -51,5 +51,6 @@ export const hasFailedTooOften = (
     .some(
       (one) =>
         one.awaits !== "turn" &&
-        (repetitions.get(one) ?? 0) >= (one.bytes > sizes.outstandingShareBytes ? largeRepetitionsMax : repetitionsMax),
+        (repetitions.get(one) ?? 0) >=
+          (one.cost.bytes > sizes.outstandingShareBytes ? largeRepetitionsMax : repetitionsMax),
     )

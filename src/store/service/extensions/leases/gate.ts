@@ -8,9 +8,10 @@
  * never committed. (Spec: SendPacket in module Leases.)
  */
 import type { Connection } from "../../connection.ts"
-import { continueReading, pauseAll } from "../../flow.ts"
+import { continueReading, pauseAll } from "../../pauses.ts"
 import { closeConnection, type ServiceContext } from "../../service-context.ts"
 import { readTime, timeOfCall } from "../../time.ts"
+import { freeBytes } from "../../../tree/pool.ts"
 
 /** The output that waits for the gate. */
 type Withheld = { readonly sinceMs: number; readonly frames: Uint8Array[]; bytes: number; hasAnswer: boolean }
@@ -59,7 +60,7 @@ const limitWithheld = (context: ServiceContext, connection: Connection, bytes: n
   } else if (context.pauses.delete("output waits")) for (const one of context.connections) continueReading(context, one)
   if (bytes === 0) return continueReading(context, connection)
   if (!isLong) return
-  if (totalBytes > context.settings.withheldBytesMax) closeConnection(context, connection, "too_much_withheld")
+  if (totalBytes > freeBytes(context.settings.prepare.pool)) closeConnection(context, connection, "too_much_withheld")
   else connection.transport.pause()
 }
 
@@ -111,7 +112,7 @@ export const gateOf = (context: ServiceContext, lease: { readonly beganAtMs: num
       if (passage.withheld === undefined && passes(passage)) return connection.transport.send(frame)
       if (connection.phase === "closed") return
       const withheld = (passage.withheld ??= { sinceMs: readTime(context), frames: [], bytes: 0, hasAnswer: false })
-      withheld.frames.push(frame.slice())
+      withheld.frames.push(frame.length > context.sizes.keptFrameBytes ? frame : frame.slice())
       withheld.bytes += frame.length
       withheld.hasAnswer ||= isAnswer
       totalBytes += frame.length

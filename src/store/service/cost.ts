@@ -1,5 +1,5 @@
 /**
- * Flow control counts the bytes that a request causes. A transaction can be far larger than its
+ * The admission counts the bytes that a request causes. A transaction can be far larger than its
  * request: the leader replaces each entry with the scheme `auth` in an access control list by all
  * identities of the client. An answer can be far larger than its read, too.
  */
@@ -10,8 +10,10 @@ import { opCode } from "../request/request.ts"
 import { findPath, findText } from "../tree/reading.ts"
 import * as Row from "../tree/row.ts"
 import type { Tree } from "../tree/tree.ts"
-import { type Reader, readerOf } from "../wire/jute.ts"
-import type { Connection } from "./connection.ts"
+import { readerOf } from "../wire/jute.ts"
+import { type Cost, isAmple } from "./admission.ts"
+import { type Connection, isIdle } from "./connection.ts"
+import { writes } from "./ordering.ts"
 import type { ServiceContext } from "./service-context.ts"
 
 const withLists: ReadonlySet<number> = new Set([
@@ -45,7 +47,7 @@ const authEntriesIn = (bytes: Uint8Array, from: number, to: number): number => {
 }
 
 /** The most bytes that the leader adds to the request from `from` up to `to`. */
-export const growthOf = (
+const growthOf = (
   { settings }: ServiceContext,
   { identities }: Connection,
   type: number,
@@ -72,12 +74,14 @@ const contentBytes = ({ table: { rows } }: Tree, { longestWrite }: Connection, t
   return (rows[row + Row.childCount] as number) * (4 + nameLength)
 }
 
-/** Estimates the answer to a request from the present tree; 0 if it is small. The reader does not move. */
-export const expectedAnswerBytes = (
+/** Estimates the answer to a request from the present tree; 0 if it is small. */
+const expectedAnswerBytes = (
   { dependencies, settings, sizes }: ServiceContext,
   connection: Connection,
   type: number,
-  { bytes, at, end }: Reader,
+  bytes: Uint8Array,
+  at: number,
+  end: number,
 ): number => {
   let sum = 0
   const tree = dependencies.tree()
@@ -91,4 +95,32 @@ export const expectedAnswerBytes = (
         sum += contentBytes(tree, connection, opCode[_tag], findText(tree, path))
   }
   return sum > sizes.smallWriteBytes ? sum : 0
+}
+
+/** The cost of a request that is answered at once, or nearly. */
+export const noCost: Cost = { isOrdered: false, bytes: 0, answerBytes: 0 }
+
+/** The cost of a request, whose body has the bytes from `from` up to `to`. */
+export const costOf = (
+  context: ServiceContext,
+  connection: Connection,
+  type: number,
+  bytes: Uint8Array,
+  from: number,
+  to: number,
+): Cost => {
+  // The most frequent request needs no second search for its node while any value fits.
+  if (type === opCode.getData && isIdle(connection)) {
+    const { ticket } = connection.transport
+    if (ticket === undefined || isAmple(ticket.admission)) return noCost
+  }
+  if (!writes.has(type) && type !== opCode.sync)
+    return {
+      isOrdered: false,
+      bytes: to - from,
+      answerBytes: expectedAnswerBytes(context, connection, type, bytes, from, to),
+    }
+  // Each request to the leader repeats the identities.
+  const added = growthOf(context, connection, type, bytes, from, to) + connection.identitiesBytes
+  return { isOrdered: true, bytes: to - from + added, answerBytes: 0 }
 }
