@@ -20,6 +20,7 @@ import { readSystem, type Services } from "../system/services.ts"
 import type { Serving } from "./connection.ts"
 import { clientConnections, type ConnectionsOptions, type Counters } from "./connections.ts"
 import { type SecureArrivals, secureArrivals, type SecureOptions } from "./secure-arrivals.ts"
+import { secureBuffers } from "./secure-buffers.ts"
 import type { CheckClientNames } from "../tls/client-names.ts"
 import type { Renewals } from "../tls/renewal.ts"
 import type { RevocationCheck } from "../tls/revocation.ts"
@@ -218,6 +219,8 @@ export const open = Effect.fnUntraced(function* ({
     const connection = begin(socket, remote, [])
   }
 
+  const limitBuffers = secureBuffers()
+
   /** Handles the connections of a port that accepts TLS. `plain` serves clients without TLS; null if the port requires TLS. */
   const arrivalsOf = (plain: SecureOptions["plain"]): SecureArrivals | null =>
     security === null
@@ -231,6 +234,7 @@ export const open = Effect.fnUntraced(function* ({
           handshakeTimeoutMs: settings.sessionlessTimeoutMs,
           detectionTimeoutMs: security.settings.detectionTimeoutMs,
           secured: (socket, certificate, accepted) => {
+            limitBuffers(socket)
             const identities = certificate === undefined ? [] : security.identify(certificate)
             const connection = begin(socket, remoteOf(socket), identities, accepted)
             receiveData(socket, connection.receive)
