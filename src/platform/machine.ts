@@ -1,8 +1,9 @@
 /** The facts that a server learns from its machine and its process, and those of Node.js. */
-import { readFileSync } from "node:fs"
 import { hostname, totalmem, userInfo } from "node:os"
 import { getHeapStatistics, type HeapInfo } from "node:v8"
-import { groupLimitBytes, oldGenerationBytesOf, type ReadText } from "./memory-limits.ts"
+import { collectorOf } from "./collector.ts"
+import { groupLimitBytes, oldGenerationBytesOf } from "./memory-limits.ts"
+import { processMemory, readKernelFile } from "./process-memory.ts"
 
 export type Machine = {
   readonly hostName: () => string
@@ -14,16 +15,10 @@ export type Machine = {
   readonly oldGenerationBytes: () => number
   /** The sizes of the JavaScript heap, in bytes. */
   readonly heap: () => Pick<HeapInfo, "heap_size_limit" | "total_heap_size" | "used_heap_size">
+  /** Collects garbage early whenever the process is near this size, until the returned function is called. */
+  readonly limitGarbage: (limitBytes: number) => () => void
   /** Handles a signal until the returned function is called. */
   readonly onSignal: (signal: NodeJS.Signals, handle: () => void) => () => void
-}
-
-const readText: ReadText = (path) => {
-  try {
-    return readFileSync(path, "utf8")
-  } catch {
-    return ""
-  }
 }
 
 let memoryBytes: number | undefined
@@ -37,10 +32,22 @@ export const nodeMachine: Machine = {
       return undefined
     }
   },
-  memoryBytes: () => (memoryBytes ??= Math.min(totalmem(), groupLimitBytes(readText, process.constrainedMemory()))),
+  memoryBytes: () => (memoryBytes ??= Math.min(totalmem(), groupLimitBytes(readKernelFile, process.constrainedMemory()))),
   oldGenerationBytes: () =>
     oldGenerationBytesOf(getHeapStatistics().heap_size_limit, [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ")),
-  heap: () => getHeapStatistics(),
+  heap: () => {
+    const heap = getHeapStatistics()
+    return { ...heap, heap_size_limit: Math.min(heap.heap_size_limit, nodeMachine.memoryBytes()) }
+  },
+  limitGarbage: (limitBytes) => {
+    const check = collectorOf(limitBytes, processMemory)
+    let timer: NodeJS.Timeout | undefined
+    const repeat = (): void => {
+      timer = setTimeout(repeat, check()).unref()
+    }
+    repeat()
+    return () => clearTimeout(timer)
+  },
   onSignal: (signal, handle) => {
     process.on(signal, handle)
     return () => void process.off(signal, handle)

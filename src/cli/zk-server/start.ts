@@ -63,6 +63,12 @@ const notifyParent = (): void => {
 const limitedTo = (bytes: number | null, machine: System["machine"]): System["machine"] =>
   bytes === null ? machine : { ...machine, memoryBytes: () => Math.min(bytes, machine.memoryBytes()) }
 
+const limitGarbage: Effect.Effect<void, never, Machine | Scope.Scope> = Effect.gen(function* () {
+  const machine = yield* Machine
+  const stop = machine.limitGarbage(machine.memoryBytes())
+  yield* Effect.addFinalizer(() => Effect.sync(stop))
+})
+
 /**
  * Runs a server until it is interrupted, which shuts it down cleanly. If the server cannot run, prints one line for each reason and returns
  * the exit code.
@@ -94,7 +100,8 @@ export const startServer = Effect.fnUntraced(function* (
               config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile, failOverTraceFile })
             // The reason is the last line, also if the log and the errors go to the same file.
             const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
-            return server.pipe(
+            return limitGarbage.pipe(
+              Effect.andThen(server),
               Effect.tap(() => Effect.sync(() => void flush().then(notifyParent))),
               Effect.flatMap(({ defect, moved = Effect.never }) => Effect.raceFirst(defect, moved)),
               Effect.scoped,
