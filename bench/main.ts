@@ -19,6 +19,7 @@ import {
 } from "../properties/options.ts"
 import { benchAudit } from "./audit/bench.ts"
 import { benchLive } from "./audit/live.ts"
+import { benchCapacity, capacityRows, capacityRowsText } from "./capacity/bench.ts"
 import { benchClientPort } from "./client-port/bench.ts"
 import { benchElection, electionParts } from "./election/bench.ts"
 import { benchReal } from "./election/real.ts"
@@ -175,6 +176,20 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       return benchSchedules({ ...values, seeds: Array.from({ length: seeds ?? 1 }, (_, index) => first + index) })
     },
   ),
+  capacity: benchmark(
+    `the largest loads that zoocheck and Apache ZooKeeper serve in the same memory. The rows count:\n${capacityRowsText()}`,
+    {
+      row: someOf("rows", capacityRows, "all"),
+      mib: integer("memory of each server in MiB (default: 384, and then 1024)", 256, undefined, 16_384),
+      server: someOf("servers", failoverServers, "both"),
+      write,
+    },
+    (values) => {
+      exclude(values, "server", "write")
+      const { row = capacityRows, server = failoverServers } = values
+      return benchCapacity({ ...values, rows: row, servers: server, sizesMib: values.mib === undefined ? [384, 1024] : [values.mib] })
+    },
+  ),
   limit: benchmark(
     "writes, new sessions and watch events in comparison with a bare server",
     {
@@ -208,7 +223,7 @@ ${Object.entries(benchmarks)
   .join("\n\n")}
 
 Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, a
-schedule is worse than with Apache, or a figure is much worse than in the last release; 2: nothing could be measured.
+schedule or a capacity is worse than with Apache, or a figure is much worse than in the last release; 2: nothing could be measured.
 `
 
 const args = process.argv.slice(2)

@@ -62,8 +62,8 @@ const connectFrame = framed((writer) =>
 export const pingXid = -2
 
 const lengthBytes = 4
-/** The length prefix and the header of an answer. */
-const headBytes = 20
+/** The part of a frame that is never skipped. It contains the header of an answer, and the whole answer to a connect request. */
+const headBytes = 48
 /** The position of the session id in the answer to a connect request, including the length prefix. */
 const sessionIdOffset = 12
 
@@ -82,7 +82,7 @@ const sender = (socket: Socket): ((bytes: Uint8Array) => void) => {
 }
 
 /** Calls `take` for each complete frame, with the position of its header. The body of a long frame is skipped, so that this client stays quick. */
-const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) => void): void => {
+export const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) => void): void => {
   let rest: Buffer = Buffer.alloc(0)
   /** The bytes that the frame in `rest` lacks. */
   let missing = 0

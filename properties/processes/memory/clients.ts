@@ -11,18 +11,29 @@ const connectMs = 30_000
 
 type Client = Pick<Session, "close" | "onEnd">
 
-const keepOpen = <C extends Client>(count: number, openOne: () => Promise<C>, use: (client: C) => void): (() => void) => {
+type OnFailure = (failure: "not opened" | "closed") => void
+
+const keepOpen = <C extends Client>(
+  count: number,
+  openOne: () => Promise<C>,
+  use: (client: C) => void,
+  onFailure?: OnFailure,
+): (() => void) => {
   const open = new Set<C>()
   const over = new AbortController()
   const run = async (index: number): Promise<void> => {
     for (await pause(2 * index); !over.signal.aborted; await pause(reconnectMs)) {
       const client = await openOne().catch(() => undefined)
-      if (client === undefined) continue
+      if (client === undefined) {
+        onFailure?.("not opened")
+        continue
+      }
       if (over.signal.aborted) return client.close()
       open.add(client)
       use(client)
       await new Promise<void>((ended) => void (client.onEnd = ended))
       open.delete(client)
+      if (!over.signal.aborted) onFailure?.("closed")
     }
   }
   for (let index = 0; index < count; index += 1) void run(index)
@@ -33,8 +44,8 @@ const keepOpen = <C extends Client>(count: number, openOne: () => Promise<C>, us
 }
 
 /** Returns the function that ends the sessions. */
-export const startSessions = (port: number, count: number, use: (session: Session) => void): (() => void) =>
-  keepOpen(count, () => tryToOpenSession(port, connectMs, connectMs), use)
+export const startSessions = (port: number, count: number, use: (session: Session) => void, onFailure?: OnFailure): (() => void) =>
+  keepOpen(count, () => tryToOpenSession(port, connectMs, connectMs), use, onFailure)
 
 /** Returns the function that ends the connections. */
 export const startConnections = (port: number, count: number, use: (socket: Socket) => void): (() => void) => {

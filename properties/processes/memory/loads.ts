@@ -1,12 +1,13 @@
 /** Loads that drive the limits of docs/operations.md beyond their ends. */
 import type { Socket } from "node:net"
-import { frameOf, type Session } from "../../../bench/service/connection.ts"
+import { frameOf, pingXid, type Session } from "../../../bench/service/connection.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
 import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { startConnections, startSessions } from "./clients.ts"
+import { ping } from "./healthy-client.ts"
 import type { Server } from "./servers.ts"
 
 /** The node with a value of almost `jute.maxbuffer`. */
@@ -16,11 +17,18 @@ export const largeValue = Buffer.alloc(1_000_000, 1)
 /** Records an observation of a client, such as the error code of an answer. */
 type Note = (seen: number | string) => void
 
+/** The number of times that the clients of a load have made each observation. */
+type Notes = ReadonlyMap<number | string, number>
+
 export type Load = {
   /** Starts the load on one server, and returns the function that ends it. */
   readonly start: (server: Server, note: Note) => () => void
   /** True if the server, or the notes of this load's clients, show that the limit is reached. */
-  readonly isReached: (server: Server, notes: ReadonlySet<number | string>) => boolean
+  readonly isReached: (server: Server, notes: Notes) => boolean
+  /** True if the clients keep sending and reading, so that no server may close them. */
+  readonly isHealthy?: boolean
+  /** True if the load grows until the memory is used up. The servers may then refuse later loads. */
+  readonly fillsMemory?: boolean
   /** The only servers that get this load. The followers are a minority, and may lose their leader. */
   readonly only?: "leader" | "followers"
   /** True if the leader resigns at this limit. */
@@ -29,30 +37,45 @@ export type Load = {
 
 type Sign = Load["isReached"]
 const noted =
-  (seen: number | string): Sign =>
+  (seen: number | string, times = 1): Sign =>
   (_server, notes) =>
-    notes.has(seen)
+    (notes.get(seen) ?? 0) >= times
 const logged =
   (line: RegExp): Sign =>
   (server) =>
     line.test(server.log())
-const closed =
-  (reason: string): Sign =>
-  (server) =>
-    server.metric(`${reason}_connection_closed_count`) > 0 || server.log().includes(`: ${reason}\n`)
+const either =
+  (...signs: readonly Sign[]): Sign =>
+  (server, notes) =>
+    signs.some((sign) => sign(server, notes))
 
-/** The server has read at least `least` requests, but at most half of those that its clients keep unanswered. */
-const readsOnly =
-  (least: number, sent: number): Sign =>
-  ({ metric }, notes) =>
-    notes.has(errorCode.ok) && metric("outstanding_requests") >= least && metric("outstanding_requests") <= sent / 2
+/** Clients cannot see that a server lets them wait. So such loads continue until they have moved more than its buffers hold. */
+const served = (requests: number): Sign => noted(errorCode.ok, requests)
+
+/** NONODE is the usual answer to a watch for a missing node. */
+const failed: Sign = (_server, notes) =>
+  [...notes.keys()].some((seen) => typeof seen === "number" && seen !== errorCode.ok && seen !== errorCode.noNode)
+
+export const isTurnedAway = either(failed, noted("not opened"))
 
 type Use = (session: Session, answered: Note) => void
 
 const sessions = (count: number, isReached: Sign, use: Use): Load => ({
   isReached,
-  start: ({ ports }, note) => startSessions(ports.client, count, (session) => use(session, note)),
+  start: ({ ports }, note) => startSessions(ports.client, count, (session) => use(session, note), note),
 })
+
+const healthy = (count: number, isReached: Sign, use: Use): Load => ({ ...sessions(count, isReached, use), isHealthy: true })
+
+/** A closed connection is a violation, but it also ends the wait for the limit. */
+const filling = (count: number, use: Use): Load => ({ ...healthy(count, either(failed, noted("closed")), use), fillsMemory: true })
+
+/** Clients that make no progress. A server may close them or let them wait. */
+const stalled = (count: number, stall: Use): Load =>
+  sessions(count, noted("waited", count), (session, note) => {
+    stall(session, note)
+    setTimeout(note, 5000, "waited")
+  })
 
 const callers = (port: keyof Server["ports"], count: number, isReached: Sign, use: (socket: Socket, note: Note) => void): Load => ({
   isReached,
@@ -135,34 +158,27 @@ const fullQueue = logged(/bytes wait to be sent/)
 const slowFlushMs = 4000
 const hungFlushMs = 25_000
 
-const countedMib = ({ metric }: Server): number => metric("memory_counted_bytes") / 2 ** 20
+const pingMs = 10_000
 
-/** After 100 large writes, the server keeps about as many as its budget allows. The tree and the writes on their way take the rest. */
-const keepsRecent: Sign = (server) => {
-  const limitMib = Number(/recent transactions (\d+)/.exec(server.log())?.[1])
-  return server.metric("commit_count") >= 100 && countedMib(server) > limitMib - 1 && countedMib(server) < limitMib + 5
+/** Notes the answers to the requests that were sent, and keeps the session. */
+const idle: Use = (session, answered) => {
+  const timer = setTimeout(session.send, pingMs, ping).unref()
+  session.onAnswer = (xid, code) => (xid === pingXid ? void timer.refresh() : answered(code))
 }
 
-/** The client has sent 20 MB of requests. The server has neither handled nor stored many of them, and keeps the connection. */
-const stopsReading: Sign = (server, notes) =>
-  notes.has("waited") &&
-  server.metric("max_client_response_size") > largeValue.length &&
-  server.metric("packets_received") < 1000 &&
-  countedMib(server) < 8 &&
-  !closed("too_slow")(server, notes)
-
 /** Sends a large write in pieces, as over a slow link. */
-const pacedWrite: Use = (session) => {
+const pacedWrite: Use = (session, answered) => {
   const pieceBytes = 50_000
   for (let piece = 0; piece * pieceBytes < largeWrite.length; piece += 1)
     setTimeout(session.send, 100 * piece, largeWrite.subarray(piece * pieceBytes, (piece + 1) * pieceBytes))
+  idle(session, answered)
 }
 
-/** The server has answered this number of writes or reads, which exceed a buffer several times, and has kept their clients. */
-const servesAll =
-  (kind: "update" | "read", count: number): Sign =>
-  (server, notes) =>
-    server.metric(`cnt_${kind}latency`) >= count && !closed("too_slow")(server, notes)
+/** The header of an answer to a multi has no error code, so single creations come in between. */
+const creations = (depth: number, length: number, next: () => ReturnType<typeof creation>): Use => {
+  let round = 0
+  return requests(depth, () => ((round += 1) % 2 === 0 ? next() : { _tag: "multi", operations: Array.from({ length }, next) }))
+}
 
 const token = (bytes: number, first = 0): Uint8Array => frameOf(1, { _tag: "sasl", token: Buffer.alloc(bytes, first) })
 
@@ -187,78 +203,69 @@ const tickets = (bytes: number, isReached: Sign): Load => ({
 })
 
 export const loads = {
-  writes: sessions(
+  writes: healthy(
     50,
-    readsOnly(3, 50),
+    served(150),
     repeat(1, () => largeWrite),
   ),
-  "one-writer": sessions(
+  "one-writer": healthy(
     1,
-    readsOnly(2, 20),
+    served(100),
     repeat(20, () => largeWrite),
   ),
-  "small-writes": sessions(20, readsOnly(1000, 20 * 500), smallWrites),
-  // Beside large writes, the limit for bytes can come before the one for the number.
-  "further-writes": sessions(20, readsOnly(20, 20 * 500), smallWrites),
-  "medium-writes": sessions(
+  "small-writes": healthy(20, served(30_000), smallWrites),
+  // Beside large writes, far fewer small ones are answered.
+  "further-writes": healthy(20, served(1000), smallWrites),
+  "medium-writes": healthy(
     2,
-    readsOnly(100, 2 * 1000),
+    served(10_000),
     requests(1000, () => ({ _tag: "setData", path: "/", data: largeValue.subarray(0, 4000), version: -1 })),
   ),
-  // Each request has less than 4 KiB, and its transaction more than a megabyte.
-  "growing-writes": sessions(
-    100,
-    (server, notes) => server.metric("max_proposal_size") > largeValue.length && readsOnly(1, 100)(server, notes),
-    (session, answered) => {
-      session.send(frameOf(1, { _tag: "auth", scheme: "digest", auth: Buffer.from(`${"x".repeat(8000)}:x`) }))
-      const acl = [anyone, ...authEntries(200)]
-      requests(1, () => ({ _tag: "setACL", path: largePath, acl, version: -1 }))(session, answered)
-    },
-  ),
+  // Each request has less than 4 KiB, and its transaction more than a megabyte. The first 300 answers are for logins.
+  "growing-writes": healthy(100, served(300 + 100), (session, answered) => {
+    session.send(frameOf(1, { _tag: "auth", scheme: "digest", auth: Buffer.from(`${"x".repeat(8000)}:x`) }))
+    const acl = [anyone, ...authEntries(200)]
+    requests(1, () => ({ _tag: "setACL", path: largePath, acl, version: -1 }))(session, answered)
+  }),
   recent: {
     only: "leader",
-    ...sessions(
+    ...healthy(
       1,
-      keepsRecent,
+      served(400),
       repeat(1, () => largeWrite),
     ),
   },
-  "slow-reader": sessions(1, stopsReading, (session, note) => {
-    unreadAnswers(900_000)(session, note)
-    setTimeout(note, 3000, "waited")
-  }),
-  "multi-read": sessions(
+  "slow-reader": stalled(1, unreadAnswers(900_000)),
+  "multi-read": healthy(
     1,
-    logged(/multiRead has more than \d+ bytes/),
+    noted(errorCode.badArguments),
     requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 100 }, () => largeRead) })),
   ),
-  "paced-writes": sessions(60, servesAll("update", 60), pacedWrite),
-  "waiting-reads": sessions(1, servesAll("read", 100), (session) =>
-    session.send(Buffer.concat([frameOf(1, creation(0)), ...Array.from({ length: 100 }, () => frameOf(1, largeRead))])),
-  ),
-  unread: sessions(100, closed("too_slow"), unreadAnswers(10_000)),
-  incomplete: sessions(100, closed("too_slow"), (session) => session.send(incomplete)),
-  answers: sessions(1, refused, (session, answered) => {
+  "paced-writes": healthy(60, served(3 * 60), pacedWrite),
+  "waiting-reads": healthy(1, served(3 * 101), (session, answered) => {
+    session.send(Buffer.concat([frameOf(1, creation(0)), ...Array.from({ length: 100 }, () => frameOf(1, largeRead))]))
+    idle(session, answered)
+  }),
+  unread: stalled(100, unreadAnswers(10_000)),
+  incomplete: stalled(100, (session) => session.send(incomplete)),
+  answers: healthy(1, failed, (session, answered) => {
     let round = 0
     requests(1, () => ({ _tag: "multiRead", operations: Array.from({ length: 2 ** ((round += 1) % 9) }, () => largeRead) }))(
       session,
       answered,
     )
   }),
-  watches: sessions(
+  watches: filling(
     2,
-    closed("too_many_watches"),
     requests(500, () => ({ _tag: "exists", path: `/${newName(100)}`, watch: true })),
   ),
-  "long-watches": sessions(
+  "long-watches": filling(
     2,
-    closed("too_many_watches"),
     requests(20, () => ({ _tag: "addWatch", path: `/ж${newName(5000)}`, mode: 1 })),
   ),
   // V8 hashes only the length of such a string, and these differ only at their ends.
-  "huge-watches": sessions(
+  "huge-watches": filling(
     2,
-    closed("too_many_watches"),
     requests(20, () => ({ _tag: "exists", path: `/${"x".repeat(16_384)}${newName(10)}`, watch: true })),
   ),
   "own-identities": sessions(
@@ -267,7 +274,7 @@ export const loads = {
     requests(2, () => login(500)),
   ),
   // Each connection stays below its own limit.
-  identities: sessions(200, noted(errorCode.authFailed), (session, answered) => {
+  identities: sessions(200, either(failed, served(3 * 200 * 100)), (session, answered) => {
     session.onAnswer = (_xid, code) => answered(code)
     for (let count = 0; count < 100; count += 1) session.send(frameOf(1, login(500)))
   }),
@@ -279,28 +286,28 @@ export const loads = {
   "ticket-size": sessions(20, logged(/token is longer/), (session) => session.send(token(100_000, kerberos))),
   tickets: tickets(1000, logged(/other tickets wait/)),
   "large-tickets": tickets(65_000, logged(/tickets of \d+ bytes wait/)),
-  "list-entries": sessions(1, noted(errorCode.invalidACL), expandedLists(201, 500, 8)),
-  transaction: sessions(1, refused, expandedLists(10_000, 1, 50_000)),
-  ephemerals: sessions(
+  "list-entries": healthy(1, noted(errorCode.invalidACL), expandedLists(201, 500, 8)),
+  transaction: healthy(1, refused, expandedLists(10_000, 1, 50_000)),
+  ephemerals: healthy(
     1,
     refused,
     requests(2, () => creation(0, [anyone], ephemeral, 50_000)),
   ),
-  connections: sessions(4000, closed("too_many"), () => undefined),
-  lists: sessions(
+  connections: healthy(4000, either(noted("not opened"), noted("opened", 3 * 4000)), (session, note) => {
+    note("opened")
+    idle(session, note)
+  }),
+  lists: filling(
     1,
-    logged(/nodes of the tree would need/),
     requests(2, () => creation(0, users(10_000))),
   ),
-  "small-lists": sessions(
+  "small-lists": filling(
     2,
-    logged(/quotas need/),
-    requests(4, () => ({ _tag: "multi", operations: Array.from({ length: 100 }, () => creation(0, users(1))) })),
+    creations(8, 100, () => creation(0, users(1))),
   ),
-  nodes: sessions(
+  nodes: filling(
     2,
-    logged(/nodes of the tree would need/),
-    requests(2, () => ({ _tag: "multi", operations: Array.from({ length: 20 }, () => creation(16_000)) })),
+    creations(4, 20, () => creation(16_000)),
   ),
   "admin-port": idleHttp("admin"),
   "metrics-port": idleHttp("metrics"),

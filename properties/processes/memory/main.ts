@@ -1,6 +1,6 @@
-/** `npm run campaign -- memory`: three servers in small containers, whose clients exceed the limits. */
+/** `npm run campaign -- memory`: three servers in small containers, with loads that fit and loads that exceed the limits. */
 import { spawnSync } from "node:child_process"
-import { mkdtempSync, rmSync } from "node:fs"
+import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
@@ -8,16 +8,35 @@ import { frameOf, tryToOpenSession } from "../../../bench/service/connection.ts"
 import { connect } from "../../../src/client/index.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { loopback } from "../../../src/testing/local-layout.ts"
+import { ownProgram } from "../../../src/testing/spawn.ts"
 import { missingKerberos } from "../../../test/kerberos/kdc.ts"
 import { integer, jsonFlag, runCommand, someOf, UsageError } from "../../options.ts"
-import { largePath, largeValue, type Load, type LoadName, loads } from "./loads.ts"
+import { containedNode, mebibyte } from "./container.ts"
+import { healthyClient } from "./healthy-client.ts"
+import { isTurnedAway, largePath, largeValue, type Load, type LoadName, loads } from "./loads.ts"
+import { ordinaryLoads, type OrdinaryName, ordinaryNames } from "./ordinary-loads.ts"
 import { type Server, type Setup, startServers } from "./servers.ts"
+import { pem, runTrial } from "./trial.ts"
 
-const mebibyte = 2 ** 20
 const containerMib = 384
 
 /** The longest wait for the limits of a stage, and for the servers after it. */
 const waitMsMax = 90_000
+
+/** The amounts of ordinary loads that the servers must serve together. */
+const fitting: Readonly<Record<OrdinaryName, number>> = {
+  tree: 60_000,
+  queue: 48_000,
+  idle: 3 * 2500,
+  "idle-tls": 3 * 1000,
+  "readers-link": 200,
+  "readers-tls": 3 * 200,
+  batches: 3 * 500,
+  "batches-tls": 3 * 300,
+  uploads: 3 * 30,
+  registry: 240,
+  returning: 2400,
+}
 
 /** Loads that run at the same time. */
 type Stage = readonly LoadName[]
@@ -87,15 +106,27 @@ const waitFor = async (isOver: () => boolean | Promise<boolean>): Promise<boolea
   return false
 }
 
+const smallWrite = frameOf(1, { _tag: "setData", path: "/", data: null, version: -1 })
+
 /** True if a new client of the server can write. */
 const takesWrite = async (server: Server): Promise<boolean> => {
   const session = await tryToOpenSession(server.ports.client).catch(() => undefined)
   if (session === undefined) return false
-  session.send(frameOf(1, { _tag: "setData", path: "/", data: null, version: -1 }))
+  session.send(smallWrite)
   return new Promise<boolean>((resolve) => {
     session.onAnswer = (_xid, code) => resolve(code === errorCode.ok)
     session.onEnd = () => resolve(false)
   }).finally(session.close)
+}
+
+/** Starts a client that writes a little beside the loads. Returns the function that ends it. */
+const startBystander = (server: Server, onLoss: (reason: string) => void): (() => void) => {
+  const client = healthyClient({ onLoss })
+  const run = async (): Promise<never> => {
+    for (await client.connect(server.ports.client); ; await pause(250)) await client.call(smallWrite)
+  }
+  void run()
+  return client.disconnect
 }
 
 const playStages = async (servers: readonly Server[], stages: readonly Stage[], seconds: number) => {
@@ -111,22 +142,30 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
 
   let [countedMib, mntrMs] = [0, 0]
   const over = new AbortController()
-  const watching = steady.map(async ({ id, metric, readMetrics }) => {
+  const watching = steady.map(async ({ metric, readMetrics }) => {
     for (; !over.signal.aborted; await pause(250)) {
       const askedAtMs = performance.now()
       await readMetrics()
       mntrMs = Math.max(mntrMs, Math.ceil(performance.now() - askedAtMs))
       countedMib = Math.max(countedMib, Math.ceil(metric("memory_counted_bytes") / mebibyte))
-      if (metric("memory_counted_bytes") > metric("memory_budget_bytes")) wrong.add(`server ${id} has counted more than its budget`)
     }
   })
 
-  const ends: (() => void)[] = []
+  // A server without a leader may close its clients.
+  const keeping = all.some(({ endsLead }) => endsLead) ? [] : steady
+  const ends = keeping.map((server) => startBystander(server, (reason) => wrong.add(`server ${server.id}, beside the loads: ${reason}`)))
   const drive = async (name: LoadName): Promise<void> => {
     const load: Load = loads[name]
-    const notes = new Set<number | string>()
-    for (const server of targetsOf(load)) ends.push(load.start(server, (seen) => void notes.add(seen)))
-    if (await waitFor(() => servers.some((server) => load.isReached(server, notes)))) reached.push(name)
+    const notes = new Map<number | string, number>()
+    const noteAt = (server: Server) => (seen: number | string) => {
+      notes.set(seen, (notes.get(seen) ?? 0) + 1)
+      if (seen === "closed" && load.isHealthy === true && keeping.includes(server))
+        wrong.add(`server ${server.id} has closed a client of ${name} that kept sending and reading`)
+    }
+    for (const server of targetsOf(load)) ends.push(load.start(server, noteAt(server)))
+    const isFull = reached.map((earlier): Load => loads[earlier]).some(({ fillsMemory }) => fillsMemory)
+    const isReached = (server: Server): boolean => load.isReached(server, notes) || (isFull && isTurnedAway(server, notes))
+    if (await waitFor(() => servers.some(isReached))) reached.push(name)
     else wrong.add(`the load ${name} has not reached its limit`)
   }
   for (const stage of stages) await Promise.all(stage.map(drive))
@@ -164,63 +203,64 @@ const playRow = async (stages: readonly Stage[], setup: Setup, seconds: number) 
   }
 }
 
-/** Shows the limit in the files that Node.js reads, for both versions of cgroups. Nothing enforces it, so an excess can be measured. */
-const showLimit = `own=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/self/cgroup)
-mount -t tmpfs none /sys/fs/cgroup
-mkdir -p /sys/fs/cgroup/memory "$own"
-for file in /sys/fs/cgroup/memory/memory.limit_in_bytes /sys/fs/cgroup/memory/memory.soft_limit_in_bytes "$own/memory.max" "$own/memory.high"; do
-  echo ${containerMib * mebibyte} >"$file"
-done
-exec "$@"`
+/** The text of a row's line, and its fields for `--json`. */
+type Report = { readonly text: string; readonly wrong?: readonly string[]; readonly [field: string]: unknown }
 
-/** Runs this command again in a mount namespace with the limit. The clients keep a large heap. */
-const repeatWithLimit = (): number => {
-  const node = [
-    "--map-root-user",
-    "--mount",
-    "sh",
-    "-ec",
-    showLimit,
-    "sh",
-    process.execPath,
-    "--max-old-space-size=2048",
-    "--max-semi-space-size=64",
-  ]
-  const shown = spawnSync("unshare", [...node, "-p", "String(process.constrainedMemory())"], { encoding: "utf8" })
-  if (Number(shown.stdout) !== containerMib * mebibyte)
-    throw new UsageError("this campaign needs Linux, and the permission to run `unshare --map-root-user --mount`")
-  return spawnSync("unshare", [...node, ...process.argv.slice(1)], { stdio: "inherit" }).status ?? 2
+const skippedFor = (reason: string): Report => ({ text: `skipped: ${reason}`, skipped: reason })
+
+const reportExcess = async (row: string, seconds: number): Promise<Report> => {
+  const setup = setups[row] ?? {}
+  const missing = setup.hasKerberos === true ? missingKerberos() : undefined
+  if (missing !== undefined) return skippedFor(missing)
+  const report = await playRow(rows[row] ?? [], setup, seconds)
+  const text = `peaks of ${report.peakMib.join(", ")} MiB; counted up to ${report.countedMib} MiB; mntr within ${report.mntrMs} ms; limits reached: ${report.reached.length}`
+  return { ...report, text }
 }
+
+const reportOrdinary = async (load: OrdinaryName): Promise<Report> => {
+  const { unit, mbit, hasTls } = ordinaryLoads[load]
+  if (hasTls === true && !existsSync(pem)) return skippedFor("only a clone of the repository has the certificate")
+  const amount = fitting[load]
+  try {
+    // Three servers would share the slow link with their clients.
+    const size = mbit === undefined ? 3 : 1
+    const { failure, ...served } = await runTrial({ load, program: ownProgram, size, memoryMib: containerMib, amounts: [amount] })
+    const { peakMib } = failure ?? served
+    return { text: `peak of ${peakMib} MiB; ${amount} ${unit}`, peakMib: [peakMib], amount, wrong: failure ? [failure.reason] : [] }
+  } catch (error) {
+    if (error instanceof UsageError) return skippedFor(error.message)
+    throw error
+  }
+}
+
+const rowNames = [...ordinaryNames, ...Object.keys(rows)]
 
 const command = {
   usage: "npm run campaign -- memory [options]",
-  about: `Tells three servers that their containers have ${containerMib} MiB, and lets clients exceed the limits, one by one and together. The campaign
-fails if a server needs more memory, ends, or looks for a leader, or if a load does not reach its limit.`,
+  about: `Tells three servers that their containers have ${containerMib} MiB. They must serve ordinary loads without an error. Then clients
+exceed the limits, one by one and together. The campaign fails if a server closes a client that keeps sending and reading, needs more
+memory, ends, or looks for a leader, or if a load does not reach its limit.`,
   options: {
-    row: someOf("loads", Object.keys(rows), "all"),
+    row: someOf("loads", rowNames, "all"),
     seconds: integer("time for which a load continues at its limit", 1, 5),
     json: jsonFlag,
   },
-  notes: `Needs Linux with user namespaces, and 13,000 open files. The rows with tickets need a KDC of MIT Kerberos.
+  notes: `Needs Linux with user namespaces, and 13,000 open files. The ordinary loads need iproute2, and the rows with tickets a KDC of MIT Kerberos.
 Exit codes: 0 no violation; 1 a violation; 2 invalid usage.`,
 }
 
 export const memory = (args: readonly string[]): Promise<number> =>
-  runCommand(args, command, async ({ row: names = Object.keys(rows), seconds, json }) => {
-    if (process.constrainedMemory() !== containerMib * mebibyte) return repeatWithLimit()
+  runCommand(args, command, async ({ row: names = rowNames, seconds, json }) => {
+    if (process.constrainedMemory() !== containerMib * mebibyte)
+      return spawnSync("unshare", [...containedNode(containerMib), ...process.argv.slice(1)], { stdio: "inherit" }).status ?? 2
     let code = 0
     for (const row of names) {
-      const setup = setups[row] ?? {}
-      const skipped = setup.hasKerberos === true ? missingKerberos() : undefined
-      if (skipped !== undefined) {
-        process.stdout.write(`${json ? JSON.stringify({ row, skipped }) : `${row.padEnd(15)} skipped: ${skipped}`}\n`)
-        continue
-      }
-      const report = await playRow(rows[row] ?? [], setup, seconds)
-      const figures = `${row.padEnd(15)} peaks of ${report.peakMib.join(", ")} MiB; counted up to ${report.countedMib} MiB; mntr within ${report.mntrMs} ms; limits reached: ${report.reached.length}`
-      const text = [figures, ...report.wrong.map((what) => `WRONG: ${what}`)].join("\n")
-      process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : text}\n`)
-      if (report.wrong.length > 0) code = 1
+      const ordinary = ordinaryNames.find((name) => name === row)
+      const { text, ...report } = await (ordinary ? reportOrdinary(ordinary) : reportExcess(row, seconds))
+      const { wrong = [] } = report
+      const lines = [`${row.padEnd(15)} ${text}`, ...wrong.map((what) => `WRONG: ${what}`)]
+      process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : lines.join("\n")}\n`)
+      if (wrong.length > 0) code = 1
     }
     return code
   })

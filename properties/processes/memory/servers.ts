@@ -1,12 +1,13 @@
 /** Real servers with all their ports, and the views of them that the campaign needs. */
 import { execFileSync } from "node:child_process"
 import { randomInt } from "node:crypto"
-import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { ask } from "../../../src/audit/live/clients/status.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { loopback } from "../../../src/testing/local-layout.ts"
 import { realm, section, startKdc } from "../../../test/kerberos/kdc.ts"
+import { peakMibOf, processFile } from "./container.ts"
 
 /** The differences from the usual ensemble of three servers. */
 export type Setup = { readonly size?: number; readonly config?: Readonly<Record<string, number>>; readonly hasKerberos?: boolean }
@@ -21,7 +22,7 @@ export type Server = {
   /** Returns false if the server does not answer or does not serve. */
   readonly readMetrics: () => Promise<boolean>
   readonly log: () => string
-  /** The highest resident memory, without the files that the system can read again; 0 if the process has ended. */
+  /** 0 if the process has ended. */
   readonly peakMib: () => number
   /** These return the function that ends the fault. */
   readonly pause: () => () => void
@@ -80,8 +81,6 @@ export const startServers = async (
     const conf = await ask(client, "conf", 10_000)
     const portOf = (name: string): number => Number(new RegExp(`^${name}Port=(\\d+)`, "m").exec(conf)?.[1])
     const pid = readFileSync(join(dataDir, `server-${id}`, "version-2", "zoocheck.pid"), "utf8").split("\n")[0] ?? ""
-    const ofProcess = (file: string): string => (existsSync(`/proc/${pid}/${file}`) ? readFileSync(`/proc/${pid}/${file}`, "latin1") : "")
-    const kibOf = (name: string): number => Number(new RegExp(`${name}:\\s+(\\d+)`).exec(ofProcess("status"))?.[1] ?? 0)
     const metrics = new Map<string, number>()
     return {
       id,
@@ -93,8 +92,8 @@ export const startServers = async (
         for (const [, name = "", value] of answer.matchAll(/^zk_(\w+)\t(\d+)$/gm)) metrics.set(name, Number(value))
         return answer.startsWith("zk_")
       },
-      log: () => ofProcess("fd/1"),
-      peakMib: () => Math.ceil((kibOf("VmHWM") - kibOf("RssFile")) / 1024),
+      log: () => processFile(Number(pid), "fd/1"),
+      peakMib: () => peakMibOf(Number(pid)),
       pause: () => {
         void running.pause(id)
         return () => running.resume(id)
