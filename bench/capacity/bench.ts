@@ -31,16 +31,16 @@ const plansFor = (memoryMib: number): Readonly<Record<OrdinaryName, Plan>> => {
   const ofBurst = (amount: number) => [...ofClients, { amount, reason: "largest burst" }]
   return {
     tree: { first: fitting(10_000), stepsPerDoubling: 16, ceilings: ofNodes(2000) },
-    queue: { first: fitting(4000), stepsPerDoubling: 6, ceilings: ofNodes(500) },
+    queue: { first: fitting(3500), stepsPerDoubling: 6, ceilings: ofNodes(500) },
     idle: { first: fitting(200_000), stepsPerDoubling: 8, ceilings: ofClients },
     "idle-tls": { first: fitting(400_000), stepsPerDoubling: 8, ceilings: ofClients },
     "readers-link": { first: 300, stepsPerDoubling: 2, ceilings: ofBurst(300) },
     "readers-tls": { first: fitting(1_000_000), stepsPerDoubling: 2, ceilings: ofBurst(4000) },
     batches: { first: 3000, stepsPerDoubling: 2, ceilings: ofBurst(3000) },
     "batches-tls": { first: fitting(300_000), stepsPerDoubling: 2, ceilings: ofBurst(3000) },
-    uploads: { first: fitting(4_000_000), stepsPerDoubling: 2, ceilings: ofBurst(1000) },
-    registry: { first: fitting(400_000), stepsPerDoubling: 4, ceilings: ofClients },
-    returning: { first: fitting(100_000), stepsPerDoubling: 5, ceilings: ofNodes(64_000) },
+    uploads: { first: fitting(2_900_000), stepsPerDoubling: 2, ceilings: ofBurst(1000) },
+    registry: { first: fitting(260_000), stepsPerDoubling: 4, ceilings: ofClients },
+    returning: { first: fitting(90_000), stepsPerDoubling: 5, ceilings: ofNodes(64_000) },
   }
 }
 
@@ -57,7 +57,8 @@ const apacheIn = (apache: ComparedApache, memoryMib: number, hasTls = false): Pr
     `-XX:MaxDirectMemorySize=${memoryMib}m`,
     "-XX:+UseSerialGC",
     "-XX:+ExitOnOutOfMemoryError",
-    ...(hasTls ? [] : ["-XX:TieredStopAtLevel=1"]),
+    // With a named provider, all connections share the loaded keys.
+    hasTls ? "-Dzookeeper.ssl.authProvider=x509" : "-XX:TieredStopAtLevel=1",
     "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
   ]),
 })
@@ -67,11 +68,14 @@ const measure = async (row: OrdinaryName, memoryMib: number, program: Product, o
   const plan = plansFor(memoryMib)[row]
   const enough = ofApache?.failure ? [{ amount: 2 * ofApache.failure.amount, reason: "over twice Apache's amount" }] : []
   const size = ordinaryLoads[row].stopsFollower === true ? 3 : 1
-  const capacity = await search({ ...plan, ceilings: [...plan.ceilings, ...enough] }, (amounts) =>
-    runTrial({ load: row, program, size, memoryMib, amounts }),
-  )
+  const report = (text: string) => process.stderr.write(`${row}, ${memoryMib} MiB, ${program.name}: ${text}\n`)
+  const capacity = await search({ ...plan, ceilings: [...plan.ceilings, ...enough] }, async (amounts) => {
+    const result = await runTrial({ load: row, program, size, memoryMib, amounts })
+    if (result.served === 0) report(`already at ${amounts[0]}, ${result.failure?.reason}`)
+    return result
+  })
   const seconds = Math.round((performance.now() - beganMs) / 1000)
-  process.stderr.write(`${row}, ${memoryMib} MiB, ${program.name}: ${capacityText(capacity)} (${seconds} s)\n`)
+  report(`${capacityText(capacity)} (${seconds} s)`)
   return capacity
 }
 

@@ -29,8 +29,11 @@ export const search = async (
   run: (amounts: readonly number[]) => Promise<TrialResult>,
 ): Promise<Capacity> => {
   const ceiling = ceilings.reduce((lowest, other) => (other.amount < lowest.amount ? other : lowest))
-  for (let trial = 0; ; trial += 1) {
-    const result = await run(amountsOf(Math.min(first, ceiling.amount) * retreat ** trial, ceiling.amount, stepsPerDoubling))
-    if (result.served > 0 || trial + 1 === trialsMax) return { ...result, reason: result.failure?.reason ?? ceiling.reason }
+  let result = await run(amountsOf(first, ceiling.amount, stepsPerDoubling))
+  for (let trial = 1; trial < trialsMax && result.served === 0 && result.failure; trial += 1) {
+    // An amount that has failed once does not count as served, even if it could pass by luck.
+    const { failure } = result
+    result = { failure, ...(await run(amountsOf(failure.amount * retreat, failure.amount, stepsPerDoubling).slice(0, -1))) }
   }
+  return { ...result, reason: result.failure?.reason ?? ceiling.reason }
 }

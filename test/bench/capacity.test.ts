@@ -21,6 +21,7 @@ const searchWith = (limit: number) =>
 
 it.each([
   [300, 283, "full"],
+  [90, 71, "full"],
   [60, 50, "full"],
   [0, 0, "full"],
   [9000, 1000, "low"],

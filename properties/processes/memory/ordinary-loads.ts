@@ -48,12 +48,12 @@ const remove = (client: HealthyClient, path: string) =>
 const smallRead = frameOf(1, { _tag: "exists", path: "/", watch: false })
 
 /** Runs `each` for the numbers from `from` to below `to`, several at a time. */
-const forRange = async (from: number, to: number, each: (index: number) => Promise<unknown>): Promise<void> => {
+const forRange = async (from: number, to: number, each: (index: number) => Promise<unknown>, atOnce = 40): Promise<void> => {
   let next = from
   const work = async (): Promise<void> => {
     while (next < to) await each(next++)
   }
-  await Promise.all(Array.from({ length: 40 }, work))
+  await Promise.all(Array.from({ length: atOnce }, work))
 }
 
 /** Apache's server keeps this many transactions in memory, whatever their size. */
@@ -73,11 +73,14 @@ const growingTree = (writer: HealthyClient, pathOf: (index: number) => string, b
   }
 }
 
+/** With more TLS handshakes at a time, a JVM that has just started can miss its own time limit for them. */
+const openingMax = 8
+
 /** Spreads clients over all servers. Each one has just got an answer on return, so that all have their full timeout for the load. */
 const growingClients = (site: Site): ((amount: number) => Promise<readonly HealthyClient[]>) => {
   const clients: HealthyClient[] = []
   return async (amount) => {
-    await forRange(clients.length, amount, async (index) => clients.push(await site.open(index)))
+    await forRange(clients.length, amount, async (index) => clients.push(await site.open(index)), openingMax)
     await forRange(0, amount, (index) => succeeded("a read", (clients[index] as HealthyClient).call(smallRead)))
     return clients
   }
@@ -123,7 +126,7 @@ const idle: OrdinaryLoad = {
   prepare: async (site, writer) => {
     await growingTree(writer, (index) => `/node-${index}`, 10_300)(4000)
     let count = 0
-    return (amount) => forRange(count, amount, () => site.open(count++))
+    return (amount) => forRange(count, amount, () => site.open(count++), openingMax)
   },
 }
 

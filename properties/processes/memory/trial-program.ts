@@ -94,7 +94,7 @@ const startSite = async (): Promise<Site> => {
   const leaderLast = ids.toSorted((a, b) => Number(follows[b - 1]) - Number(follows[a - 1]))
   const idOf = (server: number): number => leaderLast[server % size] as number
   const portOf = (server: number): number => (hasTls ? securePort : plainPort)(idOf(server))
-  const secureContext = hasTls ? createSecureContext({ ca: readFileSync(pem) }) : undefined
+  const secureContext = hasTls ? createSecureContext({ ca: readFileSync(pem), ecdhCurve: "X25519" }) : undefined
   // Apache's server opens its port with TLS after the plain one.
   if (hasTls) await pause(1000)
   return {
