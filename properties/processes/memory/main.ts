@@ -120,14 +120,20 @@ const takesWrite = async (server: Server): Promise<boolean> => {
 }
 
 /** Starts a client that writes a little beside the loads. Returns the function that ends it. */
-const startBystander = (server: Server, onLoss: (reason: string) => void): (() => void) => {
-  const client = healthyClient({ onLoss })
-  const run = async (): Promise<never> => {
-    for (await client.connect(server.ports.client); ; await pause(250)) await client.call(smallWrite)
-  }
-  void run()
-  return client.disconnect
-}
+const startBystander = (server: Server, onLoss: (reason: string) => void): Promise<() => void> =>
+  new Promise((resolve) => {
+    const client = healthyClient({
+      onLoss: (reason) => {
+        onLoss(reason)
+        resolve(() => undefined)
+      },
+    })
+    const run = async (): Promise<never> => {
+      await client.connect(server.ports.client)
+      for (resolve(client.disconnect); ; await pause(250)) await client.call(smallWrite)
+    }
+    void run()
+  })
 
 const playStages = async (servers: readonly Server[], stages: readonly Stage[], seconds: number) => {
   const wrong = new Set<string>()
@@ -153,7 +159,9 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
 
   // A server without a leader may close its clients.
   const keeping = all.some(({ endsLead }) => endsLead) ? [] : steady
-  const ends = keeping.map((server) => startBystander(server, (reason) => wrong.add(`server ${server.id}, beside the loads: ${reason}`)))
+  const ends = await Promise.all(
+    keeping.map((server) => startBystander(server, (reason) => wrong.add(`server ${server.id}, beside the loads: ${reason}`))),
+  )
   const drive = async (name: LoadName): Promise<void> => {
     const load: Load = loads[name]
     const notes = new Map<number | string, number>()
