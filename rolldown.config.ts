@@ -77,10 +77,11 @@ const client: Plugin = {
   },
 }
 
-/** `bin/prepare` sets the variable. */
 const specification: Plugin = {
   name: "specification",
-  writeBundle: () => writeCopies(`${root}/spec`, process.env["ZOOCHECK_PACKAGE"] === "yes"),
+  writeBundle() {
+    for (const warning of writeCopies(`${root}/spec`)) this.warn(warning)
+  },
 }
 
 export default defineConfig([

@@ -19,7 +19,7 @@ const nightly = [
   "test/properties/protocol/*/hosted-mutants.test.ts",
   "test/properties/{simulated-code,server/stored-runs}.test.ts",
   "test/properties/protocol/log/etcd-raft.test.ts",
-  "test/spec/{proof-extensions,vacuity}.test.ts",
+  "test/spec/{change,proof-extensions,vacuity}.test.ts",
 ]
 
 /** The files that `npm test` leaves out, so that it ends in a few minutes. */

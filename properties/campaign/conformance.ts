@@ -41,6 +41,16 @@ export const isCompared = (
   seed: number,
 ): boolean => (only === undefined || only === anySafety ? mutant === undefined : only === notNext) && isChosen(seed, validate)
 
+/** A warning for the summary, if less than one run in a hundred was compared. */
+export const fewComparedLines = (
+  { runs, validatedRuns }: { readonly runs: number; readonly validatedRuns: number },
+  { mutant, subject }: { readonly mutant?: string | undefined; readonly subject?: string | undefined },
+): readonly string[] => {
+  if (mutant !== undefined || 100 * validatedRuns >= runs) return []
+  const remedy = subject === undefined ? "npm run explore -- drift, or --validate 1" : "--validate 1"
+  return [`that is under 1 % of the runs, so a step that differs from the specification can pass; use ${remedy}`]
+}
+
 /** The events up to the first step that the specification does not allow, the name of this step, and the trace that has it. */
 export type Rejection<Event> = { readonly events: readonly Event[]; readonly action: string; readonly trace: TraceFile }
 

@@ -2,6 +2,7 @@
  * `npm run explore -- elections|zab|machine [options]`: visits every state that simulated servers can reach within a bound. Exit codes: 0 all properties hold, 1 a
  * property is violated, 2 the result is not decided or the usage is invalid.
  */
+import { driftCommand } from "../drift/command.ts"
 import { withWorld } from "../host/worlds.ts"
 import { known, runWithHelp, UsageError } from "../options.ts"
 import { electionsExploration } from "../protocol/elections/command.ts"
@@ -32,11 +33,13 @@ Visits every state that simulated servers can reach within a bound, and checks t
   zab        discovery, synchronization and broadcast
   machine    the state machine of complete servers: elections, Zab and disks together (alias: server)
 
+npm run explore -- drift finds the first step in which code and specification differ.
 --subject FILE explores another implementation of the protocol (docs/implementations.md).
 npm run explore -- NAME --help lists the options.
 `
 
 const run = async (given: readonly string[]): Promise<number> => {
+  if (given[0] === "drift") return driftCommand(given.slice(1))
   let args = given
   if ((await runWithHelp([], help, async () => ((args = await withWorld("explore", given)), 0))) !== 0) return 2
   // The name may follow the options.

@@ -16,6 +16,7 @@ export class TraceError extends Error {
 export type Line = { readonly number: number; readonly text: string; readonly isComplete: boolean }
 
 const newline = 0x0a
+const blanks = [newline, 0x0d, 0x09, 0x20]
 
 /** Reads a file. @throws TraceError if that is not possible */
 export const readBytes = (file: string): Uint8Array => {
@@ -29,11 +30,12 @@ export const readBytes = (file: string): Uint8Array => {
   }
 }
 
-/** Divides bytes into lines. A last line without a line end is incomplete. */
+/** Divides bytes into lines. A last line without a line end is incomplete. Empty lines at the end are left out, because editors add them. */
 export function* linesOf(bytes: Uint8Array): Generator<Line> {
   const decoder = new TextDecoder()
   let number = 0
-  for (let start = 0; start < bytes.length;) {
+  const last = bytes.findLastIndex((byte) => !blanks.includes(byte))
+  for (let start = 0; start <= last;) {
     const found = bytes.indexOf(newline, start)
     const end = found < 0 ? bytes.length : found
     number += 1

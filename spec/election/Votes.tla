@@ -4,7 +4,7 @@
 (*                                                                         *)
 (* Apache: Vote, FastLeaderElection.Notification.                          *)
 (***************************************************************************)
-EXTENDS Quorums
+EXTENDS Quorums, FormerConstants
 
 \* Ids break ties between equal histories. No server has id 0.
 ASSUME IdsAreNumbers == Server \subseteq Nat \ {0}

@@ -13,7 +13,7 @@
 (* packets, queues and lost disks. A role can end at any time: the server  *)
 (* joins another leader, or takes no more steps.                           *)
 (***************************************************************************)
-EXTENDS Histories, FiniteSets
+EXTENDS Histories, FiniteSets, FormerConstants
 
 CONSTANTS
     Server,

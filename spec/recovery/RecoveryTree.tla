@@ -8,7 +8,7 @@
 (*                                                                         *)
 (* Apache: DataTree.processTxn, createNode, deleteNode, killSession.       *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences, FiniteSets
+EXTENDS Naturals, Sequences, FiniteSets, FormerConstants
 
 CONSTANTS
     Operations,     \* [zxid -> sequence of operations]: a multi has more than one

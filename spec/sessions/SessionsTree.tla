@@ -9,7 +9,7 @@
 (*                                                                         *)
 (* Apache: DataTree.processTxn, killSession.                               *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences, FiniteSets
+EXTENDS Naturals, Sequences, FiniteSets, FormerConstants
 
 CONSTANTS
     Client,         \* the clients; a session has the name of its client

@@ -16,7 +16,7 @@ EXTENDS Leading
 
 \* A learner connects to a leader.
 Follow(s, l) ==
-    /\ s # l
+    /\ s # l /\ MayConnect(s)
     /\ role[s] = "LOOKING"
     /\ role[l] = "LEADING"
     /\ {s, l} \notin cut

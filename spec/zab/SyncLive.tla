@@ -36,6 +36,6 @@ Settled == \E l \in Server : role[l] = "LEADING" /\ Serving(l) /\ IsQuorum({s \i
 Settles == <>[]Settled
 
 \* L2: all servers serve in one epoch, and have applied all transactions.
-Joined == \E l \in Server : \A s \in Server : Serving(s) /\ epoch[s] = epoch[l] /\ tree[s] = committed /\ pending[s] = <<>>
+Joined == \E l \in Server : \A s \in Server : MayConnect(s) => Serving(s) /\ epoch[s] = epoch[l] /\ tree[s] = committed /\ pending[s] = <<>>
 AllServe == <>[]Joined
 =============================================================================

@@ -146,6 +146,9 @@ MaximalInSomeQuorum(s) ==
 \* A server that can become leader. A model can let every voter lead, whatever its history.
 MayLead(s) == MaximalInSomeQuorum(s)
 
+\* A server that can follow a leader. A model of a large ensemble can keep some servers away.
+MayConnect(s) == TRUE
+
 (***************************************************************************)
 (* Connections.                                                            *)
 (***************************************************************************)

@@ -11,7 +11,7 @@
 (*                                                                         *)
 (* Papers: Junqueira, Reed, Serafini, "Zab", DSN 2011, and Zab 1.0.        *)
 (***************************************************************************)
-EXTENDS Quorums, Histories
+EXTENDS Quorums, Histories, FormerConstants
 
 CONSTANTS
     Nobody,         \* no server

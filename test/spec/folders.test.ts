@@ -1,26 +1,45 @@
 /** The borders between the folders of `spec`, derived configurations, and the copies that the build writes. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join, relative } from "node:path"
+import { dirname, join, relative } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { checkFiles } from "../../packages/tla/src/index.ts"
+import { check, checkFiles, evaluate } from "../../packages/tla/src/index.ts"
 import { derivedConfiguration } from "../../src/cli/spec/configuration.ts"
 import { writeCopies } from "../../src/cli/spec/copies.ts"
-import { findModule, moduleFiles, specFolder } from "../../src/cli/spec/files.ts"
+import { modulesOf, modulesUsedIn } from "../../src/cli/spec/dependencies.ts"
+import { inputOf } from "../../src/cli/spec/load.ts"
+import { findModule, modelNamed, moduleFiles, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-spec-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 /** The modules of the specification that a module extends or instantiates. */
 const usedBy = (file: string): readonly string[] =>
-  (readFileSync(file, "utf8").match(/^EXTENDS .*|INSTANCE \w+/gm) ?? [])
-    .flatMap((line) => line.split(/\W+/))
-    .filter((name) => findModule(name) !== undefined)
+  modulesUsedIn(readFileSync(file, "utf8")).filter((name) => findModule(name) !== undefined)
 
 describe("the modules", () => {
   const uses = moduleFiles().flatMap((file) =>
     usedBy(file).map((name) => [file, findModule(name) ?? ""].map((one) => relative(specFolder, one))),
   )
+
+  // The extension starts the tools in the folder of the open module, and passes the paths unchanged.
+  it("find each other with the settings for VS Code", () => {
+    const settings = readFileSync(join(specFolder, "../.vscode/settings.json"), "utf8")
+    const needed = moduleFiles().flatMap((file) =>
+      [...modulesOf(file, specSearchPath()).keys()].map((name) => relative(dirname(file), dirname(findModule(name) ?? file))),
+    )
+    expect([...new Set(needed)].filter((path) => path !== "" && !settings.includes(`"${path}"`))).toEqual([])
+  })
+
+  it("refuse a fault in the former constant Mutants", async () => {
+    const input = inputOf(modelNamed("vote-order"))
+    const given = (value: string) => ({ ...input, config: "only a name", configText: `${input.configText} CONSTANT Mutants = ${value}` })
+    expect((await check(given('{"NoTieBreak"}'))).outcome).toMatchObject({
+      error: { message: expect.stringContaining("selects no fault") },
+    })
+    expect((await check(given("{}"))).outcome._tag).toBe("Holds")
+    expect((await evaluate("Voter", given("{}"))).text).toBe("{1, 2, 3}")
+  })
 
   it("have no switches for faults", () => {
     expect(moduleFiles().filter((file) => /\bMutant\(/.test(readFileSync(file, "utf8")))).toEqual([])
@@ -64,12 +83,19 @@ describe("a derived configuration", () => {
 })
 
 it("the copies have the paths of earlier manuals, and need no library", async () => {
-  writeCopies(folder, true)
-  expect(existsSync(join(folder, "Election.tla"))).toBe(true)
-  writeCopies(folder, false)
+  writeCopies(folder)
   const isComplete = (name: string): boolean =>
     existsSync(join(folder, `${name}.tla`)) && usedBy(join(folder, `${name}.tla`)).every(isComplete)
-  expect(["ZabCoreProof", "RepairProof", "ReconfigurationProof", "Election"].map(isComplete)).toEqual([true, true, true, false])
+  expect(["ZabCoreProof", "RepairProof", "ReconfigurationProof", "Election"].map(isComplete)).toEqual([true, true, true, true])
   const model = { module: join(folder, "models/MCVoteOrder.tla"), config: join(folder, "models/mutant-vote-order-not-total.cfg") }
   expect((await checkFiles(model)).outcome._tag).toBe("InvariantViolated")
+})
+
+it("the build keeps an edited copy", () => {
+  writeCopies(folder)
+  writeFileSync(join(folder, "Leading.tla"), "an idea")
+  expect(writeCopies(folder)).toEqual([expect.stringContaining("Leading.tla is a copy")])
+  expect(writeCopies(folder)).toEqual([])
+  const kept = readdirSync(folder).filter((name) => name.includes(".edited"))
+  expect(kept.map((name) => readFileSync(join(folder, name), "utf8"))).toEqual(["an idea"])
 })

@@ -28,6 +28,10 @@ const open = (event: Loose): string => textOf([{ ...newcomer()[0], observed: [2]
 
 const whole = { state: "LOOKING", leader: 1, zxid: "0x0", electionEpoch: 1, peerEpoch: 0 }
 
+it("a trace may end with empty lines", () => {
+  expect([...opened(`${textOf(newcomer())}\n \r\n`).events()]).toEqual([...opened(textOf(newcomer())).events()])
+})
+
 describe("an invalid trace file is refused", () => {
   it("if it contains only a header", () => {
     expect(refusal(textOf([newcomer()[0]]))).toBe("t.ndjson:1: the trace ends with its header; events are expected after it")
@@ -35,7 +39,7 @@ describe("an invalid trace file is refused", () => {
 
   it.each([
     ["", "t.ndjson:1: the file is empty; the first line of a trace is its header"],
-    ["\n", "t.ndjson:1: every line must be a JSON object, but this is an empty line"],
+    ["\n{}\n", "t.ndjson:1: every line must be a JSON object, but this is an empty line"],
     ["hello world\n", 't.ndjson:1: every line must be a JSON object, but this is "hello world"'],
     ["[]\n", "t.ndjson:1: 'the header' is []: an object is expected"],
     [
@@ -48,7 +52,7 @@ describe("an invalid trace file is refused", () => {
       `${textOf(newcomer().slice(0, 1))}{"server":2,"action":${"[".repeat(5000)}${"]".repeat(5000)}}\n`,
       "t.ndjson:2: lists and objects are nested more than 32 levels deep",
     ],
-    [`${textOf(newcomer())}\n`, "t.ndjson:21: every line must be a JSON object, but this is an empty line"],
+    [`${textOf(newcomer())}\n{}\n`, "t.ndjson:21: every line must be a JSON object, but this is an empty line"],
   ])("%#", (text, message) => {
     expect(refusal(text)).toBe(message)
   })

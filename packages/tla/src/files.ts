@@ -68,6 +68,10 @@ export const moduleFinder =
     return path === undefined ? null : readSource(path)
   }
 
+/** The configuration of a specification; empty if it has none. */
+export const configSource = ({ config: file, configText: text }: SpecFiles): Source =>
+  file === undefined || text !== undefined ? { file: file ?? "", text: text ?? "" } : readSource(file)
+
 /**
  * Loads a specification from files.
  *
@@ -76,8 +80,7 @@ export const moduleFinder =
 export const loadFiles = (input: SpecFiles): Promise<Spec> =>
   withoutOptimizingParser(async () => {
     const root = readSource(input.module)
-    const { config: file, configText: text } = input
-    const config = file === undefined || text !== undefined ? { file: file ?? "", text: text ?? "" } : readSource(file)
+    const config = configSource(input)
     await loadGrammar()
     const find = moduleFinder([dirname(resolve(input.module)), ...(input.searchPath ?? [])])
     return loadSource(root, find, config, input.checks, input.constants, nodeHost)

@@ -6,7 +6,7 @@ import { TlaError } from "./error.ts"
 import { Workspace, type Evaluation } from "./evaluation/workspace.ts"
 import type { Cause } from "./explanation/cause.ts"
 import type { CheckOptions, CheckResult } from "./explore/result.ts"
-import { failedCheck, loadFiles, loadGrammar, moduleFinder, readSource, type SpecFiles } from "./files.ts"
+import { configSource, failedCheck, loadFiles, loadGrammar, moduleFinder, readSource, type SpecFiles } from "./files.ts"
 import { nodeHost } from "./host.ts"
 import { findModel } from "./model-files.ts"
 import type { SimulationOptions, SimulationResult } from "./simulation/simulation.ts"
@@ -60,6 +60,7 @@ export type Specification = string | SpecFiles
 
 const filesOf = (specification: Specification): SpecFiles => {
   const files = typeof specification === "string" ? { module: specification } : specification
+  if (files.configText !== undefined) return { ...files, module: findModel(files.module, null).module }
   const { module, config } = findModel(files.module, files.config ?? null)
   return { ...files, module, ...(config === null ? {} : { config }) }
 }
@@ -106,11 +107,12 @@ export const simulate = async (specification: Specification, options: Partial<Si
 export const evaluate = async (expression: string, specification?: Specification): Promise<Evaluation> => {
   await loadGrammar()
   if (specification === undefined) return new Workspace(null, { host: nodeHost }).evaluate(expression)
-  const { module, config, searchPath = [] } = filesOf(specification)
+  const files = filesOf(specification)
+  const { module, searchPath = [] } = files
   const base = {
     module: readSource(module),
     find: moduleFinder([dirname(resolve(module)), ...searchPath]),
-    config: parseConfig(config === undefined ? { file: "", text: "" } : readSource(config)),
+    config: parseConfig(configSource(files)),
   }
   return new Workspace(base, { host: nodeHost }).evaluate(expression)
 }

@@ -10,7 +10,7 @@ import {
   type Violation,
 } from "../campaign.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
-import { anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
+import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { storedRunOf } from "../replay.ts"
 import { startTimekeeper } from "../shrinking.ts"
 import { flag, integer, mutantOption, option, seedOption, text, UsageError, type Values } from "../../options.ts"
@@ -245,7 +245,10 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
           `${count(stepsPerSecond)} steps/s per thread (${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${options.threads} threads)`,
           ...(options.validate === 0
             ? []
-            : [`${count(tally.validatedSteps)} steps in ${count(tally.validatedRuns)} runs were validated against the specification`]),
+            : [
+                `${count(tally.validatedSteps)} steps in ${count(tally.validatedRuns)} runs were validated against the specification`,
+                ...fewComparedLines(tally, options),
+              ]),
           ...(tally.slowest === 0 ? [] : [`the runs that settled did so within ${count(tally.slowest)} steps after the last fault`]),
           ...lines,
           ...(acceptedNames.length === 0 ? [] : [`ignored, because ${accepted} accepts them: ${acceptedNames.join(", ")}`]),

@@ -7,7 +7,7 @@
 (* servers that are linked to it, and votes are a function of that state.  *)
 (* Links change a limited number of times, and then stay.                  *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences, FiniteSets
+EXTENDS Naturals, Sequences, FiniteSets, FormerConstants
 
 CONSTANTS
     Voter,          \* positive numbers; a quorum is a majority

@@ -8,7 +8,7 @@
 (* the requests of each connection anew, so an xid does not identify a     *)
 (* write.                                                                  *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences
+EXTENDS Naturals, Sequences, FormerConstants
 
 \* The requests that need a transaction: "write", and "end" of the session.
 WritesOf(pending) == SelectSeq(pending, LAMBDA request : request.kind # "sync")

@@ -10,7 +10,7 @@
 (* Zab is left out. Any voter can lead at any time, also beside others,    *)
 (* and a server can follow any leader that accepts it.                     *)
 (***************************************************************************)
-EXTENDS Naturals, FiniteSets, Sequences
+EXTENDS Naturals, FiniteSets, Sequences, FormerConstants
 
 CONSTANTS
     Server,

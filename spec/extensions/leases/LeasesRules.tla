@@ -4,7 +4,7 @@
 (* state. Module Leases joins them to a protocol. Module FailOverTrace     *)
 (* applies them to the traces of real servers.                             *)
 (***************************************************************************)
-EXTENDS Naturals, Sequences
+EXTENDS Naturals, Sequences, FormerConstants
 
 \* Times are ages. All ages from the timeout on are alike, so the number of states is finite.
 Min(a, b) == IF a < b THEN a ELSE b

@@ -12,6 +12,10 @@ OneIsHeavy     == [v \in Voter |-> IF v = 1 THEN 3 ELSE 1]
 \* Every voter with a weight can become leader, with a mandate of any age or without one.
 AnyVoter(s) == s \in Voter /\ Weight[s] > 0
 
+\* These keep the models with four and five voters small: server 1 leads, and servers 4 and 5 stay away.
+OnlyOne(s)   == s = 1 /\ MaximalInSomeQuorum(s)
+UpToThree(s) == s <= 3
+
 EveryLearner(s) == TRUE
 
 \* Histories: transaction (1, 1), then (1, 2).

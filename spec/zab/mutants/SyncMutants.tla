@@ -14,6 +14,12 @@ EXTENDS SyncProperties
 \* majority of the voters is enough, whatever their weights are.
 CountHeads(set) == 2 * Cardinality(set) > Cardinality(Voter)
 
+\* OneFollowerSuffices, for Counted or CanCommit: this is right for three voters.
+AnyTwo(set) == Cardinality(set \cap Voter) >= 2
+
+\* LatestAckOnly, for NewLeaderAcked: a learner that waits for the quorum does not count.
+OnlyServing == {"SERVING"}
+
 \* LeaderEpochLate (ZOOKEEPER-1291): LEADERINFO does not wait for the leader's own promise.
 LeaderEpochLate(l, chosen) == chosen # 0
 

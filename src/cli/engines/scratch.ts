@@ -1,15 +1,29 @@
 /** The temporary folder of a run of TLC. */
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { accessSync, chmodSync, constants, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { dirname, join, resolve } from "node:path"
 import * as Effect from "effect/Effect"
+import { cacheDirectory } from "../../../packages/tla/tlc/installation.ts"
 import type { Job } from "./engine.ts"
 import { derivedFiles, shellText } from "./tlc-command.ts"
+
+/** Containers can run in a virtual machine that sees only the home folder, as with Colima. So their files are in the user's cache, if it is writable. */
+const parentOf = ({ engine }: Job): string => {
+  if (engine !== "docker") return tmpdir()
+  try {
+    const cache = resolve(cacheDirectory(process.env))
+    mkdirSync(cache, { recursive: true })
+    accessSync(cache, constants.W_OK)
+    return cache
+  } catch {
+    return tmpdir()
+  }
+}
 
 /** The folder is private. The user of a container can read the model in it, if its folder is mounted. */
 export const withScratch = <A>(job: Job, run: (scratch: string) => Effect.Effect<A>): Effect.Effect<A> =>
   Effect.acquireUseRelease(
-    Effect.sync(() => mkdtempSync(join(tmpdir(), "zoocheck-tlc-"))),
+    Effect.sync(() => mkdtempSync(join(parentOf(job), "zoocheck-tlc-"))),
     (scratch) => {
       if (job.configText !== undefined) {
         const [config, module] = derivedFiles(job, scratch)
@@ -25,7 +39,7 @@ export const withScratch = <A>(job: Job, run: (scratch: string) => Effect.Effect
 
 /** The folder for printed commands, and the shell command that prepares it. */
 export const scratchInShell = (job: Job): { readonly scratch: string; readonly prepare: string } => {
-  const scratch = join(tmpdir(), "zoocheck-tlc")
+  const scratch = join(parentOf(job), "zoocheck-tlc")
   if (job.configText === undefined) return { scratch, prepare: shellText(["mkdir", "-p", scratch]) }
   const [config, module] = derivedFiles(job, scratch)
   const steps = [

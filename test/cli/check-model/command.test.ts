@@ -230,14 +230,14 @@ describe("check:model in containers", () => {
     expect(existsSync(readFileSync(log, "utf8").trim())).toBe(false)
   })
 
-  it("mounts the complete text of a derived configuration, as the printed command does", () => {
+  it("mounts the complete text of a derived configuration from the home folder, as the printed command does", () => {
     const directory = scratch()
     const log = join(directory, "log")
     program(
       join(directory, "docker"),
-      `for word; do case $word in *:/tmp/model:ro) mount=\${word%%:*} ;; /tmp/model/*) cat "$mount/\${word##*/}" >> ${log} ;; esac; done`,
+      `for word; do case $word in ${directory}/.cache/*:/tmp/model:ro) mount=\${word%%:*} ;; /tmp/model/*) cat "$mount/\${word##*/}" >> ${log} ;; esac; done`,
     )
-    const env = { PATH: `${directory}:/usr/bin:/bin`, TMPDIR: directory }
+    const env = { PATH: `${directory}:/usr/bin:/bin`, HOME: directory, ZOOCHECK_CACHE: "" }
     const args = ["--engine", "docker", "--model", "mutant-zab-never-refuses", "--manifest", join(specFolder, "manifest.json")]
     checkModel(args, env)
     execFileSync("sh", ["-c", checkModel([...args, "--dry-run"], env).stdout], { env })

@@ -21,8 +21,11 @@ export const maximalInSomeQuorum = (world: World, position: Position): boolean =
 }
 
 /** True if the election can make this server leader. (Spec: MayLead.) */
-const mayLead = (world: World, position: Position): boolean =>
-  world.stage.anyLeader === true ? weightOf(world.stage.ensemble, idOf(world, position)) > 0 : maximalInSomeQuorum(world, position)
+const mayLead = (world: World, position: Position): boolean => {
+  const { onlyLeader, anyLeader, ensemble } = world.stage
+  if (onlyLeader !== undefined && onlyLeader !== idOf(world, position)) return false
+  return anyLeader === true ? weightOf(ensemble, idOf(world, position)) > 0 : maximalInSomeQuorum(world, position)
+}
 
 const drained = (world: World, position: Position): boolean => {
   const server = world.servers[position]
@@ -39,7 +42,7 @@ export const candidates = (world: World, budget = world.stage.budget): readonly 
     const at = servers[server]
     const peer = at?.peer
     if (at === undefined || peer === undefined) continue
-    if (peer.role === "LOOKING") {
+    if (peer.role === "LOOKING" && stage.absent?.includes(idOf(world, server)) !== true) {
       const ready = at.todo.length === 0 || !stage.rules.disk.drains
       if (ready && peer.acceptedEpoch < stage.maxEpoch && mayLead(world, server)) events.push({ _tag: "Lead", server })
       for (let leader = 0; leader < count; leader++)

@@ -84,6 +84,9 @@ export type Setting = {
   readonly commitThread: boolean
   /** True if every voter with a weight above 0 can become leader, whatever its history. (Spec: MayLead.) */
   readonly anyLeader?: boolean
+  /** The id of the only server that becomes leader, and the ids of servers that never follow. (Spec: MayLead, MayConnect.) */
+  readonly onlyLeader?: number
+  readonly absent?: readonly number[]
   /** The highest counter of a zxid; undefined for the limit of real servers. */
   readonly lastCounter?: number | undefined
   readonly rules: Rules

@@ -8,7 +8,7 @@ import { protocol } from "../../../../../properties/protocol/elections/world/wor
 import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { isDeep } from "../../../../deep.ts"
 import { quietly } from "../../../explorer/quietly.ts"
-import { modelOf } from "./spec-graph.ts"
+import { modelOf } from "../../../../../properties/drift/elections.ts"
 import { modelNamed } from "../../../../../src/cli/spec/files.ts"
 
 type ConfigValue = Spec["config"]["constants"][number]["value"]

@@ -8,7 +8,7 @@ import { mutantNamed, mutantNames } from "../../../../../properties/mutants/regi
 import { stored } from "../../../../../properties/mutation-testing/mutated-protocol.ts"
 import { stepsOf } from "../../../../../properties/protocol/elections/report/lines.ts"
 import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
-import { modelOf } from "./spec-graph.ts"
+import { modelOf } from "../../../../../properties/drift/elections.ts"
 import { silence } from "../../../explorer/quietly.ts"
 
 const { exploration, models } = stored(election)

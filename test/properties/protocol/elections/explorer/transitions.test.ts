@@ -12,7 +12,7 @@ import { type Event, applyEvent } from "../../../../../properties/protocol/elect
 import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
 import type { Rules } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
 import { deep, isDeep, sampled } from "../../../../deep.ts"
-import { modelOf } from "./spec-graph.ts"
+import { modelOf } from "../../../../../properties/drift/elections.ts"
 
 const all = Number.POSITIVE_INFINITY
 

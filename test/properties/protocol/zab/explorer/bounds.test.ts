@@ -7,7 +7,7 @@ import { boundNamed, boundNames, firstWorld, isBoundName, isModel } from "../../
 import { explore } from "../../../../../properties/protocol/zab/explorer/exploration.ts"
 import { isDeep } from "../../../../deep.ts"
 import { silence } from "../../../explorer/quietly.ts"
-import { modelOf } from "./spec-graph.ts"
+import { loadModelNamed } from "../../../../../src/cli/spec/load.ts"
 
 type Model = {
   readonly model: string
@@ -29,7 +29,7 @@ describe("the bounds of Zab", () => {
   })
 
   it.each(boundNames.filter(isModel))("%s has the same initial state as its model", async (name) => {
-    const { oracle } = await modelOf(name)
+    const { oracle } = await loadModelNamed(name)
     const [initial] = oracle.initialStates()
     expect(oracle.plain(initial ?? [])).toEqual(oracle.plain(oracle.state(abstraction(firstWorld(boundNamed(name), protocol)))))
   })
