@@ -1,4 +1,5 @@
 /** The size of a tree, and the limits of its data structures. pool.ts has the limit of memory. */
+import * as Row from "./row.ts"
 import type { Tree } from "./tree.ts"
 
 export type TreeLimits = {
@@ -24,6 +25,7 @@ export const nodesInPlaceMax = 33_000_000
 
 /** The memory of a row and its hash table entry, in bytes. */
 export const nodeBytes = 160
+const freeRowBytes = 144
 
 /**
  * Estimated memory for one session, one access control list and one quota, in bytes. A session needs the most, because several tables
@@ -48,12 +50,13 @@ export const aclAndQuotaBytesOf = ({ acls, quotas, quotaPathsLength }: Tree): nu
 
 /**
  * The memory of the tree without its sessions, in bytes. A freed block stays in memory until data of its size comes, or until a third of
- * all blocks are free. It counts half, so that each deletion makes room.
+ * all blocks are free. It counts half, so that each deletion makes room. The row of a deleted node stays until a new node takes it.
  */
 export const treeBytesOf = (tree: Tree): number => {
   const { usedBytes, freedBytes } = tree.heap
   const blockBytes = usedBytes + Math.min(freedBytes, usedBytes / 2) / 2 + tree.acls.heap.usedBytes
-  return nodeBytes * tree.table.count + blockBytes + aclAndQuotaBytesOf(tree)
+  const { used, count } = tree.table
+  return nodeBytes * count + freeRowBytes * (used / Row.width - count) + blockBytes + aclAndQuotaBytesOf(tree)
 }
 
 const mebibyte = 2 ** 20

@@ -84,6 +84,14 @@ it("simultaneous writes leave the reserve free", () => {
   expect(usedPercent(pool)).toBeOneOf([100, 101, 102])
 })
 
+it("the rows of deleted nodes take new nodes, but no longer values", () => {
+  const { ask, fill } = small().open()
+  const count = fill((at) => create(`/${at}`))
+  for (let at = 0; at < count; at += 1) ask({ _tag: "delete", path: `/${at}`, version: -1 })
+  expect(ask(create("/large", 400_000))).toBe(refused)
+  expect(fill((at) => create(`/${at}`))).toBe(count)
+})
+
 it("a node gets no more children than can be listed", () => {
   const { open, reasons } = small()
   const { ask, fill } = open()
