@@ -24,9 +24,10 @@ const decisions: ReadonlyMap<string, readonly string[]> = new Map([
 const base = ["n", "at", "action"]
 const ofSteps = [...base, "server", "sent", "replaces", "after"]
 const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map([
-  ...[...receiveActions, receive, "HearRound"].map((action) => [action, new Set([...ofSteps, "from", "notification"])] as const),
+  ...[...receiveActions, "HearRound"].map((action) => [action, new Set([...ofSteps, "from", "notification"])] as const),
   ...[...ownSteps, ...repairSteps, "NewRound", "Greet"].map((action) => [action, new Set(ofSteps)] as const),
   ...[...decisions].map(([action, names]) => [action, new Set([...base, "server", "after", ...names])] as const),
+  [receive, new Set([...ofSteps, "from", "notification", "putBack"])],
   ["Establish", new Set([...base, "leader", "followers", "after"])],
   ["Join", new Set([...base, "server", "leader", "after"])],
   ["Serve", new Set([...base, "server", "after"])],
@@ -111,7 +112,7 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
     whole,
   )
   const ofDecisions = { view, leader: server, free: flag, ready: flag, logged: zxid, proposed: zxid }
-  const contents: Readonly<Record<string, Read.Reading>> = { notification, sent: table, replaces: serverSet, loss: Read.lossIn, after }
+  const contents: Readonly<Record<string, Read.Reading>> = { notification, putBack: flag, sent: table, replaces: serverSet, loss: Read.lossIn, after }
 
   /** The field `server` is the server that takes the step, the receiver of a lost notification, or the smaller id of a Cut or Heal. */
   const partiesIn = (action: string, fields: Read.Fields): EventRecord => {

@@ -104,7 +104,7 @@ TakeRole(d, what, round) ==
 (* If its proposal changes, d notifies all voters. A quorum of equal       *)
 (* proposals starts the wait for a better vote.                            *)
 (***************************************************************************)
-HearProposal(d, s) ==
+TakeProposal(d, s) ==
     LET note    == Note(d, s)
         newer   == note.round > clock[d]
         round   == IF newer THEN note.round ELSE clock[d]
@@ -113,9 +113,7 @@ HearProposal(d, s) ==
         what    == IF better THEN VoteIn(note) ELSE current
         heard   == IF newer THEN NobodyHeard ELSE received[d]
         table   == [WithOwn(heard, d, what, round) EXCEPT ![s] = note]
-    IN  /\ Considers(d, s)
-        /\ ~waiting[d]
-        /\ note.state = Looking
+    IN  /\ note.state = Looking
         /\ note.round >= clock[d]
         /\ clock' = [clock EXCEPT ![d] = round]
         /\ vote' = [vote EXCEPT ![d] = what]
@@ -127,13 +125,16 @@ HearProposal(d, s) ==
            ELSE TakeOnly(s, d)
         /\ UNCHANGED <<DiskVars, processed, state, outside, synced, entitled, faults, cut>>
 
-HearOldProposal(d, s) ==
-    /\ Considers(d, s)
-    /\ ~waiting[d]
+TakeOldProposal(d, s) ==
     /\ Note(d, s).state = Looking
     /\ Note(d, s).round < clock[d]
     /\ Answer(d, s, AfterTake(s, d), Standing(d))
-    /\ UNCHANGED <<DiskVars, MemoryVars, faults, cut>>
+    /\ waiting' = [waiting EXCEPT ![d] = FALSE]
+    /\ UNCHANGED <<DiskVars, processed, state, clock, vote, received, outside, synced, entitled,
+                   faults, cut>>
+
+HearProposal(d, s)    == Considers(d, s) /\ ~waiting[d] /\ TakeProposal(d, s)
+HearOldProposal(d, s) == Considers(d, s) /\ ~waiting[d] /\ TakeOldProposal(d, s)
 
 (***************************************************************************)
 (* A leader named by others must have said itself that it leads. A server  *)
@@ -150,7 +151,7 @@ CheckLeader(d, table, note) ==
 (* and LEADING). If a quorum reports the same leader, in this round or in  *)
 (* any, d joins without an election and takes over the round.              *)
 (***************************************************************************)
-HearDecision(d, s) ==
+TakeDecision(d, s) ==
     LET note    == Note(d, s)
         inRound == note.round = clock[d]
         inside  == IF inRound THEN [received[d] EXCEPT ![s] = note] ELSE received[d]
@@ -160,16 +161,16 @@ HearDecision(d, s) ==
                       /\ CheckLeader(d, inside, note)
                    \/ /\ Suffices(Supporting(all, note))
                       /\ CheckLeader(d, all, note)
-    IN  /\ Considers(d, s)
-        /\ ~waiting[d]
-        /\ note.state \in Decided
+    IN  /\ note.state \in Decided
         /\ TakeOnly(s, d)
         /\ IF joins
            THEN TakeRole(d, VoteIn(note), note.round)
            ELSE /\ received' = [received EXCEPT ![d] = inside]
                 /\ outside' = [outside EXCEPT ![d] = all]
-                /\ UNCHANGED <<DiskVars, processed, state, clock, vote, waiting, synced, entitled,
-                               faults, cut>>
+                /\ waiting' = [waiting EXCEPT ![d] = FALSE]
+                /\ UNCHANGED <<DiskVars, processed, state, clock, vote, synced, entitled, faults, cut>>
+
+HearDecision(d, s) == Considers(d, s) /\ ~waiting[d] /\ TakeDecision(d, s)
 
 (***************************************************************************)
 (* The wait for a better vote (finalizeWait). A better vote ends the wait  *)
@@ -250,7 +251,8 @@ Receive(d, s) ==
 (***************************************************************************)
 (* A timer expired: the server sends its proposal to all voters again (the *)
 (* timeout of lookForLeader). This has no effect on a peer to which the    *)
-(* same proposal is still on its way.                                      *)
+(* same proposal is still on its way. Apache's server also counts its      *)
+(* votes again: see Recount in module ApacheSteps.                         *)
 (***************************************************************************)
 Resend(s) ==
     /\ state[s] = Looking

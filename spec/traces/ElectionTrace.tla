@@ -11,7 +11,7 @@
 (* them: before each event, all notifications sent by the server leave its *)
 (* wires, and the notification that the event received is put on a wire.   *)
 (***************************************************************************)
-EXTENDS ElectionExtensions, ElectionMutants, Integers
+EXTENDS ApacheSteps, ElectionExtensions, ElectionMutants, Integers
 
 CONSTANTS
     Trace,      \* the events, a sequence of records
@@ -126,25 +126,42 @@ Answered(d, s, action) ==
           [] action = "Discard"         -> IF asks /\ Note(d, s).round < clock[d] THEN {s} ELSE {}
           [] action = "AnswerAsDecided" -> IF asks THEN {s} ELSE {}
           [] action = "AnswerObserver"  -> IF AnswersObserver(d, s) THEN {s} ELSE {}
-          [] action = "HearOldProposal" -> {s}
+          [] action \in {"HearOldProposal", "AnswerEveryObserver"} -> {s}
           [] OTHER -> {}
+
+(***************************************************************************)
+(* TRUE if d counts the oldest notification from s. No other server can    *)
+(* see the step Reconsider, so an event "Receive" can stand for this step  *)
+(* together with the next one.                                             *)
+(***************************************************************************)
+Counts(d, s) ==
+    /\ Considers(d, s)
+    /\ waiting[d] => Event.action = "Receive" /\ Polls(d) /\ Better(VoteIn(Note(d, s)), vote[d])
+
+\* The vote that the event has sent to s. Fields that were not recorded are those of the vote of d.
+SentVote(d, s) ==
+    [field \in DOMAIN vote[d] |->
+        IF Given("sent") /\ s \in DOMAIN Event.sent /\ field \in DOMAIN Event.sent[s]
+        THEN Event.sent[s][field] ELSE vote[d][field]]
 
 Received(d, s, action) ==
     /\ wire[s][d] # <<>>
     /\ Given("notification") => Fits(Note(d, s), Event.notification)
+    /\ Given("putBack") => Event.putBack = (action = "Reconsider")
     \* A server that may be new begins its repair before it handles a vote that shows a history.
     /\ repair = "unproven" => Note(d, s).epoch = 0
-    /\ \/ action = "HearProposal" /\ ~(UnderRepair /\ d \in Voter) /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
-       \/ action = "HearOldProposal" /\ HearOldProposal(d, s)
-       \/ action = "HearDecision" /\ HearDecision(d, s)
+    /\ \/ action = "HearProposal" /\ ~(UnderRepair /\ d \in Voter) /\ Note(d, s).zxid # -1 /\ Counts(d, s) /\ TakeProposal(d, s)
+       \/ action = "HearOldProposal" /\ Counts(d, s) /\ TakeOldProposal(d, s)
+       \/ action = "HearDecision" /\ Counts(d, s) /\ TakeDecision(d, s)
        \/ action = "Discard" /\ Discard(d, s)
        \/ action = "Reconsider" /\ Reconsider(d, s)
        \/ action = "AnswerAsDecided" /\ AnswerAsDecided(d, s)
        \/ action = "AnswerObserver" /\ AnswerObserver(d, s)
+       \/ action = "AnswerEveryObserver" /\ AnswerEveryObserver(d, s, SentVote(d, s))
     /\ SentFits(d, Answered(d, s, action))
 
 Receipts == {"HearProposal", "HearOldProposal", "HearDecision", "Discard", "Reconsider",
-             "AnswerAsDecided", "AnswerObserver"}
+             "AnswerAsDecided", "AnswerObserver", "AnswerEveryObserver"}
 
 \* An implementation that does not know the names of the actions records "Receive" for all of them.
 Named == IF Event.action = "Receive" THEN Receipts ELSE {Event.action} \cap Receipts
@@ -152,7 +169,7 @@ Named == IF Event.action = "Receive" THEN Receipts ELSE {Event.action} \cap Rece
 StepOfServer(s) ==
     \/ \E action \in Named : \E p \in Senders : Received(s, p, action)
     \/ Event.action = "Finalize" /\ ~UnderRepair /\ Finalize(s) /\ SentFits(s, {})
-    \/ /\ \/ Event.action = "Resend" /\ Resend(s)
+    \/ /\ \/ Event.action = "Resend" /\ (Resend(s) \/ Recount(s))
           \/ Event.action = "LeaveLeader" /\ LeaveLeader(s)
           \/ Event.action = "LeaveOffice" /\ LeaveOffice(s)
           \* Zab can also end a leader that is a quorum alone, for example when its zxids run out.

@@ -37,13 +37,13 @@ const options = {
     `number of servers of an ensemble, including observers (default: 1-${serversMax})`,
     (given = `1-${serversMax}`) => serversIn(given),
   ),
-  courses: integer("number of runs with each ensemble", 1, 48),
+  courses: integer("number of runs with each ensemble (default: 48; with --subject 8, because it has fewer runs)", 1, undefined),
 }
 
 export const readOptions = (args: readonly string[]) => {
   const { servers, courses, validate, ...values } = read(args, options)
   const share = validate ?? (values.subject === undefined ? usualShare : undefined)
-  return { ...walkOptionsIn({ ...values, validate: share }), ...servers, courses }
+  return { ...walkOptionsIn({ ...values, validate: share }), ...servers, courses: courses ?? (values.subject === undefined ? 48 : 8) }
 }
 
 export const elections = walkCommand(electionWalk, {

@@ -8,31 +8,29 @@ import { eventOfRun, headerOfRun } from "../../../traces/recording.ts"
 import { openTrace } from "../../../traces/trace-file.ts"
 import { controlsOf } from "../checks/specification.ts"
 import { type Event, applyEvent } from "../world/step.ts"
-import { type ElectionSubject, type OptionalField, optionalFields } from "../world/subject.ts"
+import { type OptionalField, optionalFields } from "../world/subject.ts"
 import { dark, type Stage, type World } from "../world/world.ts"
 
 const receipts: ReadonlySet<string> = new Set(receiveActions)
 
 /**
- * The part of an event that another implementation shows. Its actions have no names, so the specification must allow any step that receives the
- * notification. Values that the event omits are free.
+ * The part of another implementation's event that other servers and the disk can observe. Values that the event omits are free. Its actions have no
+ * names, so the specification must allow any steps that receive the notification.
  */
-const observedOf = (event: TraceEvent, subject: ElectionSubject | undefined): TraceEvent => {
-  if (subject === undefined || !("after" in event)) return event
-  const { shown } = subject
-  const hidden = optionalFields.filter((name) => !shown.has(name))
-  const after = Object.fromEntries(Object.entries(event.after ?? {}).filter(([name]) => !hidden.includes(name as OptionalField)))
-  return { ...event, after, ...(receipts.has(event.action) ? { action: "Receive" } : {}) } as TraceEvent
+const observedOf = (event: TraceEvent): object => {
+  if (!("after" in event)) return event
+  const after = Object.fromEntries(Object.entries(event.after ?? {}).filter(([name]) => !optionalFields.includes(name as OptionalField)))
+  return { ...event, after, ...(receipts.has(event.action) ? { action: "Receive", putBack: event.action === "Reconsider" } : {}) }
 }
 
 /** The recorded events of a run that begins with all servers down, as lines of a trace. `index` is the place in `events`. */
-const recorded = (stage: Stage, events: readonly Event[]): readonly { readonly index: number; readonly line: string }[] => {
+const recorded = (stage: Stage, events: readonly Event[]): readonly { readonly index: number; readonly action: string; readonly line: string }[] => {
   let world = dark(stage)
   return events.flatMap((event, index) => {
     const happened = applyEvent(world, event)
     const traced = eventOfRun(world, event, happened)
     world = happened.world
-    return traced === undefined ? [] : [{ index, line: traceLine(observedOf(traced, stage.rules.subject)) }]
+    return traced === undefined ? [] : [{ index, action: traced.action, line: traceLine(stage.rules.subject === undefined ? traced : observedOf(traced)) }]
   })
 }
 
@@ -57,6 +55,6 @@ export const compare = async (
   const text = traceOf(stage, events)
   const { steps, rejected } = await validate(text)
   if (rejected === undefined) return { steps }
-  const { action } = JSON.parse(rejected) as { readonly action: string }
-  return { steps, rejected: { events: events.slice(0, recorded(stage, events)[steps]!.index + 1), action, trace: opened(text) } }
+  const { index, action } = recorded(stage, events)[steps]!
+  return { steps, rejected: { events: events.slice(0, index + 1), action, trace: opened(text) } }
 }

@@ -23,7 +23,7 @@ import { checkedText, electionIn, rulesOf, uncheckedIn } from "../implementation
 import { lines, placesOf, spaceTimeDiagram } from "../report/lines.ts"
 import { electionRun } from "../report/picture.ts"
 import { standingText } from "../report/words.ts"
-import { enabled, mayLeave, take } from "../world/enabled.ts"
+import { deliveries, enabled, mayLeave, otherEvents, take } from "../world/enabled.ts"
 import type { Disk } from "../world/quorum-peer.ts"
 import { applyEvent, type Event } from "../world/step.ts"
 import { lostLeader, lostQuorum } from "../world/terms.ts"
@@ -122,6 +122,16 @@ const phases = stretchesOf<World, Event, Constants>(withFaults, 450).map((stretc
 
 const isFault = ({ _tag }: Event): boolean => _tag === "Crash" || _tag === "Cut" || _tag === "Lose"
 
+/**
+ * The messages for which timers wait in a phase without faults. Another implementation may talk with an observer until a timer ends: Apache's servers
+ * answer each other's answers.
+ */
+const awaitedIn = ({ stage: { rules, ensemble, count }, wires }: World): World["wires"] => {
+  if (rules.subject === undefined) return wires
+  const { voters } = ensemble
+  return wires.map((wire, pair) => (voters.includes(pair % count) && voters.includes(Math.floor(pair / count)) ? wire : []))
+}
+
 /** True if only faults are still possible. */
 const isStill = (world: World): boolean =>
   world.cut === 0 &&
@@ -210,7 +220,7 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   faultFree: ({ stage }) => {
     // Timers are longer than all delays.
     const timely = { ...stage, timely: true }
-    return (choice, world) => weighted(choice, enabled({ ...world, stage: timely }), (event) => (isFault(event) ? 0 : usual[event._tag]))
+    return (choice, world) => weighted(choice, otherEvents({ ...world, stage: timely, wires: awaitedIn(world) }, deliveries(world)), (event) => (isFault(event) ? 0 : usual[event._tag]))
   },
   step: applyEvent,
   judges: async (first, only, accepted = []) => {

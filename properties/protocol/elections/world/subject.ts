@@ -15,6 +15,7 @@ import {
 } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { Table } from "../../../../src/protocol/zookeeper/election/rules.ts"
+import { equal } from "../../../../src/protocol/zookeeper/election/vote.ts"
 import type { Declared, VisibleElection } from "../../../../src/protocol/subject.ts"
 import type { CheckedPart } from "../../../host/checked-part.ts"
 import { once } from "../../plain.ts"
@@ -63,16 +64,18 @@ const hosted = (settings: Settings, subject: VisibleElection): HostedState => {
   }
 }
 
+const isPutBack = ({ _tag }: Output): boolean => _tag === "PutBack"
+
 /**
  * The action of the specification for a received notification. It depends on `waiting`, so the action is only a guess if the implementation
  * hides this field.
  */
-const receiptOf = (before: State, from: number, note: Notification, outputs: readonly Output[]): Action => {
+const receiptOf = (before: State, from: number, note: Notification, after: State, outputs: readonly Output[]): Action => {
   const { ensemble } = before.settings
   if (!isVoter(ensemble, from)) return "AnswerObserver"
   if (before.state !== "LOOKING") return "AnswerAsDecided"
-  if (outputs.some(({ _tag }) => _tag === "PutBack")) return "Reconsider"
-  if (!isVoter(ensemble, note.leader) || before.waiting) return "Discard"
+  if (outputs.some(isPutBack)) return "Reconsider"
+  if (!isVoter(ensemble, note.leader) || (before.waiting && after.waiting && before.clock === after.clock && equal(before.vote, after.vote))) return "Discard"
   if (note.state !== "LOOKING") return "HearDecision"
   return note.electionEpoch < before.clock ? "HearOldProposal" : "HearProposal"
 }
@@ -80,7 +83,7 @@ const receiptOf = (before: State, from: number, note: Notification, outputs: rea
 const actionOf = (before: State, input: Input, after: State, outputs: readonly Output[]): Action => {
   switch (input._tag) {
     case "Received":
-      return receiptOf(before, input.from, input.notification, outputs)
+      return receiptOf(before, input.from, input.notification, after, outputs)
     case "TimerEnded":
       return after.state === "LOOKING" ? (outputs.some(({ _tag }) => _tag === "Send") ? "Resend" : "Ignore") : "Finalize"
     case "LookForLeader":
@@ -96,17 +99,24 @@ const actionOf = (before: State, input: Input, after: State, outputs: readonly O
 export const electionSubject = (file: string, part: CheckedPart): ElectionSubject => {
   const start = (settings: Settings): VisibleElection => part.start<VisibleElection, Output>(settings).state
   const sample = start({ ensemble: majority([1, 2, 3]), self: 1, configuration: "", ...times })
+  const step = (before: State, input: Input): StepResult => {
+    const { settings } = before
+    if (!isHosted(before)) throw new TypeError("a state of this implementation is expected")
+    const { state: subject, outputs } = part.step<VisibleElection, Output>(settings, before.subject, input)
+    const state = subject === before.subject ? before : hosted(settings, subject)
+    return { state, outputs, action: actionOf(before, input, state, outputs) }
+  }
   return {
     file,
     declared: part.declared,
     shown: new Set(optionalFields.filter((name) => sample[name] !== undefined && sample[name] !== null)),
     initial: (settings) => hosted(settings, start(settings)),
     step: (before, input) => {
-      const { settings } = before
-      if (!isHosted(before)) throw new TypeError("a state of this implementation is expected")
-      const { state: subject, outputs } = part.step<VisibleElection, Output>(settings, before.subject, input)
-      const state = subject === before.subject ? before : hosted(settings, subject)
-      return { state, outputs, action: actionOf(before, input, state, outputs) }
+      const first = step(before, input)
+      if (input._tag !== "Received" || !first.outputs.some(isPutBack)) return first
+      // As in the peer, a notification that is put back comes next. If it is put back again, it stays on its link.
+      const second = step(first.state, input)
+      return { ...second, outputs: [...first.outputs.filter((output) => !isPutBack(output)), ...second.outputs] }
     },
   }
 }

@@ -5,6 +5,9 @@
  * follow the one before. The leader proposes the last configuration of the chain that it can reach
  * in one step. When that is committed, the leader plans the rest again. (Spec: module
  * Reconfiguration, action Reconfigure for each step.)
+ *
+ * These are Raft's single-server changes, and a departure from ZooKeeper, which makes any change in
+ * one step with the old and the new quorum.
  */
 import {
   commonDivisor,

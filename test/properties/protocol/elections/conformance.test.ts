@@ -40,6 +40,23 @@ describe("another implementation of the election", () => {
     expect(tally.validatedSteps).toBeGreaterThan(500)
   })
 
+  it("gets a notification that it has put back before any other input", async () => {
+    const subject = await changed(
+      "export const election =",
+      `export const election = {
+  preferredId: "lowest",
+  start: (settings) => correct.start(settings),
+  step: ({ owed, ...state }, input) => {
+    if (owed !== undefined && input.from !== owed) throw new Error("another input has overtaken the notification")
+    const { state: next, outputs } = correct.step(state, input)
+    return { state: { ...next, owed: outputs.find(({ _tag }) => _tag === "PutBack")?.from }, outputs }
+  },
+}
+const correct =`,
+    )
+    expect(await firstFinding(8, { ...compared, minServers: 3, validate: 0, subject })).toBeUndefined()
+  })
+
   it("must declare this preference", async () => {
     const file = await changed('  preferredId: "lowest",\n', "")
     expect(await firstFinding(8, { ...compared, subject: file })).toMatchObject({
@@ -74,7 +91,7 @@ const correct =`,
     expect(await findings.repeated(finding!)).toMatchObject({ property: "Next", events: finding?.events })
   })
 
-  it("violates no property if it answers observers in later rounds", async () => {
+  it("may answer observers in later rounds, as Apache's does", async () => {
     const subject = await changed(
       "export const election =",
       `export const election = {
@@ -90,6 +107,6 @@ const correct =`,
 }
 const correct =`,
     )
-    expect(await firstFinding(16, { ...compared, equalSteps: false, subject })).toBeUndefined()
+    expect(await firstFinding(16, { ...compared, subject })).toBeUndefined()
   })
 })
