@@ -14,7 +14,7 @@
 (* The window of recent commits matters only when a leader synchronizes a  *)
 (* learner, so only these events contain it.                               *)
 (***************************************************************************)
-EXTENDS ServerView
+EXTENDS ServerView, HoldingSync, LateLearners
 
 CONSTANT
     Trace       \* the events, a sequence of records
@@ -180,6 +180,8 @@ CountsEarlyAck(s) ==
 LateLearner(s) == Given("late") /\ \E i \in 1..Len(Event.late) : Event.late[i] = s
 
 LearnerWantsTxns(s) == Given("wantTxns") /\ \E i \in 1..Len(Event.wantTxns) : Event.wantTxns[i] = s
+
+ExtendedDecision(l, s, peer) == TreeOr(WithoutSnapshot(l, s, peer), l, s, peer)
 
 IsSync(packets) == packets # <<>> /\ packets[1].type \in {"DIFF", "TRUNC", "SNAP"}
 

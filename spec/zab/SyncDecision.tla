@@ -55,16 +55,8 @@ Decision(l, peer) ==
         ELSE IF window[l] # <<>> /\ window[l][1].zxid <= peer /\ peer <= last THEN WalkWindow(l, peer)
         ELSE OutsideWindow(l, peer)
 
-(***************************************************************************)
-(* An extension of zoocheck. A learner that holds the connections of its   *)
-(* clients needs each transaction for their answers and events. It asks    *)
-(* the leader to truncate across epochs instead of sending a snapshot.     *)
-(***************************************************************************)
-WantsTxns(s) == FALSE
-
-DecisionFor(l, s, peer) ==
-    IF WantsTxns(s) /\ Decision(l, peer)[1].type = "SNAP" /\ ~IsMarker(peer) /\ UpTo(window[l], peer) # <<>>
-    THEN TruncTo(l, LastZxid(UpTo(window[l], peer))) ELSE Decision(l, peer)
+\* The decision for the learner s. Extensions replace it.
+DecisionFor(l, s, peer) == Decision(l, peer)
 
 (***************************************************************************)
 (* All packets queued for a learner: those up to the committed history,    *)
@@ -72,24 +64,8 @@ DecisionFor(l, s, peer) ==
 (***************************************************************************)
 Outstanding(l) == pending[l]
 
-\* TRUE for learners that may acknowledge NEWLEADER before they have applied the transactions of a
-\* DIFF. Those of this specification apply them before. Apache's may not, see module ServerTrace.
-AppliesLate(s) == FALSE
-
-(***************************************************************************)
-(* A learner that applies a DIFF late could lose its leader, and then win  *)
-(* an election with the new epoch, but without the transactions of the     *)
-(* DIFF. Until the epoch is established, the leader therefore sends it the *)
-(* tree. These transactions follow as proposals, so that the learner's log *)
-(* has no gap.                                                             *)
-(***************************************************************************)
-Repeated(l, s, peer) ==
-    IF AppliesLate(s) /\ phase[l] # "BROADCAST" /\ ~IsQuorum({l}) /\ Decision(l, peer)[1].type = "DIFF"
-    THEN Above(window[l], peer) ELSE <<>>
-
 SyncPackets(l, s, peer) ==
-    LET repeated == Repeated(l, s, peer)
-    IN  (IF repeated = <<>> THEN DecisionFor(l, s, peer) ELSE <<Snap(processed[l], tree[l])>> \o Proposals(repeated, FALSE))
+    DecisionFor(l, s, peer)
         \o (IF s \in Voter THEN Proposals(Outstanding(l), FALSE) ELSE <<>>)
         \o <<NewLeader(epoch[l])>>
 =============================================================================

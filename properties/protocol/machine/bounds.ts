@@ -157,7 +157,8 @@ export const settingOf = (bound: Bound, isForSubject = false): Setting => {
     budget: bound.budget,
     splitFlush: bound.splitFlush,
     endsEarly: bound.endsEarly ?? false,
-    hangs: bound.hangs ?? false,
+    // Only an extension reacts to a disk that hangs.
+    hangs: bound.hangs === true && bound.isPlain !== true,
     readOnly: bound.readOnly ?? false,
     handOverAt: bound.handOverAt,
     hasShortCuts: isForSubject || bound.remembers !== undefined,

@@ -16,8 +16,6 @@ AnyVoter(s) == s \in Voter /\ Weight[s] > 0
 OnlyOne(s)   == s = 1 /\ MaximalInSomeQuorum(s)
 UpToThree(s) == s <= 3
 
-EveryLearner(s) == TRUE
-
 \* Histories: transaction (1, 1), then (1, 2).
 Nothing_ == <<>>
 OneTxn   == <<Txn(Marker(1) + 1, 1)>>

@@ -120,6 +120,8 @@ export type Decision = "Report" | "LeaveRole" | "HandOver" | "HearHandOver" | "G
 export type Commands = {
   /** Ends the role of this server. `reason` is a name for programs, and `why` a text for the log. */
   endRole(reason: string, why: string): void
+  /** Lets a server whose role has ended act as if it were down, until its disk is idle. */
+  withdraw(): void
   /** Begins an election round, unless the server has a role. */
   newRound(): void
   /** Ends the election without a quorum of votes. This server leads only if repair and bootstrap agree. */

@@ -7,7 +7,7 @@ import { isRemembered, type Peer, withPeer } from "../extensions/peers.ts"
 import type { RepairRules } from "../extensions/repair/state.ts"
 import { standing } from "../zookeeper/election/election.ts"
 import type { Draft as PeerDraft, Parts as PeerParts } from "../zookeeper/peer/draft.ts"
-import { active, hasEnded } from "../zookeeper/peer/roles.ts"
+import { active, awaitsDisk, hasEnded, isWithdrawn } from "../zookeeper/peer/roles.ts"
 import { type Action, electionTimer, type ReceivedVote, sendPacket } from "../zookeeper/peer/state.ts"
 import * as Steps from "../zookeeper/peer/steps.ts"
 import { View } from "./facts.ts"
@@ -39,6 +39,11 @@ export class Draft extends View implements PeerDraft, Commands {
 
   endRole(reason: string, why: string): void {
     Steps.endRole(this, reason, why)
+  }
+  withdraw(): void {
+    if (!awaitsDisk(this.state) || isWithdrawn(this.state)) return
+    this.set({ rolePhase: { _tag: "AwaitingDisk", isWithdrawn: true } })
+    this.emit({ _tag: "Disconnect", wasEstablished: false })
   }
   newRound(): void {
     if (this.state.zab.role === "LOOKING") Steps.startRound(this)

@@ -14,6 +14,7 @@ import * as Candidates from "../extensions/heartbeats/candidates.ts"
 import * as Heartbeats from "../extensions/heartbeats/heartbeats.ts"
 import * as Holds from "../extensions/holds/holds.ts"
 import * as Identity from "../extensions/identity/identity.ts"
+import * as LateLearners from "../extensions/late-learners/late-learners.ts"
 import * as Leases from "../extensions/leases/leases.ts"
 import { type Extension, extensionOf } from "../extensions/messages.ts"
 import {
@@ -159,6 +160,7 @@ const halfTick = (step: Draft, unloggedBytes: number): void => {
   if (isUnderRepair(step.state.repair) && step.state.zab.role === "LOOKING") return
   // A reconfiguration can have changed the voters, so a leader stores them again.
   Identity.spreadId(step)
+  Stalls.withdrawIfStuck(step)
   Peer.take(step, { _tag: "HalfTick" })
   Leases.sendPings(step)
   Stalls.halfTick(step, unloggedBytes)
@@ -230,7 +232,7 @@ const offerVote = (step: Draft, from: ServerId, notification: Notification): voi
   }
   // The sender can have been removed while its vote waited.
   else if (peerOf(peers, from).isWaiting) step.note(from, { isWaiting: false })
-  Ports.hearVote(step, from, notification)
+  if (Stalls.hearsVotes(step.state)) Ports.hearVote(step, from, notification)
   QuickElection.voteHeard(step)
 }
 
@@ -325,11 +327,11 @@ export const hooks: Hooks<Draft> = {
 
 /** The part of the extensions in the steps of Zab. */
 export const zabHooks = (rules: ZabRules): ZabHooks => ({
-  introduced: (usual, leader, from, info) => Holds.introduced(Fillers.introduced(usual, leader, from, info), info),
+  introduced: (usual, leader, from, info) => LateLearners.introduced(Holds.introduced(Fillers.introduced(usual, leader, from, info), info), info),
   epochQuorum: Fillers.epochQuorum(rules),
   versionFor: Fillers.versionFor,
   maySynchronize: Fillers.maySynchronize,
-  decision: (usual, leader, { wantsTxns }, peer) => (wantsTxns ? Holds.withoutSnapshot(usual, leader, peer) : usual),
+  decision: (usual, leader, learner, peer) => LateLearners.withTree(learner.wantsTxns ? Holds.withoutSnapshot(usual, leader, peer) : usual, leader, learner),
   wantsSnapshot: Fillers.wantsSnapshot,
 })
 

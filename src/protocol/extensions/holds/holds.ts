@@ -53,7 +53,7 @@ export const introduced = (learner: LearnerState, { wantsTxns }: LearnerInfo): L
 /**
  * Replaces a snapshot by a truncation across epochs, if the window reaches back far enough. This is
  * the usual case of a deposed leader. Its last epoch was established, so its log begins with the
- * same transactions as the history of each later leader. (Spec: DecisionFor.)
+ * same transactions as the history of each later leader. (Spec: WithoutSnapshot.)
  */
 export const withoutSnapshot = (decision: Decision, { window }: LeaderHistory, peer: Zxid.Zxid): Decision => {
   const shared = decision.header === "SNAP" && !Zxid.isMarker(peer) ? upTo(window, peer) : []

@@ -2,7 +2,7 @@
  * Stalls: lets an established leader notice that it waits in vain. A connection can stay alive
  * while nothing progresses: a follower whose disk hangs still answers PING. The leader then drops
  * the follower, or resigns. It looks every half tick, so a pause of its own process counts only as
- * one half tick.
+ * one half tick. A server whose disk delays the end of its role withdraws.
  *
  * Apache's leader watches only its followers (SyncLimitCheck), and not its commits or its own disk.
  *
@@ -11,7 +11,7 @@
 import { isQuorum, type ServerId } from "../../../base/ensemble.ts"
 import { usualSizes } from "../../../base/sizes.ts"
 import * as Zxid from "../../../base/zxid.ts"
-import { leads } from "../../zookeeper/peer/roles.ts"
+import { awaitsDisk, isWithdrawn, leads } from "../../zookeeper/peer/roles.ts"
 import { isSynchronized, lastKnown, type State as ZabState } from "../../zookeeper/zab/state.ts"
 import { limitsOf, type PeerView, type TimingStep, type ViewOf } from "../border.ts"
 
@@ -45,6 +45,17 @@ type Step = ViewOf<Own, "awaitedFollowers"> & TimingStep<Own, Output>
 const none: Stall = { zxid: Zxid.zero, ms: 0 }
 
 export const noStalls: Stalls = { followers: {}, commits: none, log: none, quorumMs: 0 }
+
+/**
+ * Lets the other servers continue while the end of a role waits for the disk. This happens only at
+ * a half tick, so that a healthy disk's last ACKs and COMMITs go out.
+ */
+export const withdrawIfStuck = (step: Step): void => {
+  if (awaitsDisk(step.state)) step.withdraw()
+}
+
+/** False for a withdrawn server. Its answer would name a leader, for which others would wait until initLimit. */
+export const hearsVotes = (state: State): boolean => !isWithdrawn(state)
 
 /** A follower that is still being synchronized is connected, but may never finish. */
 const hasSynchronizedQuorum = ({ settings: { ensemble, self }, learners }: ZabState): boolean =>

@@ -39,9 +39,7 @@ const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notifica
 
 /** Handles the vote in a notification. */
 export const hearVote = (step: Draft, from: ServerId, notification: Notification): void => {
-  // A withdrawn server stays silent: an answer would name a leader, and other servers would wait
-  // for it until initLimit.
-  if (Roles.isWithdrawn(step.state) || isIgnoredBySender(step.state, from, notification)) return
+  if (isIgnoredBySender(step.state, from, notification)) return
   elect(step, { _tag: "Received", from, notification })
 }
 

@@ -74,8 +74,8 @@ export type RolePhase =
   | { readonly _tag: "HandingOver"; readonly why: string }
   | { readonly _tag: "Pausing" }
   /**
-   * The server ignores the quorum port until its disk is idle. The disk may hang, so the server
-   * withdraws at the next half tick: it closes its connections, and answers no notification.
+   * The server ignores the quorum port until its disk is idle. A complete server can withdraw
+   * meanwhile: it closes its connections, and answers no notification. The peer alone never does.
    */
   | { readonly _tag: "AwaitingDisk"; readonly isWithdrawn: boolean }
 

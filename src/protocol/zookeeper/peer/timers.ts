@@ -3,21 +3,11 @@ import { isQuorumOf } from "../../../base/ensemble.ts"
 import type { State as Election } from "../election/election.ts"
 import * as Membership from "../reconfiguration/membership.ts"
 import { isEstablished, isSynchronized, lastKnown } from "../zab/state.ts"
-import { type Draft, enter, update } from "./draft.ts"
+import { type Draft, update } from "./draft.ts"
 import { checkQuorum } from "./ports.ts"
 import * as Roles from "./roles.ts"
 import { sendPacket, type TimerName } from "./state.ts"
 import { changeMembers, endRole, leaveWhenDiskIsIdle, startRound } from "./steps.ts"
-
-/**
- * Lets the other servers continue as if this one were down. This waits for a half tick, so that a
- * healthy disk's last ACKs and COMMITs go out.
- */
-const withdraw = (step: Draft): void => {
-  if (Roles.isWithdrawn(step.state)) return
-  enter(step, { _tag: "AwaitingDisk", isWithdrawn: true })
-  step.outputs.push({ _tag: "Disconnect", wasEstablished: false })
-}
 
 /**
  * True if this server's own weight is a quorum, but an outdated better vote has ended its wait.
@@ -32,7 +22,7 @@ const overlooksOwnQuorum = ({ state, waiting, own, settings: { ensemble, self } 
  * connection. It then checks its quorum.
  */
 export const halfTick = (step: Draft): void => {
-  if (Roles.awaitsDisk(step.state)) return withdraw(step)
+  if (Roles.awaitsDisk(step.state)) return
   if (overlooksOwnQuorum(step.state.election)) return startRound(step)
   const { zab } = step.state
   for (const [position, { id }] of zab.settings.ensemble.members.entries())

@@ -13,7 +13,6 @@ import type { ZabHooks } from "./hooks.ts"
 import {
   type LeaderPacket,
   type LearnerPacket,
-  learnerVersion,
   type NewMembers,
   protocolVersion,
   type Txn,
@@ -196,9 +195,6 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
   /**
    * Sends a learner all transactions that it lacks, then NEWLEADER. New proposals follow after
    * NEWLEADER. Returns the learner's new record. (Spec: SyncPackets.)
-   *
-   * A learner that applies a DIFF late gets the tree instead, until the epoch is established. The
-   * transactions follow as proposals, so that its log has no gap. (Reasons: docs/decisions.md.)
    */
   const synchronize = (
     state: State,
@@ -207,12 +203,11 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
     peer: Zxid.Zxid,
   ): { readonly learner: LearnerState; readonly outputs: readonly Output[] } => {
     assert(state.phase !== "DISCOVERY", "a leader synchronizes learners only after it has adopted its epoch")
-    const { header, zxid, txns } = hooks.decision(rules.decide(state, peer), state, learner, peer)
-    const repeats = learner.appliesLate === true && state.phase !== "BROADCAST" && header === "DIFF" && txns.length > 0
+    const { header, zxid, txns, repeats } = hooks.decision(rules.decide(state, peer), state, learner, peer)
     return {
       learner: { progress: "SYNCING", told: Zxid.zero, ...(repeats ? { repeated: txns } : {}) },
       outputs: [
-        header === "SNAP" || repeats ? { _tag: "SendSnapshot", to: id, zxid } : send(id, { _tag: header, zxid }),
+        header === "SNAP" ? { _tag: "SendSnapshot", to: id, zxid } : send(id, { _tag: header, zxid }),
         ...(repeats
           ? txns.map((txn) => send(id, { _tag: "PROPOSAL", txn, isRepeated: true }))
           : proposals(id, txns, true)),
@@ -375,8 +370,7 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
           from,
           packet,
         )
-        const appliesLate = !observes && packet.protocolVersion < learnerVersion
-        const heard = withLearner(state, position, appliesLate ? { ...introduced, appliesLate } : introduced)
+        const heard = withLearner(state, position, introduced)
         const chosen = chooseEpoch(heard)
         const hasPromised = state.epoch !== 0 && state.acceptedEpoch === state.epoch
         return {

@@ -24,6 +24,11 @@ export type Decision = {
   readonly header: "DIFF" | "TRUNC" | "SNAP"
   readonly zxid: Zxid.Zxid
   readonly txns: readonly Txn[]
+  /**
+   * True if the snapshot already contains these transactions. They are only for the learner's log,
+   * and are committed when the epoch is established.
+   */
+  readonly repeats?: true
 }
 
 /** Selects the synchronization of a learner whose last transaction is `peer`. */

@@ -23,6 +23,7 @@ const commands: Record<Exclude<keyof Commands, "record">, Give> = {
   nameSuccessor: (step, any) => step.nameSuccessor(any),
   pauseWrites: (step) => step.pauseWrites(),
   resignSoon: (step) => step.resignSoon("a test"),
+  withdraw: (step) => step.withdraw(),
   stay: (step) => step.stay(),
   greet: (step, _, other) => step.greet(other),
   setElectionTimer: (step) => step.setElectionTimer(1),

@@ -11,7 +11,10 @@ import { format, zero, type Zxid } from "../../../../src/base/zxid.ts"
 import { zabEvent, zabHeader, zabStart } from "../../../../src/protocol/trace/zab-steps.ts"
 import { type LearnerPacket, learnerVersion, protocolVersion } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { initial, type Input, type Output } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { zab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
+import { rules } from "../../../../src/protocol/zookeeper/zab/rules.ts"
+import { createZab } from "../../../../src/protocol/server/server.ts"
+
+const zab = createZab(rules)
 
 const ensemble = majority([1, 2, 3], [4])
 const zxid = (epoch: number, counter: number): Zxid => ({ epoch, counter })

@@ -4,7 +4,10 @@ import { majority } from "../../../../src/base/ensemble.ts"
 import { zero } from "../../../../src/base/zxid.ts"
 import { learnerVersion, type Packet, protocolVersion } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { initial, type Input, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { zab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
+import { rules } from "../../../../src/protocol/zookeeper/zab/rules.ts"
+import { createZab } from "../../../../src/protocol/server/server.ts"
+
+const zab = createZab(rules)
 
 const count = 150_000
 const txns = Array.from({ length: count }, (_, at) => ({ zxid: { epoch: 1, counter: at + 1 }, payload: at }))
