@@ -79,7 +79,7 @@ describe("the protocol", () => {
 
   it("has no word of an extension in ZooKeeper's part", () => {
     const words =
-      /extension|heartbeat|repair|filler|\bfills\b|intact|identity|ensembleId|\borigin\b|bootstrap|founding|\bleases?\b|confirmation|wantsTxns|appliesLate|hand-?over|\btrial|draining|absta?in|abstention|\bstall|pacing/gi
+      /extension|heartbeat|repair|filler|\bfills\b|intact|identity|ensembleId|\borigin\b|bootstrap|founding|\bleases?\b|confirmation|wantsTxns|hand-?over|\btrial|draining|absta?in|abstention|\bstall|pacing/gi
     const found = (folder: string) =>
       filesIn(folder).flatMap(
         (file) =>

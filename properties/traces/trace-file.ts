@@ -112,7 +112,14 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
     whole,
   )
   const ofDecisions = { view, leader: server, free: flag, ready: flag, logged: zxid, proposed: zxid }
-  const contents: Readonly<Record<string, Read.Reading>> = { notification, putBack: flag, sent: table, replaces: serverSet, loss: Read.lossIn, after }
+  const contents: Readonly<Record<string, Read.Reading>> = {
+    notification,
+    putBack: flag,
+    sent: table,
+    replaces: serverSet,
+    loss: Read.lossIn,
+    after,
+  }
 
   /** The field `server` is the server that takes the step, the receiver of a lost notification, or the smaller id of a Cut or Heal. */
   const partiesIn = (action: string, fields: Read.Fields): EventRecord => {

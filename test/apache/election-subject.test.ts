@@ -15,13 +15,19 @@ afterEach(() => {
 it.for([
   ["the installed release", findApache(), apacheIsRequired()],
   ["a later release", findLaterApache(), false],
-] as const)("FastLeaderElection of %s takes only steps of the specification", { timeout: 300_000 }, async ([, apache, isRequired], { skip }) => {
-  if (typeof apache === "string") return isRequired ? expect.fail(apache) : skip(apache)
-  vi.stubEnv("CLASSPATH", apache.classPath)
-  await openSubject(subject)
-  const tally = emptyTally()
-  expect(await firstFinding(8, { subject, minServers: 3, courses: 2, validate: 1, equalSteps: true, shrinkSeconds: 0 }, tally)).toBeUndefined()
-  expect(tally.validatedSteps).toBe(tally.steps)
-  for (const situation of ["observer finds its place", "rejoins by hearing", "second election"] as const)
-    expect(tally.sometimes[situation], situation).toBeGreaterThan(0)
-})
+] as const)(
+  "FastLeaderElection of %s takes only steps of the specification",
+  { timeout: 300_000 },
+  async ([, apache, isRequired], { skip }) => {
+    if (typeof apache === "string") return isRequired ? expect.fail(apache) : skip(apache)
+    vi.stubEnv("CLASSPATH", apache.classPath)
+    await openSubject(subject)
+    const tally = emptyTally()
+    expect(
+      await firstFinding(8, { subject, minServers: 3, courses: 2, validate: 1, equalSteps: true, shrinkSeconds: 0 }, tally),
+    ).toBeUndefined()
+    expect(tally.validatedSteps).toBe(tally.steps)
+    for (const situation of ["observer finds its place", "rejoins by hearing", "second election"] as const)
+      expect(tally.sometimes[situation], situation).toBeGreaterThan(0)
+  },
+)

@@ -327,11 +327,13 @@ export const hooks: Hooks<Draft> = {
 
 /** The part of the extensions in the steps of Zab. */
 export const zabHooks = (rules: ZabRules): ZabHooks => ({
-  introduced: (usual, leader, from, info) => LateLearners.introduced(Holds.introduced(Fillers.introduced(usual, leader, from, info), info), info),
+  introduced: (usual, leader, from, info) =>
+    LateLearners.introduced(Holds.introduced(Fillers.introduced(usual, leader, from, info), info), info),
   epochQuorum: Fillers.epochQuorum(rules),
   versionFor: Fillers.versionFor,
   maySynchronize: Fillers.maySynchronize,
-  decision: (usual, leader, learner, peer) => LateLearners.withTree(learner.wantsTxns ? Holds.withoutSnapshot(usual, leader, peer) : usual, leader, learner),
+  decision: (usual, leader, learner, peer) =>
+    LateLearners.withTree(learner.wantsTxns ? Holds.withoutSnapshot(usual, leader, peer) : usual, leader, learner),
   wantsSnapshot: Fillers.wantsSnapshot,
 })
 

@@ -24,13 +24,18 @@ const observedOf = (event: TraceEvent): object => {
 }
 
 /** The recorded events of a run that begins with all servers down, as lines of a trace. `index` is the place in `events`. */
-const recorded = (stage: Stage, events: readonly Event[]): readonly { readonly index: number; readonly action: string; readonly line: string }[] => {
+const recorded = (
+  stage: Stage,
+  events: readonly Event[],
+): readonly { readonly index: number; readonly action: string; readonly line: string }[] => {
   let world = dark(stage)
   return events.flatMap((event, index) => {
     const happened = applyEvent(world, event)
     const traced = eventOfRun(world, event, happened)
     world = happened.world
-    return traced === undefined ? [] : [{ index, action: traced.action, line: traceLine(stage.rules.subject === undefined ? traced : observedOf(traced)) }]
+    return traced === undefined
+      ? []
+      : [{ index, action: traced.action, line: traceLine(stage.rules.subject === undefined ? traced : observedOf(traced)) }]
   })
 }
 

@@ -220,7 +220,10 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   faultFree: ({ stage }) => {
     // Timers are longer than all delays.
     const timely = { ...stage, timely: true }
-    return (choice, world) => weighted(choice, otherEvents({ ...world, stage: timely, wires: awaitedIn(world) }, deliveries(world)), (event) => (isFault(event) ? 0 : usual[event._tag]))
+    return (choice, world) =>
+      weighted(choice, otherEvents({ ...world, stage: timely, wires: awaitedIn(world) }, deliveries(world)), (event) =>
+        isFault(event) ? 0 : usual[event._tag],
+      )
   },
   step: applyEvent,
   judges: async (first, only, accepted = []) => {

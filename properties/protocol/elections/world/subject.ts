@@ -75,7 +75,11 @@ const receiptOf = (before: State, from: number, note: Notification, after: State
   if (!isVoter(ensemble, from)) return "AnswerObserver"
   if (before.state !== "LOOKING") return "AnswerAsDecided"
   if (outputs.some(isPutBack)) return "Reconsider"
-  if (!isVoter(ensemble, note.leader) || (before.waiting && after.waiting && before.clock === after.clock && equal(before.vote, after.vote))) return "Discard"
+  if (
+    !isVoter(ensemble, note.leader) ||
+    (before.waiting && after.waiting && before.clock === after.clock && equal(before.vote, after.vote))
+  )
+    return "Discard"
   if (note.state !== "LOOKING") return "HearDecision"
   return note.electionEpoch < before.clock ? "HearOldProposal" : "HearProposal"
 }

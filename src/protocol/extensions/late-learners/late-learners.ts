@@ -11,13 +11,6 @@ import { type LearnerInfo, learnerVersion } from "../../zookeeper/zab/packet.ts"
 import type { LearnerState, State as Zab } from "../../zookeeper/zab/state.ts"
 import type { Decision } from "../../zookeeper/zab/sync-decision.ts"
 
-declare module "../../zookeeper/zab/state.ts" {
-  interface LearnerState {
-    /** True if the learner may acknowledge NEWLEADER before it has applied the transactions of a DIFF. */
-    readonly appliesLate?: true
-  }
-}
-
 /** Lets a leader note such a follower. All of Apache's releases send the same version. */
 export const introduced = (learner: LearnerState, { _tag, protocolVersion }: LearnerInfo): LearnerState =>
   _tag === "FOLLOWERINFO" && protocolVersion < learnerVersion ? { ...learner, appliesLate: true } : learner

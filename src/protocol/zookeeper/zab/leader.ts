@@ -10,13 +10,7 @@ import { assert } from "../../../base/assert.ts"
 import { type Ensemble, isQuorum, isVoter, positionOf, type ServerId, weightOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import type { ZabHooks } from "./hooks.ts"
-import {
-  type LeaderPacket,
-  type LearnerPacket,
-  type NewMembers,
-  protocolVersion,
-  type Txn,
-} from "./packet.ts"
+import { type LeaderPacket, type LearnerPacket, type NewMembers, protocolVersion, type Txn } from "./packet.ts"
 import type { Rules } from "./rules.ts"
 import {
   type Action,

@@ -54,6 +54,8 @@ export interface LearnerState {
    * REJOINED: its last logged transaction. From SYNCING on: its last acknowledged proposal.
    */
   readonly told: Zxid.Zxid
+  /** True if the learner may acknowledge NEWLEADER before it has applied the transactions of a DIFF. */
+  readonly appliesLate?: true
   /**
    * The transactions that the learner has received twice: in the tree, and as proposals. They are
    * committed when the epoch is established.

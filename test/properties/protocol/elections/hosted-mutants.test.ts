@@ -26,7 +26,9 @@ describe("a subject that is the election", () => {
     const record = records[name]
     if (record === undefined || "survives" in record) throw new Error(`${name} has no record`)
     const { property } = record
-    expect(await firstFinding(200, { subject: await subjectOf(name), only: property, courses: 8, shrinkSeconds: 0 })).toMatchObject({ property })
+    expect(await firstFinding(200, { subject: await subjectOf(name), only: property, courses: 8, shrinkSeconds: 0 })).toMatchObject({
+      property,
+    })
   })
 
   it.each([undefined, ...controls])("violates no safety property: %s", async (name) => {
