@@ -32,6 +32,7 @@ const textsOf = (trace: TraceFile, missing: number): { readonly module: string; 
     ...(missing > 0 ? ["INVARIANT NotAllowed"] : []),
     "CONSTANTS",
     "  InitialVote <- OwnVote",
+    "  Counts <- CountsAtOnce",
     ...Object.keys(constants).map((name) => `  ${name} <- Recorded${name}`),
     "  Trace <- RecordedTrace_",
     trace.replacements ?? "",

@@ -38,6 +38,9 @@ FromVoter(d, s)  == s \in Voter
 Considers(d, s) ==
     Arrived(d, s) /\ state[d] = Looking /\ FromVoter(d, s) /\ NamesVoter(d, s)
 
+\* A server counts no notification while it waits for a better vote.
+Counts(d, s) == Considers(d, s) /\ ~waiting[d]
+
 (***************************************************************************)
 (* The wires after s sends `note` to all voters, starting from `current`   *)
 (* (FastLeaderElection.sendNotifications).                                 *)
@@ -104,7 +107,7 @@ TakeRole(d, what, round) ==
 (* If its proposal changes, d notifies all voters. A quorum of equal       *)
 (* proposals starts the wait for a better vote.                            *)
 (***************************************************************************)
-TakeProposal(d, s) ==
+HearProposal(d, s) ==
     LET note    == Note(d, s)
         newer   == note.round > clock[d]
         round   == IF newer THEN note.round ELSE clock[d]
@@ -113,7 +116,8 @@ TakeProposal(d, s) ==
         what    == IF better THEN VoteIn(note) ELSE current
         heard   == IF newer THEN NobodyHeard ELSE received[d]
         table   == [WithOwn(heard, d, what, round) EXCEPT ![s] = note]
-    IN  /\ note.state = Looking
+    IN  /\ Counts(d, s)
+        /\ note.state = Looking
         /\ note.round >= clock[d]
         /\ clock' = [clock EXCEPT ![d] = round]
         /\ vote' = [vote EXCEPT ![d] = what]
@@ -125,16 +129,14 @@ TakeProposal(d, s) ==
            ELSE TakeOnly(s, d)
         /\ UNCHANGED <<DiskVars, processed, state, outside, synced, entitled, faults, cut>>
 
-TakeOldProposal(d, s) ==
+HearOldProposal(d, s) ==
+    /\ Counts(d, s)
     /\ Note(d, s).state = Looking
     /\ Note(d, s).round < clock[d]
     /\ Answer(d, s, AfterTake(s, d), Standing(d))
     /\ waiting' = [waiting EXCEPT ![d] = FALSE]
     /\ UNCHANGED <<DiskVars, processed, state, clock, vote, received, outside, synced, entitled,
                    faults, cut>>
-
-HearProposal(d, s)    == Considers(d, s) /\ ~waiting[d] /\ TakeProposal(d, s)
-HearOldProposal(d, s) == Considers(d, s) /\ ~waiting[d] /\ TakeOldProposal(d, s)
 
 (***************************************************************************)
 (* A leader named by others must have said itself that it leads. A server  *)
@@ -151,7 +153,7 @@ CheckLeader(d, table, note) ==
 (* and LEADING). If a quorum reports the same leader, in this round or in  *)
 (* any, d joins without an election and takes over the round.              *)
 (***************************************************************************)
-TakeDecision(d, s) ==
+HearDecision(d, s) ==
     LET note    == Note(d, s)
         inRound == note.round = clock[d]
         inside  == IF inRound THEN [received[d] EXCEPT ![s] = note] ELSE received[d]
@@ -161,7 +163,8 @@ TakeDecision(d, s) ==
                       /\ CheckLeader(d, inside, note)
                    \/ /\ Suffices(Supporting(all, note))
                       /\ CheckLeader(d, all, note)
-    IN  /\ note.state \in Decided
+    IN  /\ Counts(d, s)
+        /\ note.state \in Decided
         /\ TakeOnly(s, d)
         /\ IF joins
            THEN TakeRole(d, VoteIn(note), note.round)
@@ -169,8 +172,6 @@ TakeDecision(d, s) ==
                 /\ outside' = [outside EXCEPT ![d] = all]
                 /\ waiting' = [waiting EXCEPT ![d] = FALSE]
                 /\ UNCHANGED <<DiskVars, processed, state, clock, vote, synced, entitled, faults, cut>>
-
-HearDecision(d, s) == Considers(d, s) /\ ~waiting[d] /\ TakeDecision(d, s)
 
 (***************************************************************************)
 (* The wait for a better vote (finalizeWait). A better vote ends the wait  *)

@@ -130,11 +130,10 @@ Answered(d, s, action) ==
           [] OTHER -> {}
 
 (***************************************************************************)
-(* TRUE if d counts the oldest notification from s. No other server can    *)
-(* see the step Reconsider, so an event "Receive" can stand for this step  *)
-(* together with the next one.                                             *)
+(* Replaces Counts. No other server can see the step Reconsider, so an     *)
+(* event "Receive" can stand for this step together with the next one.     *)
 (***************************************************************************)
-Counts(d, s) ==
+CountsAtOnce(d, s) ==
     /\ Considers(d, s)
     /\ waiting[d] => Event.action = "Receive" /\ Polls(d) /\ Better(VoteIn(Note(d, s)), vote[d])
 
@@ -150,9 +149,9 @@ Received(d, s, action) ==
     /\ Given("putBack") => Event.putBack = (action = "Reconsider")
     \* A server that may be new begins its repair before it handles a vote that shows a history.
     /\ repair = "unproven" => Note(d, s).epoch = 0
-    /\ \/ action = "HearProposal" /\ ~(UnderRepair /\ d \in Voter) /\ Note(d, s).zxid # -1 /\ Counts(d, s) /\ TakeProposal(d, s)
-       \/ action = "HearOldProposal" /\ Counts(d, s) /\ TakeOldProposal(d, s)
-       \/ action = "HearDecision" /\ Counts(d, s) /\ TakeDecision(d, s)
+    /\ \/ action = "HearProposal" /\ ~(UnderRepair /\ d \in Voter) /\ Note(d, s).zxid # -1 /\ HearProposal(d, s)
+       \/ action = "HearOldProposal" /\ HearOldProposal(d, s)
+       \/ action = "HearDecision" /\ HearDecision(d, s)
        \/ action = "Discard" /\ Discard(d, s)
        \/ action = "Reconsider" /\ Reconsider(d, s)
        \/ action = "AnswerAsDecided" /\ AnswerAsDecided(d, s)

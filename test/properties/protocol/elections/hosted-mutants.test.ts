@@ -45,6 +45,6 @@ describe("a subject that is the election", () => {
       await explore(task, 1, limits, callbacks),
       await explore({ ...task, subject: await subjectOf() }, 1, limits, callbacks),
     ]
-    expect([hosted.outcome, own.distinct, hosted.distinct]).toEqual([own.outcome, 37_273, 0])
+    expect([hosted.outcome, own.distinct, hosted.distinct]).toEqual([own.outcome, 37_273, 28_932])
   })
 })
