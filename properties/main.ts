@@ -159,8 +159,8 @@ const run = async (name: string, given: readonly string[]): Promise<number> => {
   const campaign = campaigns.get(known("campaign", name, [...campaigns.keys()]))
   if (campaign === undefined) return 2
   if (storing.includes(name)) return campaign(given)
-  // The others add nothing to the corpus. They accept the option, so that one command line fits every campaign.
-  const args = name === "all" ? given : given.filter((arg) => arg !== "--no-keep")
+  // Most others add nothing to the corpus. They accept the option, so that one command line fits every campaign.
+  const args = name === "all" || name === "leases" ? given : given.filter((arg) => arg !== "--no-keep")
   if (!args.includes("--html")) return campaign(args)
   const { printLogPage } = await import("./report/log-page.ts")
   return printLogPage(

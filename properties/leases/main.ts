@@ -1,11 +1,13 @@
 /** `npm run campaign -- leases`: lets fast-check search short runs of complete servers for wrong leases, holds and syncs. */
 import type { CampaignResult } from "../campaign/all.ts"
+import { writeFinding } from "../campaign/corpus.ts"
 import { type Counterexample, falsify } from "../campaign/falsify.ts"
 import { pathOption } from "../campaign/walk/command.ts"
 import { leasesMutants } from "../mutants/leases.ts"
 import { serviceMutants } from "../mutants/service.ts"
 import {
   duration,
+  flag,
   integer,
   jsonFlag,
   mutantOption,
@@ -20,7 +22,7 @@ import {
 import { count, table } from "../report/table.ts"
 import { simulationThreads } from "../server/loading/threads.ts"
 import { propertyNames } from "./judge.ts"
-import { type Failure, leasesProperty, program } from "./property.ts"
+import { type Failure, type Finding, leasesProperty, program } from "./property.ts"
 import { situations, timelineOf } from "./report.ts"
 import type { Recording, Runs } from "./run.ts"
 
@@ -36,6 +38,7 @@ specification judges each step of leases and holds, and the replies to the clien
     mutant: mutantOption("adds a seeded fault", Object.keys({ ...leasesMutants, ...serviceMutants })),
     replay: integer("repeats the run with this seed; the report of a violation contains the complete command", 0, undefined),
     path: pathOption,
+    "no-keep": flag("does not add violations to the corpus"),
     json: jsonFlag,
   },
   notes: "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 invalid usage.",
@@ -45,6 +48,10 @@ specification judges each step of leases and holds, and the replies to the clien
 const decidingRuns = 500
 
 const effort = { others: 0, attempts: 60 }
+
+/** Stores a scenario for the tests, and returns the path of its file. */
+const keep = (seed: number, { property, scenario }: Finding): string =>
+  writeFinding(`leases/${property}-${seed}.json`, `${JSON.stringify({ property, scenario }, undefined, 2)}\n`)
 
 /** Runs the command, and returns its exit code. */
 export const leasesCampaign = (args: readonly string[]): Promise<number> =>
@@ -78,6 +85,7 @@ export const leasesCampaign = (args: readonly string[]): Promise<number> =>
     }
     const searches = replay === undefined ? Array.from({ length: values.threads }, search) : [check({ seed: replay, path: path ?? "0" })]
     const found = (await Promise.all(searches).finally(threads.close)).find((one) => one !== undefined)
+    const file = found === undefined || mutant !== undefined || values["no-keep"] ? undefined : keep(found.seed, found.run)
 
     const { user, system } = process.cpuUsage()
     const [processorSeconds, summary] = [(user + system) / 1e6, `${count(runs)} run${runs === 1 ? "" : "s"}`]
@@ -99,6 +107,7 @@ export const leasesCampaign = (args: readonly string[]): Promise<number> =>
           "",
           `VIOLATED: ${found.property}, after ${summary}`,
           ...found.run.explain(),
+          ...(file === undefined ? [] : [`stored in ${file}`]),
           `repeat with: ${again}`,
         ].join("\n"),
       )

@@ -11,6 +11,9 @@ export const program = new URL("run.ts", import.meta.url)
 
 export type Failure = Verdict & { readonly scenario: Scenario; readonly recording: Recording }
 
+/** A file in properties/corpus/leases. */
+export type Finding = Pick<Failure, "property" | "scenario">
+
 type Options = { readonly only?: string | undefined; readonly played?: (recording: Recording) => void }
 
 /** The specification allows the run of every scenario. A violation has a `Failure` as its run. */

@@ -155,16 +155,18 @@ OfLease ==
 -----------------------------------------------------------------------------
 (***************************************************************************)
 (* Connections. A resumed one needs a check that was sent after its        *)
-(* connect request, as in Confirm of module Holding.                       *)
+(* connect request, as in Confirm of module Holding. That is not enough if *)
+(* the session has expired while its move waited for the commit.           *)
 (***************************************************************************)
 OpenSession ==
     LET checkAfter == Get(e, "resumedAfter", Never)
         isResuming == lease.lastCheck <= checkAfter
+        isTooLate  == checkAfter # Never /\ e.session \in grants.closing
         checks     == {p \in DOMAIN lease.probes : isResuming /\ p > checkAfter /\ lease.probes[p].isCheck}
     IN  /\ e.session \notin Open
         /\ SetClient([isOpen     |-> TRUE,
                       checkAfter |-> checkAfter,
-                      served     |-> [L!Heard(L!Served(e.timeout)) EXCEPT !.inDoubt = isResuming, !.checks = checks],
+                      served     |-> [L!Heard(L!Served(e.timeout)) EXCEPT !.inDoubt = isResuming \/ isTooLate, !.checks = checks],
                       heardAt    |-> e.to,
                       pending    |-> <<>>,  \* the writes without a transaction
                       unsent     |-> <<>>,  \* those of them that must still go to the leader

@@ -49,6 +49,8 @@ type Recorder = {
   readonly connections: Map<string, Traced>
   /** The sessions whose creation this leader has proposed, but not applied. */
   readonly created: Set<bigint>
+  /** The sessions whose expiry is recorded, but has no transaction yet. */
+  readonly expiring: Set<bigint>
   /** The number of the last probe that was sent or received. */
   probes: number
 }
@@ -105,6 +107,7 @@ const recorderOf = (write: TraceFile["write"], elapsedMs: () => number, isHoldin
     origin: () => origins.at(-1) ?? "server",
     connections: new Map(),
     created: new Set(),
+    expiring: new Set(),
     probes: 0,
   }
 }
@@ -118,16 +121,24 @@ const tracedDependencies = (recorder: Recorder, dependencies: ExtendedDependenci
   const forward = (session: string, xid: number): void => {
     if (connections.has(session)) record({ action: "Forward", session, xid })
   }
+  const proposeEnd = (session: bigint): void =>
+    record({ action: "ProposeEnd", session: nameOf(session), timeout: dependencies.tree().sessions.get(session) ?? 0 })
   const proposed = (origin: Origin, txn: Layout): void => {
     const session = sessionOf(txn)
     if (txn.body.type === txnType.createSession) recorder.created.add(session)
     else if (origin === "client" && !isMove(txn)) forward(nameOf(session), txn.cxid)
-    else if (origin === "server" && txn.body.type === txnType.closeSession && txn.cxid === 0)
-      record({ action: "ProposeEnd", session: nameOf(session), timeout: dependencies.tree().sessions.get(session) ?? 0 })
+    else if (origin === "server" && txn.body.type === txnType.closeSession && txn.cxid === 0 && !recorder.expiring.delete(session))
+      proposeEnd(session)
   }
   return {
     ...dependencies,
     elapsedMs: recorder.elapsedMs,
+    // The step is the decision. Its transaction waits until the state machine has delivered all commits of its present step.
+    expiring: (session) => {
+      recorder.expiring.add(session)
+      proposeEnd(session)
+      dependencies.expiring?.(session)
+    },
     propose: (make) => {
       const origin = recorder.origin()
       dependencies.propose((zxid) => {
@@ -269,6 +280,7 @@ const tracedService = (
     traced("server", () => {
       end()
       created.clear()
+      recorder.expiring.clear()
       record({ action: "EndRole", holds: service.isHolding() })
     })
   const renew = (learner: number, { sessionId, timeoutMs }: SessionTimeout): void =>

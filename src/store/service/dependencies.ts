@@ -146,6 +146,8 @@ export type ServiceDependencies = {
    * called if the role ends first.
    */
   readonly propose: (make: (zxid: Zxid) => Uint8Array) => void
+  /** Called when an expired session can no longer be renewed. The proposal of its end can follow later. */
+  readonly expiring?: (session: bigint) => void
   /**
    * On a learner: sends a request to the leader. The leader creates exactly one transaction with
    * the session and xid of the request. For a sync, it only sends an answer, and creates no

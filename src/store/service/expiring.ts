@@ -45,6 +45,7 @@ export const expireGlobal = (context: ServiceContext): void =>
       nodesLeft -= 1 + (dependencies.tree().ephemerals.get(session.id)?.size ?? 0)
       expiry.ending.add(session.id)
       context.settings.expired(session.id, session.timeoutMs)
+      dependencies.expiring?.(session.id)
       return true
     })
     counters.sessionsExpired += expired.length

@@ -1,8 +1,10 @@
-/** The specification allows the generated runs of the servers, and refuses those of mutants. Each test searches, so no stored run can get stale. */
+/** The specification allows the generated runs of the servers, and refuses those of mutants. The tests of mutants search, so that they cannot get stale. */
 import { readFileSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
+import { readFindings } from "../../../properties/campaign/corpus.ts"
 import { falsify } from "../../../properties/campaign/falsify.ts"
-import { type Failure, leasesProperty, program } from "../../../properties/leases/property.ts"
+import { openJudge } from "../../../properties/leases/judge.ts"
+import { type Failure, type Finding, leasesProperty, program } from "../../../properties/leases/property.ts"
 import { situations, timelineOf } from "../../../properties/leases/report.ts"
 import type { Recording, Runs } from "../../../properties/leases/run.ts"
 import type { Scenario } from "../../../properties/leases/scenarios.ts"
@@ -32,6 +34,13 @@ it("allows the runs of the servers, and a seed repeats its run", async () => {
   expect(expected.filter((name) => !recordings.some(situations[name]!))).toEqual([])
   await search(1)
   expect(recordings.at(-1)).toEqual(recordings[0])
+})
+
+it.each(readFindings<Finding>("leases"))("allows the run $file of the corpus", async ({ finding: { scenario } }) => {
+  const threads = simulationThreads<Runs>(program, 1, undefined)
+  onTestFinished(threads.close)
+  const judge = await openJudge(undefined)
+  expect((await judge(scenario, await threads.call("play", scenario)))?.explain()).toBeUndefined()
 })
 
 it("has mutants whose passages are in the source", () => {

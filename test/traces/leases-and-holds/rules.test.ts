@@ -58,6 +58,13 @@ const leading: Steps = [{ ...serve(1), role: "leader" }, { action: "Renew", sess
 
 const cases: readonly (readonly [name: string, before: Steps, right: Steps, wrong: Steps, last: FailOverStep])[] = [
   ["output with an old lease", serving, [1000], [1001], send],
+  [
+    "output to a session that has expired during its move",
+    [...leading, 4000, ...leased(2, true)],
+    [{ ...open, resumedAfter: 1 }],
+    [expire, { ...open, resumedAfter: 1 }],
+    send,
+  ],
   ["output after a silence", [...serving, 2500, ...leased(2), 3000, hear], leased(3, true), leased(3), send],
   ["output after a lapse", [...serving, 3000, ...leased(2)], leased(3, true), leased(3), send],
   ["output to an unchecked resumed session", resumed, leased(2, true), leased(2), send],
