@@ -329,7 +329,7 @@ store/storage/fingerprint.ts
 -one[part] === other[part]
 +true`,
   ReplacedFilesDeleted: mutant("a server deletes the history that its leader's snapshot replaces", withProcedures)`
-server/disk/database.ts
+server/disk/received.ts
 -await keepFiles(zxid, received)
 +void keepFiles`,
 }

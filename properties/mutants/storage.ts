@@ -147,7 +147,7 @@ store/storage/loss.ts
 -[move(inLog(name)), syncDirectory("log")]
 +[unlink(inLog(name)), syncDirectory("log")]`,
   SnapDeletesHistory: mutant("a received snapshot replaces the files of another history without a copy")`
-server/disk/database.ts
+server/disk/received.ts
 -    await keepFiles(zxid, received)`,
   KeptFilesUnsynced: mutant("files are removed before their second names are durable")`
 server/disk/setting-aside.ts

@@ -17,6 +17,8 @@ export type Machine = {
   readonly heap: () => Pick<HeapInfo, "heap_size_limit" | "total_heap_size" | "used_heap_size">
   /** Collects garbage early whenever the process is near this size, until the returned function is called. */
   readonly limitGarbage: (limitBytes: number) => () => void
+  /** Frees all unreachable objects and buffers now. The process pauses meanwhile. */
+  readonly collectGarbage: () => void
   /** Handles a signal until the returned function is called. */
   readonly onSignal: (signal: NodeJS.Signals, handle: () => void) => () => void
 }
@@ -47,6 +49,10 @@ export const nodeMachine: Machine = {
     }
     repeat()
     return () => clearTimeout(timer)
+  },
+  collectGarbage: () => {
+    processMemory.collectAll()
+    processMemory.trim()
   },
   onSignal: (signal, handle) => {
     process.on(signal, handle)

@@ -13,6 +13,7 @@ import { errorCodeOf } from "./disk/file-steps.ts"
 import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "./disk/file-waits.ts"
 import { foldersOf } from "./disk/folders.ts"
 import { linesFor } from "./disk/setting-aside.ts"
+import { freeTree } from "./disk/tree-memory.ts"
 import type { Log } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
 import { readSystem, type Services, SystemClock } from "./system/services.ts"
@@ -22,7 +23,7 @@ import type { System } from "./system/system.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone" | "dropTail" | "replacing"> & {
+export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone" | "dropTail" | "replacing" | "snapshotRefused"> & {
   /** True if the ensemble has another voter, from which this server can get lost data. */
   readonly hasOtherVoters?: boolean
   readonly failed: (error: DiskError) => void
@@ -132,7 +133,8 @@ const openLocked = (
       },
       catch: (error) => new DiskError({ message: filesMessage(dataDir, error) }),
     }),
-    (database) => Effect.promise(() => database.close()),
+    // The server may restart in the same process.
+    (database) => Effect.promise(() => database.close().then(() => freeTree(database.state().tree, system))),
   )
 
 const remedies: Readonly<Record<string, string>> = {

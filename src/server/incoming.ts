@@ -1,14 +1,13 @@
 /**
  * Turns the packets of the quorum port into inputs of the state machine. Checks the bytes that the state machine does not read, so that a
- * faulty peer cannot damage the log or the tree, and asks the disk about DIFF and TRUNC. Parses a snapshot while it arrives, so that memory never
- * contains both the received bytes and the tree. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
+ * faulty peer cannot damage the log or the tree, and asks the disk about DIFF and TRUNC. Parses or stores a snapshot while it arrives, so
+ * that its bytes do not pile up in memory. (Apache: Learner.syncWithLeader, Follower.processPacket, ZKDatabase.deserializeSnapshot.)
  */
-import { assert } from "../base/assert.ts"
 import type { Sizes } from "../base/sizes.ts"
 import { format, type Zxid } from "../base/zxid.ts"
 import type { Input, State } from "../protocol/server/state.ts"
 import type { Fingerprint } from "../store/storage/fingerprint.ts"
-import { type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
+import { completed, type ReplayedTree, treeReplica } from "../store/storage/replica.ts"
 import { inputFrom } from "../store/wire/input.ts"
 import type { DiskTask } from "../protocol/zookeeper/zab/disk-task.ts"
 import { snapshotError } from "../protocol/zookeeper/zab/arrival.ts"
@@ -20,6 +19,7 @@ import type { TxnBytes } from "../store/wire/quorum-packet-data.ts"
 import type { WirePacket } from "../store/wire/quorum-packet-contents.ts"
 import type { Packet } from "../protocol/zookeeper/zab/packet.ts"
 import type { Database } from "./disk/database.ts"
+import { type Reception, StoredSnapshot } from "./disk/received.ts"
 import { fingerprintIn } from "./fingerprints.ts"
 import type { Connection } from "./quorum-port/connection.ts"
 
@@ -28,12 +28,10 @@ export const signature = Uint8Array.from([0, 0, 0, 10, ...Array.from("BenWasHere
 
 type ArrivingSnapshot = {
   /** Parses the next bytes. The caller must not change them afterwards. */
-  readonly take: (piece: Uint8Array) => void
+  readonly take: (piece: Uint8Array) => undefined
   /** Returns the complete tree, or the reason why the snapshot is invalid. `length` is the number of received bytes, with the signature. */
   readonly end: (length: number) => ReplayedTree | { readonly wrong: string }
 }
-
-const replica = treeReplica()
 
 /** Creates the parser of one snapshot. `label` is the zxid in the SNAP packet. */
 export const arrivingSnapshot = (label: Zxid, sizes: Sizes): ArrivingSnapshot => {
@@ -54,27 +52,22 @@ export const arrivingSnapshot = (label: Zxid, sizes: Sizes): ArrivingSnapshot =>
   }
 }
 
-/** The task for a disk: applies the transactions that have arrived after a fuzzy snapshot to its tree. */
+/** The task for a disk: applies the transactions that have arrived after a fuzzy snapshot to its tree, if that is in memory. */
 export const withCompleteSnapshot = (task: DiskTask): DiskTask => {
-  if (task._tag !== "InstallSnapshot" || task.later === undefined) return task
-  const received = task.content as ReplayedTree
-  for (const { payload } of task.later) {
-    const bytes = payload as Uint8Array
-    assert(replica.apply(received, bytes, 0, bytes.length) === undefined, "received transactions have a valid format")
-  }
-  // Transactions on a fuzzy snapshot cause digest mismatches, which are no errors.
-  const content: ReplayedTree = { tree: received.tree, reader: undefined, differing: { count: 0, first: undefined } }
-  return { _tag: "InstallSnapshot", zxid: task.zxid, content }
+  if (task._tag !== "InstallSnapshot" || task.later === undefined || task.content instanceof StoredSnapshot) return task
+  return { _tag: "InstallSnapshot", zxid: task.zxid, content: completed(task.content as ReplayedTree, task.later) }
 }
 
 export type IncomingOptions = {
-  readonly database: Pick<Database, "truncationProblem">
+  readonly database: Pick<Database, "truncationProblem"> & Partial<Pick<Database, "receive">>
   /** Compares the own history with the leader's fingerprint; see fingerprints.ts. */
   readonly historyProblem?: (zxid: Zxid, leaders: Fingerprint) => Promise<string | undefined> | undefined
   readonly state: () => Pick<State, "zab" | "held">
   readonly feed: (input: Input) => void
   /** Closes the connection. `why` is a clause for the log. */
   readonly refuse: (connection: Connection, why: string) => void
+  /** Called before a snapshot if an earlier one of this size was parsed, whose tree may be garbage. */
+  readonly parsedBefore?: (bytes: number) => void
   /** Limit for the transactions that a learner has received, but not applied, in bytes. It applies after the synchronization. */
   readonly heldBytesMax?: number
   readonly sizes: Sizes
@@ -112,11 +105,16 @@ export const incomingOf = ({
   state,
   feed,
   refuse,
+  parsedBefore,
   heldBytesMax = heldBytesMaxDefault,
   sizes,
 }: IncomingOptions): Incoming => {
   /** The snapshot that is being received. */
-  let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot } | undefined
+  let snapshot: { readonly from: Connection; readonly zxid: Zxid; readonly arriving: ArrivingSnapshot | Reception } | undefined
+  /** The size of the last snapshot that went into memory. */
+  let parsedBytes = 0
+  /** The last snapshot of this role, if it goes to a file. */
+  let reception: Reception | undefined
   /** Bytes of transactions that were received from the leader, but not applied. */
   let held = 0
   /** The connection whose DIFF or TRUNC waits for the disk. */
@@ -152,6 +150,14 @@ export const incomingOf = ({
     })
   }
 
+  const beginSnapshot = (from: Connection, zxid: Zxid): void => {
+    // A transfer that has failed can have left most of a tree in memory.
+    if (parsedBytes > 0) parsedBefore?.(parsedBytes)
+    parsedBytes = 0
+    reception = database.receive?.(zxid, signature.length)
+    snapshot = { from, zxid, arriving: reception ?? arrivingSnapshot(zxid, sizes) }
+  }
+
   return {
     packet: (connection, packet) => {
       const { zab, held: fuzzy } = state()
@@ -159,12 +165,18 @@ export const incomingOf = ({
       const isBeforeHistory = fuzzy === undefined && awaitsSynchronization(zab)
       const part = isBeforeHistory ? fingerprintIn(packet) : undefined
       if (why !== undefined) refuse(connection, why)
-      else if (packet._tag === "SNAP") snapshot = { from: connection, zxid: packet.zxid, arriving: arrivingSnapshot(packet.zxid, sizes) }
+      else if (packet._tag === "SNAP") beginSnapshot(connection, packet.zxid)
       else if (part !== undefined) fingerprint = { ...fingerprint, ...part }
       else if (isBeforeHistory && (packet._tag === "DIFF" || packet._tag === "TRUNC")) checkContinuation(connection, packet)
       else feed({ _tag: "Received", from: connection.peer, packet })
     },
-    piece: (bytes) => snapshot?.arriving.take(bytes),
+    piece: (bytes) => {
+      if (reception === undefined) parsedBytes += bytes.length
+      const written = snapshot?.arriving.take(bytes)
+      if (snapshot === undefined || written === undefined) return
+      snapshot.from.pause()
+      void written.then(snapshot.from.resume)
+    },
     snapshotEnd: (connection, length) => {
       if (snapshot?.from !== connection) return
       const { zxid, arriving } = snapshot
@@ -178,6 +190,8 @@ export const incomingOf = ({
       held = Math.max(0, held - bytes)
     },
     forget: () => {
+      reception?.discard()
+      reception = undefined
       snapshot = undefined
       checking = undefined
       fingerprint = undefined

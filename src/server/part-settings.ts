@@ -8,6 +8,7 @@ import { pauses } from "../protocol/zookeeper/peer/roles.ts"
 import { effectiveConfiguration, type Members } from "../protocol/zookeeper/reconfiguration/membership.ts"
 import { contentBytesOf } from "../store/tree/limits.ts"
 import type { Pool } from "../store/tree/pool.ts"
+import { frozenBytesOf } from "../store/tree/snapshot.ts"
 import type { Tree } from "../store/tree/tree.ts"
 import { defaultLimits } from "../store/wire/quorum-packet.ts"
 import type { ServerConfig } from "./config/load.ts"
@@ -96,7 +97,8 @@ export const quorumPortSettings = (
     nonMembersMax,
     queueBytesMax: () => Math.min(queuesBytesMax(pool), queueBytesMax),
     allQueuesBytesMax: () => queuesBytesMax(pool),
-    treeBytes: () => Math.min(contentBytesOf(tree()), Math.floor(queuesBytesMax(pool) / 2)),
+    treeBytes: () => contentBytesOf(tree()),
+    catchUpBytesMax: () => Math.floor(queuesBytesMax(pool) / 2) - frozenBytesOf(tree()),
     limits: { ...defaultLimits, dataBytesMax: Math.max(defaultLimits.dataBytesMax, 2 * settings.service.clientPort.frameBytesMax) },
   }
 }

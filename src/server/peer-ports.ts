@@ -8,7 +8,6 @@ import { hasAnnounced } from "../protocol/extensions/heartbeats/links.ts"
 import { isForeign, originOf } from "../protocol/extensions/identity/origins.ts"
 import { viewOf } from "../protocol/server/facts.ts"
 import type { ExtendedService } from "../store/service/extensions/extended-service.ts"
-import { hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { type StopCheck, stopCheckOf } from "./administration/ok-to-stop.ts"
 import type { ServerStats } from "./administration/server-stats.ts"
 import { watchDigests } from "./administration/wrong-digest.ts"
@@ -125,7 +124,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     self: own.id,
     members: reconfiguration.servers(),
     origins: {
-      own: () => originOf(viewOf(state()), hasAlwaysBeenEmpty(tree())),
+      own: () => originOf(viewOf(state()), database.hasAlwaysBeenEmpty()),
       isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
     },
     onNotification: (from, notification, origin) =>
@@ -133,7 +132,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
         _tag: "Notified",
         notification: { _tag: "Received", from, notification },
         origin,
-        isEmpty: hasAlwaysBeenEmpty(tree()),
+        isEmpty: database.hasAlwaysBeenEmpty(),
       })),
     onHeartbeat: hasHeartbeats ? (from, heartbeat) => feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
     onEvent: (event) => {

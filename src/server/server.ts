@@ -70,7 +70,7 @@ export type Server = {
   readonly connections: Connections
   /** Never succeeds. Fails when a disk operation fails, and dies on a bug in the program. The server must then end. */
   readonly defect: Effect.Effect<never, DiskError>
-  /** Succeeds when a reconfiguration has changed the addresses of this server, or when it starts anew. The server must then restart. */
+  /** Succeeds when a reconfiguration has changed the addresses of this server, when it starts anew, or when it must read its files again. The server must then restart. */
   readonly moved: Effect.Effect<void>
 }
 
@@ -124,6 +124,10 @@ export const open = Effect.fnUntraced(function* ({
       zabHost.applyAll()
     },
     repaired: inbox.feed,
+    snapshotRefused: (why) => {
+      log("WARN", `${why}; restarting with this server's own files; if this repeats, check the disk and the leader`)
+      Deferred.doneUnsafe(moved, Effect.void)
+    },
     failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
   })
   const tree = () => database.state().tree

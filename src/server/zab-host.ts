@@ -121,9 +121,10 @@ export const openZabHost = Effect.fnUntraced(function* (
   options: ZabHostOptions,
 ): Effect.fn.Return<OpenZabHost, QuorumPortError, Services | Scope.Scope> {
   const { database, feed, state, clients } = options
+  const machine = yield* Machine
   const clock = yield* SystemClock
   const sizes = yield* readSizes
-  const { heldBytesMax } = budgetOf(yield* Machine)
+  const { heldBytesMax } = budgetOf(machine)
   const { queueBytesMax = defaultSettings.queueBytesMax } = options.settings
   let stopped = false
   /** The leader's connection while reading from it is paused. */
@@ -149,6 +150,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     state,
     feed,
     refuse: end,
+    parsedBefore: (bytes) => (bytes > sizes.smallTreeBytesMax ? machine.collectGarbage() : undefined),
     heldBytesMax,
     sizes: sizes.store,
   })

@@ -14,7 +14,7 @@ const syncLimit = 5
 
 const baseBytes = 256 * 1024 * 1024
 
-/** Limit of the peak memory, as a multiple of the tree. While a server receives a snapshot, it has two trees in memory. */
+/** Limit of the peak memory, as a multiple of the tree. */
 const memoryRatioMax = 2.5
 
 /** The number of nodes that are created or read at the same time. */

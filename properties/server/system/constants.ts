@@ -104,6 +104,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
 export const sharedValues: Readonly<Record<string, string>> = {
   "service/smallWriteBytes": "server/waitingRequestBytesMax",
   "server/filePieceBytes": "server/answerPieceBytes",
+  "server/smallTreeBytesMax": "tree/sparseBytesMin",
   "server/traceBlockBytes": "server/packetBlockBytes",
   "server/waitingHttpBytesMax": "server/waitingRequestBytesMax",
   "server/waitingTxnBytesMax": "server/waitingRequestBytesMax",
@@ -169,7 +170,7 @@ const lowered = <Table extends object>(part: string, usual: Table, low: Constant
   Object.fromEntries(
     Object.entries(usual).map(([name, value]) => {
       const key = `${part}/${name}`
-      return [name, low[sharedValues[key] ?? key] ?? value]
+      return [name, low[key] ?? low[sharedValues[key] ?? key] ?? value]
     }),
   ) as Table
 

@@ -62,6 +62,7 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
       oldGenerationBytes: () => heap.heap_size_limit,
       heap: () => heap,
       limitGarbage: () => () => undefined,
+      collectGarbage: () => undefined,
       // Faults end and pause a process without signals.
       onSignal: () => () => undefined,
     },

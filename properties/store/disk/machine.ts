@@ -13,8 +13,12 @@ const host = "disk"
 /** The limit of events in a run. All programs need fewer events, so a program that exceeds the limit counts as endless. */
 const eventsMax = 10_000
 
-/** With every eighth seed, short logs already get zeros after their entries. */
-const constantsFor = (seed: number) => (seed % 8 === 5 ? { "storage/filledRangeBytes": 1024 } : {})
+const constantsFor = (seed: number) => ({
+  // Short logs already get zeros after their entries.
+  ...(seed % 8 === 5 && { "storage/filledRangeBytes": 1024 }),
+  // Each tree counts as large, so received snapshots go to a file, and outlines have several parts.
+  ...(seed % 3 === 0 && { "server/smallTreeBytesMax": 0, "storage/comparedRowsMax": 2 }),
+})
 
 const withoutLinks = (system: System): System => {
   const link = (): Promise<void> => Promise.reject(new Error("EPERM: operation not permitted, link"))

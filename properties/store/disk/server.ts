@@ -137,6 +137,14 @@ export const conditionsOf = () => {
 
 const pause = ({ clock }: System, ms = 1): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, ms))
 
+/** Passes a leader's tree to the database. Returns the content for the task that installs it. */
+const sentTo = (database: Database, label: Zxid.Zxid, state: ReplayedTree): unknown => {
+  const reception = database.receive(label, 0)
+  if (reception === undefined) return state
+  for (const part of treeReplica().save(state).body) void reception.take(part)
+  return reception.end()
+}
+
 /** Much longer than the server needs for a snapshot. */
 const idleMs = 10_000
 
@@ -325,7 +333,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, task.add, task.epochs)]
         const label = marked ? { epoch, counter: 0 } : lastOf(received)
         treeReplica().relabel(content, label)
-        return replace(database, { _tag: "InstallSnapshot", zxid: label, content }, received, label)
+        return replace(database, { _tag: "InstallSnapshot", zxid: label, content: sentTo(database, label, content) }, received, label)
       }
       case "Purge":
         // The server continues if old files cannot be removed.

@@ -50,7 +50,7 @@ const sendWhole = (response: ServerResponse, { status, headers }: HttpAnswer, te
 const sendBytes = (response: ServerResponse, { status, headers }: HttpAnswer, bytes: Iterable<Uint8Array>, slices: TimeSlices): void => {
   const parts = bytes[Symbol.iterator]()
   response.writeHead(status, headers)
-  const sending = jobOf(() => {
+  const sendParts = (): boolean => {
     for (let part = parts.next(); ; part = parts.next()) {
       if (part.done === true) {
         response.end()
@@ -58,6 +58,15 @@ const sendBytes = (response: ServerResponse, { status, headers }: HttpAnswer, by
       }
       if (!response.write(part.value)) return false
       if (slices.isOver()) return true
+    }
+  }
+  const sending = jobOf(() => {
+    try {
+      return sendParts()
+    } catch {
+      // The tree of a backup was replaced. The client must not take the first parts for the whole file.
+      response.destroy()
+      return false
     }
   })
   response.on("drain", () => slices.later(sending))

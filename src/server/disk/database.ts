@@ -46,10 +46,12 @@ import { diskOver, type Folders, isFull } from "./file-steps.ts"
 import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
+import { receiverOf, type Reception, SnapshotRefused } from "./received.ts"
 import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { type Change, keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
 import { type SnapshotInterval, snapshotsOf } from "./snapshots.ts"
+import { freeTree, isLarge, recoveringReplica } from "./tree-memory.ts"
 
 export type DatabaseOptions = {
   readonly system: System
@@ -97,6 +99,8 @@ export type DatabaseOptions = {
   readonly repaired?: (result: RepairResult) => void
   /** Called once, when a disk operation fails. The database executes no tasks after that. */
   readonly failed: (why: string) => void
+  /** Called instead of `failed` if a received snapshot turns out to be invalid after the tree was freed. The files must be opened again. */
+  readonly snapshotRefused?: (why: string) => void
 }
 
 export type Database = {
@@ -108,8 +112,15 @@ export type Database = {
   readonly loss: string | undefined
   /** A line for each file, or part of a file, that recovery has ignored or corrected. */
   readonly notes: readonly string[]
-  /** The current tree. */
+  /** The current tree. It is an empty one while a task Truncate or InstallSnapshot reads the next. */
   readonly state: () => ReplayedTree
+  /** True if no client has ever changed the server's data. It is also right while the next tree is read. */
+  readonly hasAlwaysBeenEmpty: () => boolean
+  /**
+   * Begins to store the leader's snapshot, which is followed by `endingBytes` other bytes. Returns undefined if the current tree is so small
+   * that the caller can build the leader's beside it.
+   */
+  readonly receive: (label: Zxid.Zxid, endingBytes: number) => Reception | undefined
   /**
    * Applies a transaction to the tree, and returns its effects, which are valid until the next call. Abandons a snapshot in progress if it
    * is uncertain whether the transaction is committed.
@@ -241,7 +252,7 @@ const recoverFolders = async (
   const rules = recoveryRulesOf({ trustsEmpty, firstCounter: sizes.protocol.firstCounter })
   const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
     readFiles((files) =>
-      recovery(files, treeReplica({ sizes }), { rules, alone, window: windowSize, windowBytesMax: sizes.protocol.windowBytesMax }),
+      recovery(files, recoveringReplica(system), { rules, alone, window: windowSize, windowBytesMax: sizes.protocol.windowBytesMax }),
     )
   const read = async (): Promise<Found<ReplayedTree>> => {
     const found = await recover()
@@ -253,12 +264,15 @@ const recoverFolders = async (
   const onDisk = await recover()
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
+  // A refused recovery can leave a whole tree behind, and the leader's arrives soon.
+  if (onDisk._tag === "Refused") system.machine.collectGarbage()
   const repair = repairOf({ folders, disk, names, read }, onDisk)
   const first = usableData(onDisk, sizes)
   const present = (await names()).data.names
   const stored = identityIn(present, first.loss)
   // Outdated records are removed first, because they would count again beside new epoch files.
-  await disk.run([...recordIdentity(present, stored), ...first.steps])
+  await disk.run(recordIdentity(present, stored))
+  await disk.run(first.steps)
   const usable = repair.hasDamagedFiles() ? undefined : await names()
   const recovered: Recovered = {
     acceptedEpoch: first.epochs.accepted,
@@ -294,6 +308,44 @@ const recoverFolders = async (
   return { disk, freeSpace, names, readFiles, refusedFor, rebuild, readAfter, read, repair, first, recovered, identity, logs }
 }
 
+type OpenFolders = Pick<Awaited<ReturnType<typeof recoverFolders>>, "disk" | "names" | "repair" | "freeSpace">
+
+/** Creates the writes that have priority on a full disk. `makeSpace` abandons a snapshot in progress. */
+const writingOf = ({ disk, names, repair, ...found }: OpenFolders, makeSpace: (why: string) => Promise<void>) => {
+  /**
+   * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
+   * Then removes the files that are only a precaution, abandons the snapshot, and runs the whole operation again. This also
+   * writes the bytes again whose sync has failed.
+   */
+  const withSpace = async (operation: () => Promise<void>): Promise<void> => {
+    try {
+      await operation()
+    } catch (error) {
+      if (!isFull(error)) throw error
+      await found.freeSpace()
+      await makeSpace(error.message)
+      await operation()
+    }
+  }
+
+  const write = (steps: readonly FileStep[]): Promise<void> => withSpace(() => disk.run(steps))
+
+  /** Changes a record. The steps depend on the present files in dataDir, so each attempt plans them again. */
+  const record = (stepsFor: (present: readonly string[]) => readonly FileStep[]): Promise<void> =>
+    withSpace(async () => disk.run(stepsFor((await names()).data.names)))
+
+  const executeRepair = async (task: Exclude<RepairTask, { readonly _tag: "SaveTree" }>, epochs: Epochs): Promise<RepairResult> => {
+    if (task._tag === "StoreIdentity") {
+      await record((present) => recordIdentity(present, task))
+      return { _tag: "IdentityStored", id: task.id }
+    }
+    await withSpace(() => repair.finish(epochs))
+    return { _tag: "LossCleared" }
+  }
+
+  return { withSpace, write, record, executeRepair }
+}
+
 /**
  * Opens the files of a server. Completes file operations that a crash has interrupted.
  * @throws FilesRefused if the files cannot be used or repaired, or the system's error if they cannot be read or written
@@ -326,36 +378,7 @@ export const openDatabase = async ({
   let closed = false
   let hasFailed = false
 
-  /**
-   * Runs an operation that writes to a log or an epoch file. If the disk is full, a snapshot in progress has probably taken the last space.
-   * Then removes the files that are only a precaution, abandons the snapshot, and runs the whole operation again. This also
-   * writes the bytes again whose sync has failed.
-   */
-  const withSpace = async (operation: () => Promise<void>): Promise<void> => {
-    try {
-      await operation()
-    } catch (error) {
-      if (!isFull(error)) throw error
-      await found.freeSpace()
-      await snapshots.makeSpace(error.message)
-      await operation()
-    }
-  }
-
-  const write = (steps: readonly FileStep[]): Promise<void> => withSpace(() => disk.run(steps))
-
-  /** Changes a record. The steps depend on the present files in dataDir, so each attempt plans them again. */
-  const record = (stepsFor: (present: readonly string[]) => readonly FileStep[]): Promise<void> =>
-    withSpace(async () => disk.run(stepsFor((await names()).data.names)))
-
-  const executeRepair = async (task: Exclude<RepairTask, { readonly _tag: "SaveTree" }>): Promise<RepairResult> => {
-    if (task._tag === "StoreIdentity") {
-      await record((present) => recordIdentity(present, task))
-      return { _tag: "IdentityStored", id: task.id }
-    }
-    await withSpace(() => repair.finish(epochs))
-    return { _tag: "LossCleared" }
-  }
+  const { withSpace, write, record, executeRepair } = writingOf({ ...found, disk, names, repair }, (why) => snapshots.makeSpace(why))
 
   const keeper = keeperOf({ ...options, system, folders, waits, disk, names }, repair.found === undefined ? Zxid.zero : first.last)
 
@@ -392,6 +415,17 @@ export const openDatabase = async ({
     return lastPlan.plan
   }
 
+  /** The empty tree that stands for a freed one with data. */
+  let placeholder: ReplayedTree | undefined
+
+  /** Frees the tree before the next one is read. The server neither serves clients nor ends its role before the task is done. */
+  const dropTree = (): void => {
+    const { tree } = state
+    state = replica.empty()
+    placeholder = hasAlwaysBeenEmpty(tree) ? undefined : state
+    freeTree(tree, system)
+  }
+
   const truncate = async (zxid: Zxid.Zxid): Promise<DiskResult> => {
     // The beginning of a repair changes files.
     if (repair.isUntouched()) lastPlan = undefined
@@ -406,8 +440,7 @@ export const openDatabase = async ({
     else await write(endOfLog(writer))
     await keepFiles(zxid, plan)
     await disk.run(plan.steps)
-    // The server serves no clients now. So the old tree can be released before the new one is read, and memory contains only one of them.
-    if (window === undefined) state = replica.empty()
+    if (window === undefined) dropTree()
     const left = window === undefined ? await found.rebuild(epochs, zxid) : { state, snapshot: lastSnapshot, last: zxid, window }
     state = left.state
     lastSnapshot = left.snapshot
@@ -416,13 +449,15 @@ export const openDatabase = async ({
     return { _tag: "Truncated", lastZxid: left.last, window: left.window }
   }
 
-  const installSnapshot = async (zxid: Zxid.Zxid, content: unknown): Promise<DiskResult> => {
-    const received = content === emptySnapshot ? replica.empty() : (content as ReplayedTree)
+  const receiver = receiverOf({ system, folders, waits, disk, enqueue: (work) => (closed ? undefined : push({ _tag: "Exclusive", work })) })
+
+  const installSnapshot = async (zxid: Zxid.Zxid, content: unknown, later: readonly Txn[] = []): Promise<DiskResult> => {
     options.replacing?.()
     await repair.begin()
     await snapshots.abandon()
-    await keepFiles(zxid, received)
-    await disk.run(install(await names(), zxid, replica.save(received).body, sizes.storage))
+    const own = { tree: state.tree, summarize: keeper.summarize, keepFiles, dropTree, names, read }
+    const received = await receiver.install(own, zxid, content === emptySnapshot ? replica.empty() : content, later)
+    freeTree(state.tree, system)
     state = received
     writer = logWriter(zxid, logSettings, sizes)
     lastSnapshot = zxid
@@ -456,14 +491,15 @@ export const openDatabase = async ({
       case "Truncate":
         return truncate(task.zxid)
       case "InstallSnapshot":
-        return installSnapshot(task.zxid, task.content)
+        return installSnapshot(task.zxid, task.content, task.later)
     }
   }
 
   const fail = (error: unknown): void => {
     const isFirst = !hasFailed
     hasFailed = true
-    if (isFirst) failed(failureText(error))
+    if (isFirst && error instanceof SnapshotRefused) (options.snapshotRefused ?? failed)(error.message)
+    else if (isFirst) failed(failureText(error))
   }
 
   const hasWork = (): boolean => tasks.length > 0 && !hasFailed
@@ -493,7 +529,7 @@ export const openDatabase = async ({
           continue
         }
         if (task?._tag === "ClearLoss" || task?._tag === "StoreIdentity") {
-          const result = await executeRepair(task)
+          const result = await executeRepair(task, epochs)
           if (!closed) options.repaired?.(result)
           continue
         }
@@ -544,6 +580,13 @@ export const openDatabase = async ({
     loss: repair.found?.why,
     notes: [...first.notes.map(noteText), ...repair.warnings],
     state: () => state,
+    hasAlwaysBeenEmpty: () => state !== placeholder && hasAlwaysBeenEmpty(state.tree),
+    receive: (label, endingBytes) => {
+      if (!isLarge(state.tree, system) || repair.hasDamagedFiles()) return undefined
+      // The disk may lack the space for two snapshots.
+      void snapshots.abandon()
+      return receiver.begin(label, endingBytes)
+    },
     deliver: (txn, isCommitted) => {
       const bytes = bytesOf(txn)
       const wrong = applyChecked(state, applied, bytes, 0, bytes.length)
@@ -610,6 +653,8 @@ export const openDatabase = async ({
       closed = true
       await processing
       await snapshots.close()
+      // Otherwise the next start removes them.
+      await receiver.removeFiles().catch(() => undefined)
       await disk.close()
     },
   }

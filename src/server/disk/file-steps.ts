@@ -21,6 +21,8 @@ export type Disk = {
   readonly run: (steps: Iterable<FileStep>) => Promise<void>
   /** Does the same as `run`, but sooner if the steps write to the open file and then sync it. */
   readonly flush: (steps: readonly FileStep[]) => Promise<void>
+  /** Removes a file if it exists. */
+  readonly remove: (file: FileName) => Promise<void>
   readonly close: () => Promise<void>
 }
 
@@ -140,18 +142,18 @@ export const diskOver = (
     if (openHandleOf(file) !== undefined) await close()
   }
 
-  const create = async (file: FileName): Promise<void> => {
+  const remove = async (file: FileName): Promise<void> => {
     await closeIfOpen(file)
     await files.promises.unlink(pathOf(file)).catch((error: unknown) => {
       if (!isMissingFile(error)) throw error
     })
-    await openAs(file, "wx+")
   }
 
   const execute = async (step: FileStep): Promise<void> => {
     switch (step._tag) {
       case "Create":
-        return create(step.file)
+        await remove(step.file)
+        return void (await openAs(step.file, "wx+"))
       case "WriteAt":
         return writeAll(files, openHandleOf(step.file) ?? (await openAs(step.file, "r+")), step.bytes, step.offset)
       case "Truncate":
@@ -205,6 +207,7 @@ export const diskOver = (
   return {
     run,
     flush,
+    remove: (file) => waits.during(operations.Unlink, shownPathOf(file), remove(file)),
     close: async () => {
       await thread?.close()
       await close()

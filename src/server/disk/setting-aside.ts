@@ -12,7 +12,16 @@ import { type FileNames, logName, logsAfter, logsIn, snapshotsIn } from "../../s
 import { create, datasync, type FileName, inData, inLog, syncDirectory, unlink, writeAt, writePart } from "../../store/storage/file-step.ts"
 import { headerBytes, linkOf, logHeader } from "../../store/storage/log-entry.ts"
 import { discardedName, discardedPrefix, discardedSnapshot, replacedPrefix } from "../../store/storage/loss.ts"
-import { compareWithPrefix, compareWithTree, type Comparison, reasonToKeep } from "../../store/storage/lost-changes.ts"
+import {
+  compareWithPrefix,
+  type Comparison,
+  comparisonWith,
+  outlineOf,
+  type Pausing,
+  reasonToKeep,
+  type Summary,
+  summaryOf,
+} from "../../store/storage/lost-changes.ts"
 import { saveAs } from "../../store/storage/snapshot-writing.ts"
 import { lastUsed } from "../../store/storage/torn-tail.ts"
 import type { LogTail, Removal } from "../../store/storage/truncation.ts"
@@ -104,8 +113,16 @@ type Present = {
   readonly epoch: number
 }
 
+/** The remains of the server's tree, if it was freed before the leader's tree was read. */
+type FreedTree = {
+  readonly summary: Summary
+  readonly outline: AsyncIterable<Int32Array>
+  /** Frees the leader's tree, and reads the server's own from its files. */
+  readonly readAgain: () => Promise<Tree>
+}
+
 /** The leader's tree, or the plan of a truncation. */
-export type Change = { readonly tree: Tree } | Removal
+export type Change = { readonly tree: Tree; readonly freed?: FreedTree } | Removal
 
 export type Keeper = {
   /** Notes that the history up to this transaction is committed. */
@@ -114,6 +131,7 @@ export type Keeper = {
   readonly demand: (why: string, epoch: number) => void
   /** True if `demand` was called for this epoch. */
   readonly isDemanded: (epoch: number) => boolean
+  readonly summarize: (tree: Tree) => Promise<Summary>
   /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by a tree. */
   readonly keep: (present: Present, zxid: Zxid.Zxid, change: Change) => Promise<void>
 }
@@ -135,12 +153,19 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
   let [committed, restored] = [Zxid.zero, restoredAtStart]
   let demanded: { readonly why: string; readonly epoch: number } | undefined
 
-  const compare = async (tree: Tree, zxid: Zxid.Zxid, next: Tree | undefined): Promise<Comparison> => {
-    const comparing = next === undefined ? compareWithPrefix(tree, zxid, sizes) : compareWithTree(tree, next, sizes)
-    for (let step = comparing.next(); ; step = comparing.next()) {
+  const inTurns = async <A>(work: Pausing<A>): Promise<A> => {
+    for (let step = work.next(); ; step = work.next()) {
       if (step.done === true) return step.value
       await new Promise<void>((resolve) => void system.clock.setImmediate(resolve))
     }
+  }
+
+  const summarize = (tree: Tree): Promise<Summary> => inTurns(summaryOf(tree, sizes))
+
+  const compare = async (tree: Tree, next: Tree, freed: FreedTree | undefined): Promise<Comparison> => {
+    const comparison = comparisonWith(freed?.summary ?? (await summarize(tree)), next, sizes)
+    for await (const part of freed?.outline ?? outlineOf(tree, sizes)) await inTurns(comparison.take(part))
+    return inTurns(comparison.end())
   }
 
   /** Reads a file from `start` on. Leaves out all parts but the last that are only zeros: most of a log is preallocated. */
@@ -225,8 +250,8 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
   }
 
   const keep: Keeper["keep"] = async ({ tree, last, snapshot = Zxid.zero, epoch }, zxid, change) => {
-    const next = "tree" in change ? change.tree : undefined
-    const comparison = await compare(tree, zxid, next)
+    const [next, freed] = "tree" in change ? [change.tree, change.freed] : []
+    const comparison = await (next === undefined ? inTurns(compareWithPrefix(tree, zxid, sizes)) : compare(tree, next, freed))
     const why = demanded?.epoch === epoch ? demanded.why : reasonToKeep(comparison, { last, committed, restored, epoch })
     demanded = undefined
     ;[committed, restored] = [lower(committed, zxid), next === undefined ? lower(restored, zxid) : Zxid.zero]
@@ -235,7 +260,7 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     const cut = next === undefined ? zxid : undefined
     // The oldest trees stay, because the first loss is usually the one that matters.
     if (why !== undefined && files.data.names.filter(discardedSnapshot).length < discardedTreesMax) {
-      const name = await saveTree(tree, files)
+      const name = await saveTree((await freed?.readAgain()) ?? tree, files)
       const base = cut && snapshotsIn(files.data.names).find((one) => Zxid.compare(one.zxid, lower(cut, snapshot)) <= 0)
       const patterns = await keepAs(discardedPrefix(name), files, base?.zxid ?? Zxid.zero, cut)
       return setAside?.({ why, tree: pathOf(inData(name)), patterns })
@@ -262,6 +287,7 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
       demanded = { why, epoch }
     },
     isDemanded: (epoch) => demanded?.epoch === epoch,
+    summarize,
     keep,
   }
 }

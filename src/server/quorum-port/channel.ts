@@ -28,6 +28,7 @@ export type ChannelOptions = {
    * `Settings`.
    */
   readonly treeBytes: () => number
+  readonly catchUpBytesMax?: () => number
   /** The longest time without data from the other side, in ms. */
   readonly silenceMs: number
   readonly counters: ChannelCounters
@@ -103,6 +104,7 @@ export const channelOver = ({
   limits,
   queueBytesMax,
   treeBytes,
+  catchUpBytesMax = () => Number.POSITIVE_INFINITY,
   silenceMs,
   counters,
   receive,
@@ -197,7 +199,7 @@ export const channelOver = ({
     else startSilenceTimer()
   }
 
-  const catchingUpBytes = (): number => (isCatchingUp ? Math.max(synchronizationBytes, treeBytes()) : 0)
+  const catchingUpBytes = (): number => (isCatchingUp ? Math.min(Math.max(synchronizationBytes, treeBytes()), catchUpBytesMax()) : 0)
 
   const take = (): ReturnType<typeof stream.next> => (closed || paused || usedMs >= turnMs ? null : stream.next())
 
@@ -297,7 +299,7 @@ export const channelOver = ({
     },
     sendSnapshot: queue.putSnapshot,
     queued: queue.length,
-    copiedBytes: () => Math.max(queue.copiedBytes() - catchingUpBytes(), 0),
+    copiedBytes: () => Math.max(queue.copiedBytes() - Math.max(catchingUpBytes(), 0), 0),
     endSlow: (detail) => end("slow", detail),
     limit: stream.limit,
     synchronized: (milliseconds) => {

@@ -215,6 +215,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
       limits: introductionLimits,
       queueBytesMax: settings.queueBytesMax,
       treeBytes: settings.treeBytes,
+      catchUpBytesMax: settings.catchUpBytesMax,
       silenceMs: settings.initLimitMs,
       counters,
       receive: (arrival) => {

@@ -57,6 +57,8 @@ export type Settings = {
    * whole tree.
    */
   readonly treeBytes: () => number
+  /** Returns the most memory for that excess, in bytes. It is negative if snapshots in progress take a part of `queueBytesMax`. */
+  readonly catchUpBytesMax: () => number
   /** TLS between servers; null without TLS. */
   readonly security: PeerSecurity | null
 }
@@ -83,6 +85,7 @@ export const defaultSettings = {
   queueBytesMax: () => queueBytesMax,
   allQueuesBytesMax: () => Number.POSITIVE_INFINITY,
   treeBytes: () => 0,
+  catchUpBytesMax: () => Number.POSITIVE_INFINITY,
   security: null,
 }
 

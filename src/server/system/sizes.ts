@@ -18,6 +18,8 @@ const own = {
   rewrittenBytes: 1024 * 1024,
   /** The transactions that a learner lacks are sent in one turn of the event loop, so their size is limited. A snapshot is sent in parts. */
   missingBytesMax: 64 * 1024 * 1024,
+  /** A tree up to this size stays in memory while the leader's tree is built. A larger one is freed first. */
+  smallTreeBytesMax: 8 * 1024 * 1024,
   /** A learner stops reading from its leader while transactions of this many bytes wait for its disk. */
   waitingTxnBytesMax: 32 * 1024 * 1024,
 

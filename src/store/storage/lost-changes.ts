@@ -7,12 +7,12 @@
  */
 import type { Sizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { find } from "../tree/node-table.ts"
+import { findByHash } from "../tree/node-table.ts"
 import { kind } from "../tree/owner.ts"
 import * as Row from "../tree/row.ts"
-import { pathView, type Tree } from "../tree/tree.ts"
+import type { Tree } from "../tree/tree.ts"
 
-type Pausing<A> = Generator<void, A, undefined>
+export type Pausing<A> = Generator<void, A, undefined>
 
 /** A transaction that has changed a node. A stat has no time for the deletion of a child. */
 type Change = { readonly zxid: Zxid.Zxid; readonly timeMs: number }
@@ -32,19 +32,22 @@ export type Comparison = {
 /** The time of a change whose time is unknown. Such a change never counts as old. */
 const unknownMs = Number.POSITIVE_INFINITY
 
-const fieldOf = ({ table }: Tree, row: number, field: number): number => table.rows[row + field] as number
+/** A tree, or a part of an outline. Both have zxids, times and versions at the same places of a row. */
+type Stats = { readonly table: { readonly rows: Int32Array } }
 
-const zxidOf = (tree: Tree, row: number, field: number): Zxid.Zxid => ({
+const fieldOf = ({ table }: Stats, row: number, field: number): number => table.rows[row + field] as number
+
+const zxidOf = (tree: Stats, row: number, field: number): Zxid.Zxid => ({
   epoch: fieldOf(tree, row, field),
   counter: fieldOf(tree, row, field + 1) >>> 0,
 })
 
-const timeOf = (tree: Tree, row: number, field: number): number =>
+const timeOf = (tree: Stats, row: number, field: number): number =>
   fieldOf(tree, row, field) * 2 ** 32 + (fieldOf(tree, row, field + 1) >>> 0)
 
-const creationOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.czxid), timeMs: timeOf(tree, row, Row.ctime) })
-const updateOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.mzxid), timeMs: timeOf(tree, row, Row.mtime) })
-const childChangeOf = (tree: Tree, row: number): Change => ({ zxid: zxidOf(tree, row, Row.pzxid), timeMs: unknownMs })
+const creationOf = (tree: Stats, row: number): Change => ({ zxid: zxidOf(tree, row, Row.czxid), timeMs: timeOf(tree, row, Row.ctime) })
+const updateOf = (tree: Stats, row: number): Change => ({ zxid: zxidOf(tree, row, Row.mzxid), timeMs: timeOf(tree, row, Row.mtime) })
+const childChangeOf = (tree: Stats, row: number): Change => ({ zxid: zxidOf(tree, row, Row.pzxid), timeMs: unknownMs })
 
 const isAfter = (change: Change, zxid: Zxid.Zxid): boolean => Zxid.compare(change.zxid, zxid) > 0
 
@@ -106,79 +109,155 @@ export function* compareWithPrefix(old: Tree, zxid: Zxid.Zxid, sizes: Sizes["sto
   return { mayLose: hasData || lost !== undefined, lost, isUnrelated: hasData && !isRelated, newest }
 }
 
+/** The fields of a node in an outline, after those that it shares with a row of the tree. */
+const outlined = { pathCrc: Row.owner, depth: Row.owner + 1, isPersistent: Row.owner + 2 } as const
+
+/** The size of a node in an outline, in 32-bit numbers. */
+export const outlineWidth = Row.owner + 3
+
+/**
+ * The *outline* of a tree: the fields of its nodes that a comparison needs, so that the tree itself can be freed first. Each node is followed
+ * by its descendants. A part is valid until the next one is requested.
+ */
+export function* outlineOf(tree: Tree, { comparedRowsMax }: Sizes["storage"]): Generator<Int32Array, void, undefined> {
+  const part = new Int32Array(Math.min(comparedRowsMax, tree.table.count) * outlineWidth)
+  let [row, depth, at] = [tree.root, 0, 0]
+  do {
+    const isIgnored = depth === 1 && isSystem(tree, row)
+    if (!isIgnored) {
+      if (at === part.length) yield part
+      at %= part.length
+      for (let field = 0; field < Row.owner; field += 1) part[at + field] = fieldOf(tree, row, field)
+      part[at + outlined.pathCrc] = fieldOf(tree, row, Row.pathCrc)
+      part[at + outlined.depth] = depth
+      part[at + outlined.isPersistent] = Number(isPersistent(tree, row))
+      at += outlineWidth
+    }
+    if (!isIgnored && fieldOf(tree, row, Row.childCount) > 0) {
+      row = fieldOf(tree, row, Row.firstChild)
+      depth += 1
+    } else {
+      for (; depth > 0 && fieldOf(tree, row, Row.nextSibling) === Row.none; depth -= 1) row = fieldOf(tree, row, Row.parent)
+      row = fieldOf(tree, row, Row.nextSibling)
+    }
+  } while (depth > 0)
+  yield part.subarray(0, at)
+}
+
+/** The facts about a whole tree that a comparison needs beside its outline. */
+export type Summary = { readonly newest: Change; readonly sessions: BigInt64Array }
+
+export function* summaryOf(tree: Tree, sizes: Sizes["storage"]): Pausing<Summary> {
+  return { newest: yield* surveyed(tree, sizes), sessions: BigInt64Array.from(tree.sessions.keys()) }
+}
+
+/** A node of both trees, while its old children are compared. */
+type Parent = {
+  readonly twin: number
+  /** The old node's last change of children; undefined if the new node has the same. */
+  readonly childChange: Change | undefined
+  /** The growth of its cversion. */
+  readonly created: number
+  /** The oldest persistent child that the new tree lacks, and the number of those that it has. */
+  missing: Change | undefined
+  shared: number
+  /** The twin of the last child that has one. */
+  neighbour: number
+}
+
 /**
  * Compares a tree with the leader's (SNAP). If the leader's history continues the old one, it has the same transactions up to the newest
  * change of the old tree. So each difference needs a later transaction, which leaves its zxid in a stat and raises a counter.
+ * `take` must get all parts of the old tree's outline, in order.
  */
-export function* compareWithTree(old: Tree, next: Tree, sizes: Sizes["storage"]): Pausing<Comparison> {
-  const newest = yield* surveyed(old, sizes)
+export const comparisonWith = ({ newest, sessions }: Summary, next: Tree, sizes: Sizes["storage"]) => {
   const visitChildren = childVisitor(sizes)
-  const parents: (readonly [number, number])[] = []
+  const old: { table: { rows: Int32Array } } = { table: { rows: new Int32Array(0) } }
+  /** The ancestors of the next node, as far as they have twins. */
+  const parents: Parent[] = []
   let lost: Change | undefined
   let [mayLose, isMissing] = [false, false]
   // The id of a session contains the time at which its server has started.
-  let isRelated = [...old.sessions.keys()].some((session) => next.sessions.has(session))
+  let isRelated = sessions.some((session) => next.sessions.has(session))
   const isLater = (twin: number, field: number): boolean => exceeds(next, twin, field, newest.zxid)
   /** The growth of a counter, which can wrap around. */
   const growthOf = (row: number, twin: number, field: number): number => (fieldOf(next, twin, field) - fieldOf(old, row, field)) | 0
   const isSame = (row: number, twin: number, field: number): boolean =>
     growthOf(row, twin, field) === 0 && growthOf(row, twin, field + 1) === 0
+  const wasPersistent = (row: number): boolean => fieldOf(old, row, outlined.isPersistent) === 1
 
   const isTwin = (row: number, twin: number): boolean =>
-    twin !== Row.none && growthOf(row, twin, Row.pathCrc) === 0 && isSame(row, twin, Row.czxid) && isSame(row, twin, Row.ctime)
+    twin !== Row.none &&
+    fieldOf(next, twin, Row.pathCrc) === fieldOf(old, row, outlined.pathCrc) &&
+    isSame(row, twin, Row.czxid) &&
+    isSame(row, twin, Row.ctime)
 
-  /** The same node in the new tree, or `none`. Siblings mostly keep or reverse their order, which saves the slow search by path. */
-  const twinOf = (row: number, neighbour: number): number => {
+  /** The same node in the new tree, or `none`. Siblings mostly keep or reverse their order, which saves the slow search. */
+  const twinOf = (row: number, { twin: parent, neighbour }: Parent): number => {
     if (neighbour !== Row.none) {
       if (isTwin(row, fieldOf(next, neighbour, Row.nextSibling))) return fieldOf(next, neighbour, Row.nextSibling)
       if (isTwin(row, fieldOf(next, neighbour, Row.previousSibling))) return fieldOf(next, neighbour, Row.previousSibling)
     }
-    const path = pathView(old, row)
-    const found = find(next.table, next.heap, fieldOf(old, row, Row.pathCrc), path, 0, path.length)
-    return isTwin(row, found) ? found : Row.none
+    const accepts = (twin: number): boolean => fieldOf(next, twin, Row.parent) === parent && isTwin(row, twin)
+    return findByHash(next.table, fieldOf(old, row, outlined.pathCrc), accepts)
   }
 
   const compareNodes = (row: number, twin: number): void => {
-    if (isPersistent(old, row) && !(isSame(row, twin, Row.mzxid) && isSame(row, twin, Row.mtime))) {
+    if (wasPersistent(row) && !(isSame(row, twin, Row.mzxid) && isSame(row, twin, Row.mtime))) {
       mayLose = true
       if (!isLater(twin, Row.mzxid) || growthOf(row, twin, Row.version) <= 0) lost = older(lost, updateOf(old, row))
     }
     mayLose ||= growthOf(row, twin, Row.aversion) !== 0
-    if (fieldOf(old, row, Row.childCount) + fieldOf(next, twin, Row.childCount) > 0) parents.push([row, twin])
+    const childChange = isSame(row, twin, Row.pzxid) ? undefined : childChangeOf(old, row)
+    parents.push({ twin, childChange, created: growthOf(row, twin, Row.cversion), missing: undefined, shared: 0, neighbour: Row.none })
   }
 
-  function* compareChildren(parent: number, twinParent: number): Pausing<void> {
-    /** The oldest persistent child that the new tree lacks, and the number of those that it has. */
-    let missing = undefined as Change | undefined
-    let shared = 0
-    let neighbour = Row.none
-    yield* visitChildren(old, parent, (row) => {
-      const twin = twinOf(row, neighbour)
-      if (twin !== Row.none) {
-        neighbour = twin
-        isRelated = true
-        if (isPersistent(old, row)) shared += 1
-        compareNodes(row, twin)
-      } else if (isPersistent(old, row)) missing = older(missing, creationOf(old, row))
-    })
-    if (missing === undefined && isSame(parent, twinParent, Row.pzxid)) return
+  const compareChild = (row: number, parent: Parent): void => {
+    const twin = twinOf(row, parent)
+    if (twin !== Row.none) {
+      parent.neighbour = twin
+      isRelated = true
+      if (wasPersistent(row)) parent.shared += 1
+      compareNodes(row, twin)
+    } else if (wasPersistent(row)) parent.missing = older(parent.missing, creationOf(old, row))
+  }
+
+  const hasChanged = ({ missing, childChange }: Parent): boolean => missing !== undefined || childChange !== undefined
+
+  function* compareChildren({ twin: parent, childChange, created, missing, shared }: Parent): Pausing<void> {
     /** The children that later transactions have created, and the persistent ones that the old tree must have seen. */
     let [added, earlier] = [0, 0]
-    yield* visitChildren(next, twinParent, (twin) => {
+    yield* visitChildren(next, parent, (twin) => {
       if (isLater(twin, Row.czxid)) added += 1
       else if (isPersistent(next, twin)) earlier += 1
     })
     if (missing === undefined && earlier === shared) return
     mayLose = true
     isMissing ||= missing !== undefined
-    if (missing !== undefined && !isLater(twinParent, Row.pzxid)) lost = older(lost, missing)
+    if (missing !== undefined && !isLater(parent, Row.pzxid)) lost = older(lost, missing)
     // A deleted child is back, or too few children were created. The lost change is unknown, but not newer than the last one.
-    else if (earlier > shared || growthOf(parent, twinParent, Row.cversion) < added) lost = older(lost, childChangeOf(old, parent))
+    else if (childChange !== undefined && (earlier > shared || created < added)) lost = older(lost, childChange)
   }
 
-  compareNodes(old.root, next.root)
-  for (let pair = parents.pop(); pair !== undefined; pair = parents.pop()) yield* compareChildren(...pair)
-  return { mayLose, lost, isUnrelated: isMissing && !isRelated, newest }
+  return {
+    *take(part: Int32Array): Pausing<void> {
+      if (parents.length > 0) yield
+      old.table.rows = part
+      for (let row = 0; row < part.length; row += outlineWidth) {
+        const depth = fieldOf(old, row, outlined.depth)
+        while (parents.length > depth) {
+          const parent = parents.pop() as Parent
+          if (hasChanged(parent)) yield* compareChildren(parent)
+        }
+        if (depth === 0) compareNodes(row, next.root)
+        else if (depth === parents.length) compareChild(row, parents[depth - 1] as Parent)
+      }
+    },
+    *end(): Pausing<Comparison> {
+      for (const parent of parents.filter(hasChanged)) yield* compareChildren(parent)
+      return { mayLose, lost, isUnrelated: isMissing && !isRelated, newest }
+    },
+  }
 }
 
 /** The longest time between the first and the last transaction of an uncommitted tail. A leader that commits nothing soon resigns. */

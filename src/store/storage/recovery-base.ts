@@ -107,15 +107,16 @@ const incomplete = "no digest proves that the snapshot contains the transactions
 /**
  * Loads a snapshot and replays the logs after it. If `bridges` is true, the logs may lack transactions whose changes the snapshot can
  * contain. If the logs also contain later transactions, digests must then show that no change is missing. `appliesSkipped` has the same
- * meaning as in `Logs`.
+ * meaning as in `Logs`; without it, the digests decide.
  */
 function* fromSnapshot<S>(
   sources: Sources<S>,
   name: SnapshotName,
   bridges: boolean,
-  appliesSkipped = false,
+  appliesSkipped?: boolean,
 ): FileReading<Base<S> | Refusal | Unusable> {
   const { logs, replica, rules, window } = sources
+  replica.beginAttempt?.()
   const read = yield* readSnapshotFile(name, replica.load)
   if (read._tag === "Unusable") return read
   const { state, digest } = read
@@ -123,7 +124,7 @@ function* fromSnapshot<S>(
   const reach = digest === undefined || Zxid.compare(digest.zxid, name.zxid) < 0 ? name.zxid : digest.zxid
   const recent = new RecentTxns(window, sources.windowBytesMax)
   const replayed = yield* replay(
-    { logs, replica, rules: bridges ? bridging(rules, reach) : rules, recent, appliesSkipped },
+    { logs, replica, rules: bridges ? bridging(rules, reach) : rules, recent, appliesSkipped: appliesSkipped === true },
     state,
     name.zxid,
   )
@@ -131,15 +132,16 @@ function* fromSnapshot<S>(
   const { skipped } = replayed
   // Apache's servers can leave the last transactions of an epoch in a log whose name is lower than the names of earlier logs. The first
   // replay skips these transactions. They are needed if the digests of the next epoch differ without them.
-  const needsSkipped = skipped !== undefined && !appliesSkipped && replica.differing(state) !== undefined
+  const needsSkipped = skipped !== undefined && appliesSkipped === undefined && replica.differing(state) !== undefined
   if (needsSkipped) {
     const whole = yield* fromSnapshot(sources, name, bridges, true)
     if (whole._tag === "Replayed" && replica.differing(whole.state) === undefined) return whole
+    return yield* fromSnapshot(sources, name, bridges, false)
   }
   const lost = lostBefore(sources, state, replayed, Zxid.equal(reach, Zxid.zero))
   if (lost !== undefined) return lost
   const notes = [...replayed.notes]
-  if (skipped !== undefined && !appliesSkipped && !replica.hasMatched(state))
+  if (skipped !== undefined && appliesSkipped !== true && !replica.hasMatched(state))
     notes.push({
       file: "the logs",
       offset: undefined,
@@ -241,6 +243,7 @@ function* fromBackup<S>(sources: Sources<S>, name: SnapshotName): FileReading<Ba
 /** Recovers from logs alone: for a server that is new or has no snapshot yet. */
 function* fromLogs<S>(sources: Sources<S>): FileReading<Base<S> | Refusal> {
   const { logs, replica, rules, window } = sources
+  replica.beginAttempt?.()
   const state = replica.empty()
   const recent = new RecentTxns(window, sources.windowBytesMax)
   const replayed = yield* replay({ logs, replica, rules, recent }, state, Zxid.zero)

@@ -4,6 +4,7 @@
  * (Property: AdvertisedIsDurable.)
  */
 import * as Zxid from "../../base/zxid.ts"
+import { joined } from "../wire/input.ts"
 import {
   type FileNames,
   logName,
@@ -15,7 +16,7 @@ import {
   unfinishedReplacements,
   unusedName,
 } from "./directory.ts"
-import { datasync, datasyncAgain, type FileStep, inData, inLog, rename, replaceFile, syncDirectory, unlink } from "./file-step.ts"
+import { create, datasync, datasyncAgain, type FileStep, inData, inLog, rename, syncDirectory, unlink, writeAt } from "./file-step.ts"
 import { headerBytes } from "./log-entry.ts"
 import { recordLog, recordName, recordsIn } from "./log-record.ts"
 import { seal } from "./log-writer.ts"
@@ -23,7 +24,7 @@ import { createEpochFiles, type EpochFile, numberBytesMax, writeEpoch } from "./
 import type { Epochs, EpochsOnDisk } from "./recovery-rules.ts"
 import type { ReadLog } from "./replay.ts"
 import type { Replica } from "./replica.ts"
-import { snapshotBytes } from "./snapshot-frame.ts"
+import { snapshotParts } from "./snapshot-frame.ts"
 
 /** A snapshot that a recovery writes. `label` is its zxid. */
 type NewSnapshot = { readonly label: Zxid.Zxid; readonly save: () => ReturnType<Replica<never>["save"]> }
@@ -123,12 +124,14 @@ const disused = (snapshot: SnapshotName, names: readonly string[]): readonly Fil
   return [...earlier, rename(inData(snapshot.name), name)]
 }
 
-/** Returns the disk steps that complete a recovery. */
-export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
+/** Returns the disk steps that complete a recovery. Snapshots are encoded while the steps are read, so the state must not change before. */
+export const recoverySteps = (found: RecoveryResult): Iterable<FileStep> => ({ [Symbol.iterator]: () => stepsAfter(found) })
+
+function* stepsAfter(found: RecoveryResult): Generator<FileStep, void, undefined> {
   const { directories, read, snapshot, checkpoint, invalid, replacement, onDisk, epochs, record, written, leftOver } = found
-  return [
-    ...(snapshot === undefined ? [] : [datasync(inData(snapshot.name))]),
-    ...(checkpoint === undefined ? [] : snapshotSteps(checkpoint)),
+  if (snapshot !== undefined) yield datasync(inData(snapshot.name))
+  if (checkpoint !== undefined) yield* snapshotSteps(checkpoint)
+  yield* [
     ...(replacement === undefined ? flushedLogs(read, directories.log.names) : []),
     ...invalid.flatMap((one) => disused(one, directories.data.names)),
     syncDirectory("data"),
@@ -136,8 +139,10 @@ export const recoverySteps = (found: RecoveryResult): readonly FileStep[] => {
     // Remove a marker file before the temporary file of its snapshot. Without the temporary file, the marker file would mean that the
     // snapshot is installed.
     ...(replacement === undefined ? removal(leftOver.filter(isMark)) : removeReplaced(directories, replacement)),
-    // Write a snapshot if there is none, because a log without a snapshot cannot be distinguished from a log whose snapshot was lost.
-    ...(written === undefined ? [] : snapshotSteps(written)),
+  ]
+  // Write a snapshot if there is none, because a log without a snapshot cannot be distinguished from a log whose snapshot was lost.
+  if (written !== undefined) yield* snapshotSteps(written)
+  yield* [
     ...(record === undefined ? [] : recordLog(directories.data.names, record)),
     ...(epochs === undefined ? [] : epochSteps(onDisk, epochs)),
     ...removal(leftOver.filter((name) => !isRewritten(name, found) && (replacement !== undefined || !isMark(name)))),
@@ -150,10 +155,25 @@ const isMark = (name: string): boolean => unfinishedReplacements([name]).length 
 const removal = (names: readonly string[]): readonly FileStep[] =>
   names.length === 0 ? [] : [...names.map((name) => unlink(inData(name))), syncDirectory("data")]
 
-const snapshotSteps = ({ label, save }: NewSnapshot): readonly FileStep[] => {
+/** Header, body and trailer of a small snapshot need only one write. */
+const partsPerWrite = 3
+
+function* snapshotSteps({ label, save }: NewSnapshot): Generator<FileStep, void, undefined> {
   const name = snapshotName(label)
+  const file = inData(temporaryName(name))
   const { body, digest } = save()
-  return replaceFile(inData(name), temporaryName(name), snapshotBytes(body, digest))
+  const parts: Uint8Array[] = []
+  let [offset, length] = [0, 0]
+  yield create(file)
+  for (const part of snapshotParts(body, digest)) {
+    if (parts.length === partsPerWrite) {
+      yield writeAt(file, offset, joined(parts.splice(0), length))
+      ;[offset, length] = [offset + length, 0]
+    }
+    parts.push(part)
+    length += part.length
+  }
+  yield* [writeAt(file, offset, joined(parts, length)), datasync(file), rename(file, name), syncDirectory("data")]
 }
 
 /** Writes the epoch files whose number differs from `epochs`, acceptedEpoch first. */

@@ -146,7 +146,7 @@ export type Recovered<S> = {
    * Disk steps that must be complete before the server contacts other servers or clients. They flush the data of a killed process, and
    * complete or remove its unfinished files. After a crash during these steps, the next recovery gives the same state.
    */
-  readonly steps: readonly FileStep[]
+  readonly steps: Iterable<FileStep>
 }
 
 /** Refuses a log in dataDir or a snapshot in dataLogDir if these are different folders. */

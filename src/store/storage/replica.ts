@@ -1,6 +1,7 @@
 /**
  * The replicated state machine as storage uses it, which applies transactions and writes snapshots, and the tree of znodes in this role.
  */
+import { assert } from "../../base/assert.ts"
 import { usualSizes } from "../../base/sizes.ts"
 import { compare, equal, format, zero, type Zxid } from "../../base/zxid.ts"
 import {
@@ -26,6 +27,8 @@ import type { ReadBody, SnapshotDigest } from "./snapshot-frame.ts"
 export type Replica<S> = {
   /** The state before the first transaction. */
   readonly empty: () => S
+  /** Called before each attempt of a recovery. The states of earlier attempts are no longer used. */
+  readonly beginAttempt?: () => void
   /** Reads a state from the body of a snapshot. */
   readonly load: ReadBody<S>
   /**
@@ -108,6 +111,16 @@ export const applyChecked = (
     state.wrongDigests = undefined
   }
   return undefined
+}
+
+/** Applies the transactions that a leader has sent after a fuzzy snapshot to its tree. Their digest mismatches are no errors. */
+export const completed = (received: ReplayedTree, later: readonly { readonly payload: unknown }[]): ReplayedTree => {
+  const applied = emptyApplied({ listsChanges: false })
+  for (const { payload } of later) {
+    const bytes = payload as Uint8Array
+    assert(applyChecked(received, applied, bytes, 0, bytes.length) === undefined, "received transactions have a valid format")
+  }
+  return replaying(received.tree)
 }
 
 /** Deletes the ephemeral nodes of a session that is not in the session table (Apache: ZooKeeperServer.killSession). */

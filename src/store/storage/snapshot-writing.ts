@@ -96,16 +96,18 @@ export function* saveAs(
  * snapshots and logs are invalid. The marker file is created before the rename. Recovery ignores the marker file while the temporary file
  * exists, because the rename is not done yet. A file with the final name would not prove that the rename is done, because an older snapshot
  * can have the same name.
+ *
+ * `body` is the tree in parts, or a durable file in dataDir with the whole snapshot.
  */
 export function* install(
   directories: FileNames,
   label: Zxid.Zxid,
-  body: Iterable<Uint8Array>,
+  body: Iterable<Uint8Array> | FileName,
   sizes = usualSizes.storage,
 ): Generator<FileStep, void, undefined> {
   const name = snapshotName(label)
   const [temporary, marker] = [inData(temporaryName(name)), inData(replacementMarkerName(label))]
-  yield* writeWhole(temporary, body, undefined, sizes)
+  yield* "folder" in body ? [rename(body, temporary.name)] : writeWhole(temporary, body, undefined, sizes)
   yield* [
     syncDirectory("data"),
     create(marker),

@@ -108,6 +108,17 @@ export const find = (table: NodeTable, heap: ByteHeap, hash: number, bytes: Uint
   }
 }
 
+/** The first row with this hash of its path that `accepts` selects, or `none`. */
+export const findByHash = (table: NodeTable, hash: number, accepts: (row: number) => boolean): number => {
+  const part = partOf(table, hash)
+  const mask = maskOf(part)
+  for (let slot = begin(hash, mask); part[2 * slot + 1] !== 0; slot = (slot + 1) & mask) {
+    const row = (part[2 * slot + 1] as number) - 1
+    if (part[2 * slot] === hash && accepts(row)) return row
+  }
+  return Row.none
+}
+
 const place = (part: Part, hash: number, entry: number): void => {
   const mask = maskOf(part)
   let slot = begin(hash, mask)

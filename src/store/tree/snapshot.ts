@@ -59,23 +59,45 @@ const writeNode = (writer: Write.Writer, tree: Tree, row: number): void => {
   }
 }
 
-/** Pushes the rows of a node's children onto the stack, each followed by the row's generation. */
-const pushChildren = (stack: number[], { rows }: Tree["table"], row: number): void => {
-  for (let child = rows[row + Row.firstChild] as number; child !== Row.none; child = rows[child + Row.nextSibling] as number) {
-    stack.push(child, rows[child + Row.generation] as number)
+/** The nodes that a snapshot has yet to visit. A node can have millions of children, so they take only 8 bytes each. */
+class Unvisited {
+  readonly #tree: Tree
+  /** Rows, each followed by its generation. */
+  #stack: Int32Array
+  length = 2
+
+  constructor(tree: Tree) {
+    const { table, root } = tree
+    this.#tree = tree
+    this.#stack = Int32Array.of(root, table.rows[root + Row.generation] as number)
+  }
+
+  /** Replaces the last node by its children. Returns its row, or `none` if the node was deleted since it was added. */
+  next(): number {
+    const { rows } = this.#tree.table
+    this.length -= 2
+    const row = this.#stack[this.length] as number
+    if (rows[row + Row.generation] !== this.#stack[this.length + 1]) return Row.none
+    const needed = this.length + 2 * (rows[row + Row.childCount] as number)
+    if (needed > this.#stack.length) {
+      const larger = new Int32Array(needed + (needed >>> 2))
+      larger.set(this.#stack.subarray(0, this.length))
+      this.#stack = larger
+    }
+    for (let child = rows[row + Row.firstChild] as number; child !== Row.none; child = rows[child + Row.nextSibling] as number) {
+      this.#stack[this.length++] = child
+      this.#stack[this.length++] = rows[child + Row.generation] as number
+    }
+    return row
   }
 }
 
 function* chunksOf(tree: Tree, writer: Write.Writer, chunkBytes: number): Generator<Uint8Array, void, undefined> {
-  const stack: number[] = [tree.root, tree.table.rows[tree.root + Row.generation] as number]
+  const stack = new Unvisited(tree)
   while (stack.length > 0) {
-    const generation = stack.pop()
-    const row = stack.pop() as number
-    // Skip a node that was deleted since it was pushed. If the row contains a new node, a later transaction in the log creates it.
-    if (tree.table.rows[row + Row.generation] === generation) {
-      writeNode(writer, tree, row)
-      pushChildren(stack, tree.table, row)
-    }
+    const row = stack.next()
+    // If the row of a deleted node contains a new one, a later transaction in the log creates it.
+    if (row !== Row.none) writeNode(writer, tree, row)
     if (writer.at >= chunkBytes) {
       yield Write.written(writer)
       Write.clear(writer)
@@ -139,8 +161,18 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
   const writer = Write.writerOf(partBytes + 1024)
   /** The nodes that are already written, and those that were created after the snapshot began. */
   const done = new RowSet(tree.table.used / Row.width)
-  const stack: number[] = [tree.root, tree.table.rows[tree.root + Row.generation] as number]
+  const stack = new Unvisited(tree)
+  /** The parts that changes have filled. One growing buffer would need three times their size. */
+  const filled: Uint8Array[] = []
+  let filledBytes = 0
   let isOver = false
+  let isCleared = false
+
+  const takePart = (): Uint8Array => {
+    const part = Write.written(writer)
+    Write.clear(writer)
+    return part
+  }
 
   /** Writes a node, after its ancestors. */
   const write = (row: number): void => {
@@ -151,32 +183,47 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
       writeNode(writer, tree, at)
     }
   }
-  const hook = { changes: write, created: (row: number) => done.add(row) }
+  const hook = {
+    changes: (row: number) => {
+      write(row)
+      if (writer.at < partBytes) return
+      filledBytes += writer.at
+      filled.push(takePart())
+    },
+    created: (row: number) => done.add(row),
+    cleared: () => {
+      isCleared = true
+      end()
+    },
+    bytes: () => filledBytes,
+  }
 
   const end = (): IteratorResult<Uint8Array, undefined> => {
     isOver = true
+    filled.length = 0
     tree.frozen.delete(hook)
     return { done: true, value: undefined }
   }
 
   const next = (): IteratorResult<Uint8Array, undefined> => {
+    if (isCleared) throw new Error("the leader's data has replaced the tree")
     if (isOver) return end()
+    const part = filled.shift()
+    if (part !== undefined) {
+      filledBytes -= part.length
+      return { done: false, value: part }
+    }
     while (writer.at < partBytes && stack.length > 0) {
-      const generation = stack.pop()
-      const row = stack.pop() as number
-      // Skip a deleted node. It was written before its deletion.
-      if (tree.table.rows[row + Row.generation] !== generation) continue
-      write(row)
-      pushChildren(stack, tree.table, row)
+      const row = stack.next()
+      // A deleted node was written before its deletion.
+      if (row !== Row.none) write(row)
     }
     if (stack.length === 0) {
       Write.writeText(writer, "/")
       Write.writeBytes(writer, ending)
       end()
     }
-    const value = Write.written(writer)
-    Write.clear(writer)
-    return { done: false, value }
+    return { done: false, value: takePart() }
   }
 
   writeHead(writer, tree)
@@ -184,3 +231,6 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
   const snapshot: FrozenSnapshot = { zxid: lastZxid(tree), next, return: end, [Symbol.iterator]: () => snapshot }
   return snapshot
 }
+
+/** The size of the old states that wait in the consistent snapshots of a tree, in bytes. */
+export const frozenBytesOf = ({ frozen }: Tree): number => [...frozen].reduce((sum, { bytes }) => sum + (bytes?.() ?? 0), 0)

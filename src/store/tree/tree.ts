@@ -44,6 +44,10 @@ type Keeper = {
   /** Called before a node changes or is deleted. */
   readonly changes: (row: number) => void
   readonly created: (row: number) => void
+  /** Called when the tree loses all nodes (`clearTree`). */
+  readonly cleared?: () => void
+  /** The size of the kept states. */
+  readonly bytes?: () => number
 }
 
 /** The replicated state of one server. Only this folder changes it, except that recovery can set the last zxid. */
@@ -329,6 +333,14 @@ export const emptyTree = (sizes = usualSizes.tree): Tree => {
   updateDigest(tree, tree.root)
   updateDigest(tree, system)
   return tree
+}
+
+/** Makes a tree empty, so that remaining references to it keep no memory. Its consistent snapshots in progress fail. */
+export const clearTree = (tree: Tree): void => {
+  for (const { cleared } of tree.frozen) cleared?.()
+  // A report can be in the middle of these rows.
+  for (const rows of tree.ephemerals.values()) rows.clear()
+  Object.assign(tree, emptyTree(tree.sizes))
 }
 
 /**

@@ -272,6 +272,16 @@ describe("a peer that does not read", () => {
     expect(leader.counters.ended.slow).toBe(1)
   })
 
+  it("is disconnected before it has caught up if the leader has no memory for its queue", async () => {
+    const limits = { queueBytesMax: () => 100_000, treeBytes: () => 20_000_000, catchUpBytesMax: () => 100_000 }
+    const { leader, connection } = await leaderWithLearner(limits)
+    const endsAfter = (count: number): number => {
+      connection.send(proposal(count, 150_000))
+      return leader.counters.ended.slow
+    }
+    expect([1, 2].map(endsAfter)).toEqual([0, 1])
+  })
+
   it("is disconnected after syncLimit without a packet, but not while it still reads the packets of its synchronization", async () => {
     const { leader, learner, connection } = await leaderWithLearner({ syncLimitMs: 1000 })
     learner.socket.pause()

@@ -24,7 +24,8 @@ const afterRecovery = (files: Files, { steps }: Recovered<ReplayedTree>): Files 
   const left = new Map(files)
   for (const step of steps) {
     if (step._tag === "Create") left.set(step.file.name, new Uint8Array())
-    else if (step._tag === "WriteAt" && left.get(step.file.name)?.length === 0) left.set(step.file.name, step.bytes)
+    else if (step._tag === "WriteAt" && left.get(step.file.name)?.length === step.offset)
+      left.set(step.file.name, new Uint8Array(Buffer.concat([left.get(step.file.name)!, step.bytes])))
     else if (step._tag === "Rename") {
       left.set(step.to, left.get(step.file.name) ?? new Uint8Array())
       left.delete(step.file.name)

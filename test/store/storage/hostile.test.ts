@@ -61,7 +61,7 @@ describe("a data directory with arbitrary files", () => {
       fc.property(directory, (files) => {
         const found = recoverFrom(files)
         if (found._tag === "Refused") expect(refusalText(found)).toMatch(/^[\w.-]+(, offset \d+)?(, record \d+)?: .{10,}; .{5,}$/s)
-        else expect(found.steps.length).toBeGreaterThan(0)
+        else expect([...found.steps].length).toBeGreaterThan(0)
       }),
       { numRuns: runs(400) },
     )

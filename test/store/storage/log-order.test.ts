@@ -152,11 +152,11 @@ it("a server that has found the order of its logs writes a snapshot, from which 
   const files = folder([0, 2, 7], { 1: from(1, 4), 3: from(3, 9), 5: [5, 6] })
   const found = recover(oneDirectory(directoryOf(files)), replica)
   if (found._tag === "Refused") return expect.fail(refusalText(found))
-  const { steps } = found
+  const steps = [...found.steps]
   // A crash may have interrupted the write of the same snapshot. Its temporary file is renamed, so it must not be removed afterwards.
   const begun = new Map([...files, [temporaryName(snapshotName(zxidOf(9))), new Uint8Array(3)]])
   const again = recover(oneDirectory(directoryOf(begun)), replica)
-  expect(again._tag === "Refused" ? again : again.steps.filter((step) => step._tag === "Unlink")).toEqual([])
+  expect(again._tag === "Refused" ? again : [...again.steps].filter((step) => step._tag === "Unlink")).toEqual([])
   const temporary = steps.flatMap((step) => (step._tag === "Rename" && step.to === snapshotName(zxidOf(9)) ? [step.file.name] : []))[0]
   const bytes = steps.flatMap((step) => (step._tag === "WriteAt" && step.file.name === temporary ? [step] : []))
   const written = new Uint8Array(Math.max(...bytes.map(({ offset, bytes: part }) => offset + part.length)))

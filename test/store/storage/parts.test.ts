@@ -32,7 +32,7 @@ const namesOf = (files: Files) => {
 const resultOf = (found: Recovered<ReplayedTree> | Refusal): unknown =>
   found._tag === "Refused"
     ? refusalText(found)
-    : [contentText(found.state.tree), found.last, found.snapshot, found.epochs, found.notes, found.steps, found.recent]
+    : [contentText(found.state.tree), found.last, found.snapshot, found.epochs, found.notes, [...found.steps], found.recent]
 
 const lengths = fc.array(fc.oneof(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 70_000 })), { minLength: 1, maxLength: 5 })
 const folders = fc.constantFrom(...recordings.map(({ folder }) => folder).filter((folder) => folder !== "fuzzy-data"))

@@ -215,7 +215,7 @@ describe("recovery of damaged files", () => {
       expect(found.notes.map(({ file, what }) => [file, what])).toEqual([
         [name, "it begins with transaction 0x68, which does not match its name"],
       ])
-      expect(found.steps.filter(({ _tag }) => _tag === "Rename")).toContainEqual({
+      expect([...found.steps].filter(({ _tag }) => _tag === "Rename")).toContainEqual({
         _tag: "Rename",
         file: { folder: "log", name },
         to: "log.68",
@@ -239,7 +239,7 @@ describe("the steps of a recovery", () => {
   const files = filesIn("ensemble-data/stage-B/node3")
 
   it("writes transactions again whose sync may have failed, and syncs them", () => {
-    const steps = recovered(files).steps.filter((step) => "file" in step && step.file.name.startsWith("log."))
+    const steps = [...recovered(files).steps].filter((step) => "file" in step && step.file.name.startsWith("log."))
     const names = [...new Set(steps.map((step) => "file" in step && step.file.name))].map(String)
     expect(names.length).toBeGreaterThan(0)
     for (const name of names) {
@@ -271,7 +271,7 @@ describe("recovered epochs", () => {
     const found = recovered(withEpochs("2", "2", { "acceptedEpoch.tmp": numberBytes(9), "currentEpoch.tmp": new Uint8Array() }))
     expect(found.epochs).toEqual({ accepted: 2, current: 2 })
     expect(found.notes.map(({ file }) => file).sort()).toEqual(["acceptedEpoch.tmp", "currentEpoch.tmp"])
-    expect(found.steps.flatMap((step) => (step._tag === "Unlink" ? [step.file.name] : [])).sort()).toEqual([
+    expect([...found.steps].flatMap((step) => (step._tag === "Unlink" ? [step.file.name] : [])).sort()).toEqual([
       "acceptedEpoch.tmp",
       "currentEpoch.tmp",
     ])
@@ -312,9 +312,9 @@ describe("recovered epochs", () => {
     const begun = recover(oneDirectory(directoryOf(interrupted)), treeReplica(), { ...defaultRecovery, alone: true })
     if (begun._tag === "Refused") throw new Error(refusalText(begun))
     expect(begun.epochs).toEqual({ accepted: 2, current: 2 })
-    expect(begun.steps.flatMap((step) => (step._tag === "Rename" ? [step.to] : []))).toEqual(["acceptedEpoch"])
+    expect([...begun.steps].flatMap((step) => (step._tag === "Rename" ? [step.to] : []))).toEqual(["acceptedEpoch"])
     // The last sync of the temporary file may have failed, so its content is written again.
-    const synced = begun.steps.find((step) => step._tag === "Datasync" && step.file.name === "acceptedEpoch.tmp")
+    const synced = [...begun.steps].find((step) => step._tag === "Datasync" && step.file.name === "acceptedEpoch.tmp")
     expect(synced?._tag === "Datasync" && synced.unsure?.from).toBe(0)
   })
 })
@@ -345,13 +345,13 @@ describe("recovery of an empty directory", () => {
     if (found._tag === "Refused") return expect.fail(refusalText(found))
     expect(found.last).toEqual({ epoch: 0, counter: 0 })
     expect(found.snapshot).toBeUndefined()
-    expect(found.steps.flatMap((step) => (step._tag === "Rename" ? [step.to] : []))).toEqual([
+    expect([...found.steps].flatMap((step) => (step._tag === "Rename" ? [step.to] : []))).toEqual([
       "snapshot.0",
       "currentEpoch",
       "acceptedEpoch",
     ])
     // The snapshot of Apache's server has the same length.
-    const written = found.steps.find((step) => step._tag === "WriteAt" && step.file.name === "snapshot-0.tmp")
+    const written = [...found.steps].find((step) => step._tag === "WriteAt" && step.file.name === "snapshot-0.tmp")
     expect(written?._tag === "WriteAt" ? written.bytes.length : 0).toBe(fileOf(filesIn("standalone-data"), "snapshot.0").length)
   })
 })

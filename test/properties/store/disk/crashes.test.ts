@@ -45,6 +45,12 @@ describe("a server recovers from a crash at every point", () => {
     },
   )
 
+  it("if a received snapshot goes to a file first", async () => {
+    const [stored, parsed] = await Promise.all([crashed("installation", "one crash", 3), crashed("installation", "one crash", 1)])
+    expect(stored.failure).toBeUndefined()
+    expect(stored.points).toBeGreaterThan(parsed.points)
+  })
+
   it("if the system has written only a part of an entry at first", async () => {
     // With this seed, a system call ends within a sector. The power loss then keeps a later sector, and the first part of this one.
     const { failure, images } = await crashed("relabelled", "one crash", 635_375_300)
