@@ -10,7 +10,7 @@ import type { CampaignResult } from "./all.ts"
 import { causeText, withCause } from "../../src/cli/spec/cause.ts"
 import { type ViolatingRun, writeTrace } from "./corpus.ts"
 import type { Counters } from "./counters.ts"
-import { type Judgement, judgementOf, rareSentence } from "./judgement.ts"
+import { type Judgement, judgementOf, type NeededWork, rareSentence } from "./judgement.ts"
 import {
   duration,
   exclude,
@@ -119,7 +119,7 @@ const differingText = ({ action, again, lines }: DifferingStep): readonly string
 type Basics = { runs: number; steps: number; cpuMs: number }
 
 /** A campaign: what a protocol adds to the search and to the report. */
-export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun> = {
+export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun> = NeededWork & {
   readonly help: string
   readonly read: (args: readonly string[]) => Options
   readonly nameOf: (options: Options) => string
@@ -130,8 +130,6 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
   /** The expected actions, faults and situations that never occurred. */
   readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
-  /** The processor time after which a missing situation is a failure, if the usual one is too short. */
-  readonly neededSeconds?: number
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
   readonly instead?: (options: Options) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
@@ -314,7 +312,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   }
 
   const judged = (sum: Tally, violations: number) =>
-    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, campaign.neededSeconds)
+    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, campaign)
   const found = await search<Options, Tally, Finding>({
     about: campaign.nameOf(options),
     program: campaign.program,
@@ -324,7 +322,9 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
     progressLine: (sum, seconds) =>
       [
         `${count(seconds)} s`,
-        `${count(Math.max(0, options.seconds - seconds))} s left`,
+        options.awaitsDecision === true && seconds > options.seconds
+          ? "until a verdict"
+          : `${count(Math.max(0, options.seconds - seconds))} s left`,
         `${count(sum.runs)} runs`,
         `${count(sum.steps)} steps`,
         `${count(rate(sum.steps, sum.cpuMs / 1000))} steps/s per thread`,

@@ -10,6 +10,14 @@ export const minCpuSeconds = 20
  */
 export const minSubjectSteps = 20_000
 
+/** The work that a campaign needs for a verdict, if the usual amount is too small. */
+export type NeededWork = {
+  /** The processor time after which a missing situation is a failure. */
+  readonly neededSeconds?: number
+  /** The runs that another implementation needs to pass, instead of `minSubjectSteps`. */
+  readonly neededRuns?: number
+}
+
 /** The result of a campaign. `missing` has the expected situations that never occurred. */
 export type Judgement<Missing> = { readonly exitCode: 0 | 1 | 2; readonly sentence: string; readonly missing: readonly Missing[] }
 
@@ -19,17 +27,18 @@ export const rareSentence = "no property is violated; the situations with the co
 /** The result of a campaign. In a campaign with a mutant or another implementation, missing situations are ignored. */
 export const judgementOf = <Missing>(
   expected: readonly Missing[],
-  { cpuMs, steps }: { readonly cpuMs: number; readonly steps: number },
+  { cpuMs, runs, steps }: { readonly cpuMs: number; readonly runs: number; readonly steps: number },
   violations: number,
   mutant: string | undefined,
   subject?: string,
-  neededSeconds = minCpuSeconds,
+  { neededSeconds = minCpuSeconds, neededRuns }: NeededWork = {},
 ): Judgement<Missing> => {
   const missing = mutant === undefined && subject === undefined ? expected : []
   if (violations > 0) return { exitCode: 1, sentence: "a property is violated", missing }
   if (mutant !== undefined) return { exitCode: 0, sentence: `no property is violated: ${mutant} survives`, missing }
-  if (subject !== undefined && steps < minSubjectSteps) {
-    const work = `${count(steps)} steps, but ${count(minSubjectSteps)} are needed; raise --seconds`
+  const [done, needed, unit] = neededRuns === undefined ? [steps, minSubjectSteps, "steps"] : [runs, neededRuns, "runs"]
+  if (subject !== undefined && done < needed) {
+    const work = `${count(done)} ${unit}, but ${count(needed)} are needed; raise --seconds`
     return { exitCode: 2, sentence: `too few runs to decide: no property is violated by ${subject} in ${work}`, missing }
   }
   if (subject !== undefined) return { exitCode: 0, sentence: `no property is violated by ${subject}`, missing }

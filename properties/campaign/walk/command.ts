@@ -154,7 +154,7 @@ const withProgress = async <T>(shorten: (show: (line: string) => void) => Promis
 export const walkCommand = <World, Event, Constants, Options extends WalkOptions<Event, Constants>, Tally extends WalkTally>(
   walk: Walk<World, Event, Constants, Options, Tally>,
   command: Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "help" | "read" | "program" | "missingIn"> &
-    Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf">>,
+    Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf" | "neededRuns">>,
 ) => {
   const { report } = walk
   const { beginningOf, keep, repeated } = findingsOf(walk)

@@ -4,6 +4,7 @@ import { anySafety } from "../../campaign/conformance.ts"
 import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../../campaign/walk/command.ts"
 import { serversMax } from "../../campaign/walk/scenarios.ts"
 import { helpOf, integer, readOptions } from "../../options.ts"
+import { count } from "../../report/table.ts"
 import { promises } from "./promises.ts"
 import { type LogOptions, type LogTally, logWalk, usualProgressMs } from "./walk.ts"
 import type { Constants, Event, World } from "./world.ts"
@@ -11,6 +12,9 @@ import type { Constants, Event, World } from "./world.ts"
 const ofWalks = walkOptions<Event, Constants, string>("a replicated log", promises, [], ({ constants }) =>
   constants?.progressMs === undefined ? undefined : constants,
 )
+
+/** These runs find a mistake that shows in one run of 200 with a probability of 99%. A lost vote can take a hundred runs to show. */
+const neededRuns = 1000
 
 /** This campaign has no mutants, and compares no steps. */
 const options = {
@@ -27,14 +31,17 @@ export const logCampaign = walkCommand<World, Event, Constants, LogOptions & Wal
   help: helpOf({
     usage: "npm run campaign -- log [options]",
     about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: only the four promises judge
-the leaders and the values that it reports.`,
+the leaders and the values that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
+continues until it has them.`,
     options,
     notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
   }),
   read: (args) => {
     const { servers, "progress-ms": progressMs, ...values } = readOptions(args, options)
-    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs }
+    const awaitsDecision = values.subject !== undefined && values.seconds === undefined && values.minutes === undefined
+    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs, awaitsDecision }
   },
+  neededRuns,
   program: new URL("worker.ts", import.meta.url),
   // The peer reports no value before it has a leader.
   missingIn: ({ situations }) =>

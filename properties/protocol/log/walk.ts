@@ -17,7 +17,7 @@ export const usualProgressMs = 30_000
 const situations = {
   Leaders: "a server led a new epoch",
   Commits: "a value was delivered for the first time",
-  Recoveries: "a server started with values from its files",
+  Recoveries: "a server reported values at its start; 0 is normal if servers wait for a leader",
   Snapshots: "a running server replaced its values",
   LostWrites: "a power loss undid changes of files",
 }

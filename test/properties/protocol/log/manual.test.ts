@@ -15,8 +15,11 @@ const campaignWith = (text: string, ...options: readonly string[]) => {
 }
 
 describe.skipIf(spawnSync("python3", ["--version"]).status !== 0)("the adapter of the manual", () => {
-  it("violates nothing with one server", async () => {
-    expect((await campaignWith(source, "--servers", "1", "--seconds", "1")).out).toContain("no property is violated by")
+  it("violates nothing with one server, but passes only after 1,000 runs", async () => {
+    const { code, out } = await campaignWith(source, "--servers", "1", "--seconds", "1", "--json")
+    const { runs, verdict } = JSON.parse(out) as { runs: number; verdict: string }
+    const [expected, words] = runs < 1000 ? [2, "runs, but 1,000 are needed"] : [0, "no property is violated by"]
+    expect([code, verdict]).toEqual([expected, expect.stringContaining(words)])
   })
 
   it("loses a value without Sync", async () => {
