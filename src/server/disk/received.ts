@@ -4,6 +4,7 @@
  * Recovery ignores and removes the files of this module.
  */
 import { join } from "node:path"
+import { crc32 } from "node:zlib"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
 import { type FileNames, temporaryName } from "../../store/storage/directory.ts"
@@ -38,7 +39,7 @@ export class StoredSnapshot {
   }
 }
 
-/** The received file contains no tree. The server's own snapshots and logs are unchanged, but its tree is no longer in memory. */
+/** A file of this module is invalid. The server's own snapshots and logs are unchanged, but its tree is no longer in memory. */
 export class SnapshotRefused extends Error {}
 
 /** A snapshot on its way to the file. */
@@ -133,7 +134,8 @@ export const receiverOf = ({ system, folders, waits, disk, enqueue }: Options) =
     throw new SnapshotRefused(`the leader's snapshot cannot be used: ${place}: ${read.what}`)
   }
 
-  async function* readOutline(size: number): AsyncGenerator<Int32Array> {
+  /** `sums` has the checksum of each part. A damaged outline could hide a loss. */
+  async function* readOutline(size: number, sums: readonly number[]): AsyncGenerator<Int32Array> {
     const path = join(folders.data, outlineFile.name)
     const handle = await waits.during("read", path, promises.open(path, "r"))
     try {
@@ -145,6 +147,8 @@ export const receiverOf = ({ system, folders, waits, disk, enqueue }: Options) =
           if (bytesRead === 0) throw new Error(`${path} has become shorter while it was read`)
           at += bytesRead
         }
+        if (crc32(part.subarray(0, length)) !== sums[offset / part.length])
+          throw new SnapshotRefused(`${path}, offset ${offset}: the file does not contain the written bytes`)
         yield new Int32Array(part.buffer, 0, length / 4)
       }
     } finally {
@@ -154,13 +158,16 @@ export const receiverOf = ({ system, folders, waits, disk, enqueue }: Options) =
 
   /** Writes the outline of the server's own tree to a file, and returns its reader. With small nodes, it has a third of the tree's size. */
   const storeOutline = async (tree: Tree): Promise<AsyncIterable<Int32Array>> => {
+    const sums: number[] = []
     let size = 0
     await disk.run([create(outlineFile)])
     for (const { buffer, byteLength } of outlineOf(tree, sizes)) {
-      await disk.run(writePart(outlineFile, size, new Uint8Array(buffer, 0, byteLength), sizes))
+      const part = new Uint8Array(buffer, 0, byteLength)
+      sums.push(crc32(part))
+      await disk.run(writePart(outlineFile, size, part, sizes))
       size += byteLength
     }
-    return readOutline(size)
+    return readOutline(size, sums)
   }
 
   const installTree = async ({ keepFiles, names }: OwnData, zxid: Zxid, received: ReplayedTree): Promise<ReplayedTree> => {

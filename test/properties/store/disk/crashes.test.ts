@@ -27,6 +27,10 @@ it.each([new Stuck("the server waits"), new TypeError("the server has a defect")
   },
 )
 
+it.runIf(isDeep)("a damaged outline of the freed tree hides no loss", async () => {
+  expect((await run(threads, { kind: "damage", script: "foreign", seed: 3 })).failure).toBeUndefined()
+})
+
 describe("a server recovers from a crash at every point", () => {
   it.each(scriptNames)("of the sequence %s", async (name) => {
     const { failure, points, images } = await crashed(name, "one crash")
