@@ -45,7 +45,7 @@ store/service/requests.ts
 +    else answerRequest(context, connection, next, readerOfCopy(next))`,
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", withoutLeases)`
 store/service/connecting.ts
--  if (isClientAhead(context, request)) return closeConnection(context, connection, "client_zxid_ahead")`,
+-  if (isClientAhead(context, request)) return refuseAhead(context, connection, request)`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
 store/service/session-registry.ts
 -present === undefined || present === owner ? errorCode.ok : errorCode.sessionMoved

@@ -35,6 +35,9 @@ const growthBytesMin = 6 * mebibyte
 /** The fastest growth that the interval of the checks allows for. */
 const growthBytesPerMs = mebibyte
 
+/** A byte on a connection has several copies on its way, and one turn of the event loop can handle many megabytes. */
+export const trafficBytesPerMs = growthBytesPerMs / 10
+
 const intervalMs = { min: 10, max: 1000 }
 
 /** Tracks the growth of a size above its lowest value since the last `reset`. */
@@ -47,7 +50,7 @@ const growthOf = (measure: () => number) => {
 }
 
 /**
- * Creates the check, which returns the milliseconds until it is due again. It acts only after growth, so a process that is full of live
+ * Creates the check, which returns the milliseconds until it is due again; `trafficBytesPerMs` count as one. It acts only after growth, so a process that is full of live
  * data does not collect in vain.
  */
 export const collectorOf = (limitBytes: number, memory: Collectable): (() => number) => {
@@ -78,11 +81,11 @@ export const collectorOf = (limitBytes: number, memory: Collectable): (() => num
     if (percent !== heapGrowth) memory.setHeapGrowth((heapGrowth = percent))
     const grownBytes = Math.max(allocated.bytes(heapBytes + memory.bufferBytes()), resident.bytes(residentBytes))
     const allowedBytes = Math.max(freeBytes, growthBytesMin, heapBytes / 8)
-    if (freeBytes < tightBytes && grownBytes > allowedBytes && nowMs >= restsUntilMs) {
+    if (freeBytes < tightBytes && grownBytes > allowedBytes && (nowMs >= restsUntilMs || Math.abs(freeBytes) < shrinking.freeBytes)) {
       collect(allowedBytes)
       if (!isYoungSmall && limitBytes - memory.residentBytes() < shrinking.freeBytes && heapBytes < shrinking.heapBytesMax)
         memory.keepYoungSmall((isYoungSmall = true))
-      // Collections get at most half of the time.
+      // Collections get at most half of the time, except directly at the limit, where the kernel could end the process.
       restsUntilMs = 2 * memory.elapsedMs() - nowMs
     }
     if (isYoungSmall && freeBytes > tightBytes + shrinking.freeBytes) memory.keepYoungSmall((isYoungSmall = false))

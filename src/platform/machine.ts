@@ -1,7 +1,7 @@
 /** The facts that a server learns from its machine and its process, and those of Node.js. */
 import { hostname, totalmem, userInfo } from "node:os"
 import { getHeapStatistics, type HeapInfo } from "node:v8"
-import { collectorOf } from "./collector.ts"
+import { collectorOf, trafficBytesPerMs } from "./collector.ts"
 import { groupLimitBytes, oldGenerationBytesOf } from "./memory-limits.ts"
 import { processMemory, readKernelFile } from "./process-memory.ts"
 
@@ -17,6 +17,8 @@ export type Machine = {
   readonly heap: () => Pick<HeapInfo, "heap_size_limit" | "total_heap_size" | "used_heap_size">
   /** Collects garbage early whenever the process is near this size, until the returned function is called. */
   readonly limitGarbage: (limitBytes: number) => () => void
+  /** Tells `limitGarbage` that a connection has received or sent this many bytes. */
+  readonly noteTraffic: (bytes: number) => void
   /** Frees all unreachable objects and buffers now. The process pauses meanwhile. */
   readonly collectGarbage: () => void
   /** Handles a signal until the returned function is called. */
@@ -24,6 +26,9 @@ export type Machine = {
 }
 
 let memoryBytes: number | undefined
+
+/** The next check of the garbage, and the traffic that may come before it. */
+const garbage = { check: (): void => undefined, afterBytes: Number.POSITIVE_INFINITY }
 
 export const nodeMachine: Machine = {
   hostName: () => hostname(),
@@ -45,10 +50,21 @@ export const nodeMachine: Machine = {
     const check = collectorOf(limitBytes, processMemory)
     let timer: NodeJS.Timeout | undefined
     const repeat = (): void => {
-      timer = setTimeout(repeat, check()).unref()
+      const ms = check()
+      clearTimeout(timer)
+      timer = setTimeout(repeat, ms).unref()
+      garbage.check = repeat
+      garbage.afterBytes = ms * trafficBytesPerMs
     }
     repeat()
-    return () => clearTimeout(timer)
+    return () => {
+      clearTimeout(timer)
+      garbage.afterBytes = Number.POSITIVE_INFINITY
+    }
+  },
+  noteTraffic: (bytes) => {
+    garbage.afterBytes -= bytes
+    if (garbage.afterBytes < 0) garbage.check()
   },
   collectGarbage: () => {
     processMemory.collectAll()

@@ -116,6 +116,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "a helper of many parts has it, and a test of this helper reaches the real value":
     /^(?:client\/emptyMin|storage\/(?:initialCapacity|partMax|stepBytes)|tree\/nativeFrom|zab\/copiedMax)$/,
   "it belongs to the flush thread of Node.js, whose test has flushes of both sizes": /^server\/(?:thread|polled)BytesMax$/,
+  "it follows from the buffers of Node's TLS, and tests with real sockets reach it": /^server\/(?:slice|readAhead)Bytes$/,
   "a test of the database reaches it, and runs have flushes of all smaller sizes": /^server\/flushBytesMax$/,
   "it is a default for tools, which servers do not use": /^tree\/chunkBytesDefault$/,
   "a format or the system defines it":

@@ -61,6 +61,7 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
       memoryBytes: () => world.current()?.machine.memoryBytes ?? memoryBytes,
       oldGenerationBytes: () => heap.heap_size_limit,
       heap: () => heap,
+      noteTraffic: () => undefined,
       limitGarbage: () => () => undefined,
       collectGarbage: () => undefined,
       // Faults end and pause a process without signals.

@@ -99,7 +99,7 @@ const isCheap = (client: Client, bytes: Uint8Array, count: number, bytesMax: num
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
 export const connectionOver = ({
-  system: { clock, sizes },
+  system: { clock, machine, sizes },
   socket,
   address,
   port,
@@ -184,6 +184,7 @@ export const connectionOver = ({
     const cost = client.costOf(bytes, from, to)
     if (!Admission.mayHandle(ticket, cost)) return false
     client.frame(bytes, from, to, cost)
+    machine.noteTraffic(cost.bytes)
     return true
   }
 
@@ -316,6 +317,7 @@ export const connectionOver = ({
         answered()
       }
       output.send(bytes)
+      machine.noteTraffic(bytes.length)
     },
     close: (reason, why, session = 0n) => finish(undefined, why, { reason, session }),
     ticket,
@@ -346,6 +348,7 @@ export const connectionOver = ({
 
   return {
     receive: (bytes, count) => {
+      machine.noteTraffic(count)
       if (isClosed || answer !== undefined) return
       if (job.isWaiting || isBlocked()) return keep(bytes, count)
       if (!slices.begin()) {

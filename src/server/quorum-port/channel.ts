@@ -260,6 +260,7 @@ export const channelOver = ({
     if (from === "leader" && !isSynchronized) synchronizationBytes += bytes.length
     recordSign()
     counters.bytesReceived += bytes.length
+    system.machine.noteTraffic(bytes.length)
     stream.push(plain(bytes))
     deliver()
     // Further data stays in the system's buffer until this data is processed.

@@ -74,8 +74,8 @@ const writeNode = (writer: Writer, tree: Tree, row: number, type: PathRead): voi
   }
 }
 
-/** The most bytes of an answer beside its list: its header and a stat. */
-const besideListBytes = 100
+/** The most bytes of an answer beside its list or data: its header and a stat. */
+const besideContentBytes = 100
 
 /**
  * Prepares the writer for the names of a node's children, because a long list must not be copied
@@ -83,7 +83,7 @@ const besideListBytes = 100
  */
 const makeRoomForList = ({ settings, sizes }: ServiceContext, writer: Writer, tree: Tree, row: number): boolean => {
   const { pool, refused } = settings.prepare
-  const bytes = childrenBytesAt(tree, row) + besideListBytes
+  const bytes = childrenBytesAt(tree, row) + besideContentBytes
   if (bytes > sizes.firstFrameBytes && writer.at + bytes > freeBytes(pool)) {
     const sizesText = `${bytes} bytes, but only ${Math.floor(freeBytes(pool))} are free`
     refused(
@@ -141,11 +141,14 @@ const answerPathRead = (
 
 const lengthBytes = 4
 
-/** The bytes of a node's data, or of its children's names, in a result of `written` bytes. */
-const contentBytes = ({ table: { rows } }: Tree, row: number, type: PathRead, written: number): number =>
-  type === opCode.getData
-    ? Math.max(rows[row + Row.dataLength] as number, 0)
-    : written - lengthBytes * (1 + (rows[row + Row.childCount] as number))
+/** The bytes of a node's data, or of its children's names; and those of its whole result in a multiRead. */
+const resultSizes = (tree: Tree, row: number, type: PathRead): readonly [content: number, result: number] => {
+  const { rows } = tree.table
+  const dataBytes = Math.max(rows[row + Row.dataLength] as number, 0)
+  if (type === opCode.getData) return [dataBytes, dataBytes + besideContentBytes]
+  const bytes = childrenBytesAt(tree, row)
+  return [bytes - lengthBytes * (1 + (rows[row + Row.childCount] as number)), bytes + besideContentBytes]
+}
 
 /**
  * Writes the results of a multiRead. Each part succeeds or fails separately, and none sets a watch.
@@ -160,7 +163,7 @@ const writeMultiRead = (
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
 ): number => {
   const { multiRead, prepare } = context.settings
-  // The buffer is copied each time that it doubles.
+  // Unlike a list, the request can be divided, so it leaves room for others.
   const answerBytesMax = Math.floor(freeBytes(prepare.pool) / 2)
   const refuse = (what: string, key: string): number => {
     prepare.refused(`a multiRead has more than ${what}; divide it into several requests, or raise multiRead.${key}`)
@@ -168,7 +171,9 @@ const writeMultiRead = (
   }
   if (multiRead.operationsMax > 0 && operations.length > multiRead.operationsMax)
     return refuse(`${multiRead.operationsMax} operations`, "maxOps")
-  let content = 0
+  // The sizes come first, so that a refused request takes no memory, and the buffer grows only once.
+  let [content, answerBytes] = [0, 0]
+  const parts = []
   for (const { _tag, path } of operations) {
     const row = findText(tree, path)
     const err =
@@ -177,23 +182,29 @@ const writeMultiRead = (
         : hasPermissionAt(tree, row, permission.read, identities, access(context))
           ? errorCode.ok
           : errorCode.noAuth
-    writePartHeader(writer, err === errorCode.ok ? opCode[_tag] : opCode.error, err)
-    const begin = writer.at
-    if (err === errorCode.ok) {
-      if (_tag !== "getData" && !makeRoomForList(context, writer, tree, row)) return errorCode.marshallingError
-      writeNode(writer, tree, row, opCode[_tag])
-      content += contentBytes(tree, row, opCode[_tag], writer.at - begin)
-      const bytes = encodeUtf8(path)
-      countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
-    } else writeInt(writer, err)
+    const [contentBytes, resultBytes] =
+      err === errorCode.ok ? resultSizes(tree, row, opCode[_tag]) : [0, besideContentBytes]
+    content += contentBytes
+    answerBytes += resultBytes
     if (multiRead.bytesMax > 0 && content > multiRead.bytesMax)
       return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
-    if (writer.at > answerBytesMax) {
+    if (answerBytes > answerBytesMax) {
       prepare.refused(
         `a multiRead exceeds ${answerBytesMax} bytes, half of the free memory; divide it into several requests`,
       )
       return errorCode.marshallingError
     }
+    parts.push({ _tag, path, row, err })
+  }
+  makeRoom(writer, answerBytes)
+  for (const { _tag, path, row, err } of parts) {
+    writePartHeader(writer, err === errorCode.ok ? opCode[_tag] : opCode.error, err)
+    const begin = writer.at
+    if (err === errorCode.ok) {
+      writeNode(writer, tree, row, opCode[_tag])
+      const bytes = encodeUtf8(path)
+      countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
+    } else writeInt(writer, err)
   }
   writePartsEnd(writer)
   return errorCode.ok
