@@ -301,11 +301,6 @@ store/service/cost.ts
 store/service/admission.ts
 -all.unsentBytes - all.sharedBytes
 +all.unsentBytes`,
-  ClosesForReadAhead: mutant("a client is closed for small requests that the server has chosen to read ahead", withOverload)`
-server/client-port/connection.ts
--    Admission.received(ticket)
-+    if (frames.length() > 0 && ticket.line === "own" && admission.requestBytes > admission.roomBytes) return ticket.holder.close("")
-+    Admission.received(ticket)`,
   WaitingExpires: mutant("a session expires while the server lets its request wait", withOverload)`
 server/client-port/connection.ts
 -ticket.line !== undefined || job.isWaiting
