@@ -7,7 +7,10 @@ export type Short = (text: string) => string
 
 const counterLimit = 16
 
-/** True if these modules write a zxid as 16 times the epoch, plus the counter. No other number of their models is that large. */
+/** The modules use this number for a missing value, such as an unreadable epoch. */
+const missing = "99"
+
+/** True if these modules write a zxid as 16 times the epoch, plus the counter. Their other numbers are below 16, or `missing`. */
 export const packsZxids = (modules: readonly string[], configuration: string): boolean =>
   modules.some((text) => /^(?:CounterLimit|Zxid\(.*\)) == 16\b/m.test(text)) && !/\bCounterLimit\b/.test(configuration)
 
@@ -37,7 +40,8 @@ export const shortValues = (trace: readonly Step[], hasPackedZxids: boolean): Sh
     return used.length === 0 ? of(kind) : `${of(kind)} ${listed(used)}`
   }
   const short: Short = (text) => {
-    if (hasPackedZxids && Number(text) >= counterLimit) return `${Math.floor(Number(text) / counterLimit)}.${Number(text) % counterLimit}`
+    if (hasPackedZxids && text !== missing && Number(text) >= counterLimit)
+      return `${Math.floor(Number(text) / counterLimit)}.${Number(text) % counterLimit}`
     const elements = elementsOf(text)
     if (elements !== null) return `{${elements.map(short).join(", ")}}`
     const parts = partsOf(text)

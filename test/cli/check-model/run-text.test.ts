@@ -30,6 +30,7 @@ it("two transactions with one zxid look different", () => {
   expect(textOf(step("Hear", "2", "", txn(2)))).toMatch(/2.1 by 1[^]*2.1 by 2/)
 })
 
-it("the numbers of other specifications stay as they are", () => {
+it("other numbers stay as they are", () => {
+  expect(shortValues([], true)("<<15, 16, 99>>")).toBe("[15, 1.0, 99]")
   expect(textOf(step("Hear", "2", ""), false)).toContain("PROPOSAL 33")
 })
