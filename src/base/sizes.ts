@@ -99,7 +99,7 @@ const service = {
   /** The first size of the buffer for frames to clients. */
   firstFrameBytes: 4 * kibibyte,
   /** The maximum size of the buffer that is kept for the next frame. A larger buffer is replaced. */
-  keptFrameBytes: 4 * mebibyte,
+  keptFrameBytes: 2 * mebibyte,
   /** The server stops reading a connection while this many bytes of its output are withheld. */
   withheldBytesPaused: 64 * kibibyte,
   /** The same for all connections together. */

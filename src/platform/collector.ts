@@ -30,7 +30,7 @@ const tightBytes = 64 * mebibyte
 const shrinking = { freeBytes: 20 * mebibyte, heapBytesMax: 64 * mebibyte }
 
 /** Less growth is not worth a collection. */
-const growthBytesMin = 6 * mebibyte
+const growthBytesMin = 4 * mebibyte
 
 /** The fastest growth that the interval of the checks allows for. */
 const growthBytesPerMs = mebibyte

@@ -4,6 +4,6 @@ import { type Pool, poolOf } from "../../src/store/tree/pool.ts"
 export const poolWith = (bytesMax = 2 ** 36, reserveBytes = 0): Pool =>
   poolOf({ bytesMax, reserveBytes, heapBytesMax: 2 ** 36, freeBytesMin: 0 })
 
-/** A pool that always has this much memory for requests and answers. */
+/** A pool that refuses no growth, and always has this much free memory. */
 export const poolWithFree = (freeBytesMin: number): Pool =>
   poolOf({ bytesMax: 1, reserveBytes: -(2 ** 36), heapBytesMax: 2 ** 36, freeBytesMin })

@@ -87,7 +87,7 @@ export const sharedOutgoing = (sizes: ServerSizes): Outgoing => ({
   sizes,
   turn: newTurn(),
   small: bufferPool(sizes.smallAnswerBytes, 2048),
-  large: bufferPool(sizes.largeAnswerBytes, 64),
+  large: bufferPool(sizes.largeAnswerBytes, 32),
   bodies: new Map(),
 })
 

@@ -28,6 +28,7 @@ export type Budget = {
   readonly tree: TreeLimits
   /** Recent transactions, which stay in memory for learners, and those that are read from the log for one. */
   readonly windowBytesMax: number
+  readonly missingBytesMax: number
   /** Unanswered requests. Each one has several copies on its way, and a leader gets those of all servers. */
   readonly outstandingBytesMax: number
   /** Transactions that wait for a learner's disk. */
@@ -46,13 +47,14 @@ export const budgetFor = (memoryBytes: number, oldGenerationBytes: number, frame
   const bytesMax = Math.max(memoryBytes - processBytes, poolBytesMin)
   const reserveBytes = Math.floor(Math.max(8 * mebibyte + bytesMax / 12, 24 * mebibyte))
   const nodeBytesMax = Math.min((bytesMax * 3) / 4, largestTree.nodeBytesMax)
-  const freeBytesMin = Math.max(Math.floor((reserveBytes * 3) / 8), 4 * frameBytesMax)
+  const freeBytesMin = Math.max(Math.floor(reserveBytes / 4), 4 * frameBytesMax)
   return {
     memoryBytes,
     // V8 ends a process whose heap stays above 80 % of its limit.
     pool: { bytesMax, reserveBytes, heapBytesMax: Math.floor(0.7 * oldGenerationBytes), freeBytesMin },
     tree: { ...largestTree, nodesMax: memoryBytes - nodeBytesMax < copyingBytes ? nodesInPlaceMax : largestTree.nodesMax },
-    windowBytesMax: Math.floor(bytesMax / 32),
+    windowBytesMax: Math.floor(bytesMax / 64),
+    missingBytesMax: Math.floor(bytesMax / 32),
     outstandingBytesMax: Math.floor(reserveBytes / 12),
     waitingTxnBytesMax: Math.floor(reserveBytes / 6),
     heldBytesMax: Math.floor(Math.min(Math.max(bytesMax / 2, 4 * frameBytesMax), 1000 * mebibyte)),
@@ -65,14 +67,14 @@ export const budgetOf = (machine: Machine, frameBytesMax?: number): Budget =>
   budgetFor(machine.memoryBytes(), machine.oldGenerationBytes(), frameBytesMax)
 
 /** The limit for the data that waits for other servers. Requests and answers keep the other half of the free memory. */
-export const queuesBytesMax = (pool: Pool): number => Math.floor(Math.max(freeBytes(pool) / 2, pool.freeBytesMin))
+export const queuesBytesMax = (pool: Pool): number => Math.floor(Math.max(freeBytes(pool) / 2, 1.5 * pool.freeBytesMin))
 
 /** Lowers the sizes that exceed their shares. */
 export const sizesWithin = (budget: Budget, sizes: ServerSizes): ServerSizes => {
   const { protocol, tree, service } = sizes.store
   return {
     ...sizes,
-    missingBytesMax: Math.min(sizes.missingBytesMax, budget.windowBytesMax),
+    missingBytesMax: Math.min(sizes.missingBytesMax, budget.missingBytesMax),
     waitingTxnBytesMax: Math.min(sizes.waitingTxnBytesMax, budget.waitingTxnBytesMax),
     outstandingBytesMax: Math.min(sizes.outstandingBytesMax, budget.outstandingBytesMax),
     waitingLogLengthMax: Math.min(sizes.waitingLogLengthMax, budget.cacheBytesMax),

@@ -164,7 +164,7 @@ const writeMultiRead = (
 ): number => {
   const { multiRead, prepare } = context.settings
   // Unlike a list, the request can be divided, so it leaves room for others.
-  const answerBytesMax = Math.floor(freeBytes(prepare.pool) / 2)
+  const answerBytesMax = Math.floor(freeBytes(prepare.pool) / 4)
   const refuse = (what: string, key: string): number => {
     prepare.refused(`a multiRead has more than ${what}; divide it into several requests, or raise multiRead.${key}`)
     return errorCode.badArguments
@@ -190,7 +190,7 @@ const writeMultiRead = (
       return refuse(`${multiRead.bytesMax} bytes of results`, "maxResponseBytes")
     if (answerBytes > answerBytesMax) {
       prepare.refused(
-        `a multiRead exceeds ${answerBytesMax} bytes, half of the free memory; divide it into several requests`,
+        `a multiRead exceeds ${answerBytesMax} bytes, a quarter of the free memory; divide it into several requests`,
       )
       return errorCode.marshallingError
     }

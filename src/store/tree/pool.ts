@@ -60,9 +60,9 @@ export const growthBytesMax = (pool: PoolSizes): number => limitFor(pool, "growt
 /** The memory for all data in transit. */
 export const freeBytes = (pool: Pool): number => Math.max(pool.bytesMax - sumOf(pool.lasting), pool.freeBytesMin)
 
-/** The memory for requests and answers. */
+/** The memory for requests and answers. A part of the reserve stays free for their copies. */
 export const roomBytes = (pool: Pool): number =>
-  Math.max(freeBytes(pool) - pool.transit.replication() - pool.transit.withheld(), pool.freeBytesMin)
+  Math.max(freeBytes(pool) - pool.transit.replication() - pool.transit.withheld() - pool.reserveBytes / 4, pool.freeBytesMin)
 
 /** The memory of all data. */
 export const countedBytes = ({ lasting, transit }: Pool): number =>

@@ -103,7 +103,7 @@ it.each([
   ["getChildren", 4, { operationsMax: 0, bytesMax: 20 }, errorCode.badArguments],
   ["getData", 5, { operationsMax: 0, bytesMax: 0 }, errorCode.marshallingError],
 ] as const)("a multiRead may have %s %i times with the limits %j", (_tag, count, multiRead, err) => {
-  const client = alone({ settings: { multiRead }, pool: poolWithFree(2000) }).connect()
+  const client = alone({ settings: { multiRead }, pool: poolWithFree(4000) }).connect()
   client.say(connecting())
   begun(client)
   client.say(asking(1, create("/a", 0, new Uint8Array(100))))
