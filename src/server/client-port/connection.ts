@@ -257,7 +257,7 @@ export const connectionOver = ({
       return
     }
     Admission.received(ticket)
-    setReading(length < lengthBytes || missing > 0 || length < Admission.readAheadBytes(admission))
+    setReading(length < lengthBytes || missing > 0 || length < Admission.readAheadBytes(admission, output.isBehind()))
   }
 
   /** Continues a long answer, or handles waiting requests. Returns true if the time slice is over, and work is left. */

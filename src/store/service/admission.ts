@@ -127,8 +127,12 @@ export const reviewMs = 100
 /** The time for which a full window keeps the ensemble busy, in ms. */
 const windowMs = 500
 
-/** An upload that takes longer is slow. */
-const quickUploadMs = 3 * reviewMs
+/** After this time, an upload is slow unless its rate lets it end within the second one. */
+const trialMs = 3 * reviewMs
+const quickUploadMs = 3000
+
+/** A client that is behind may store this many times the usual bytes, because its pings follow its other requests. */
+const behindFactor = 64
 
 /** The limit for the silence of a connection without a session, in ms. */
 const sessionlessSilenceMs = 3000
@@ -205,11 +209,16 @@ const windowBytes = (all: Admission): number => {
   return Math.min(sizes.busyOutstandingBytes + all.answeredBytes, outstandingBytesMax)
 }
 
+/** True if the slow uploads, with this one, leave this many spare parts of the room. */
+const fitsSlowly = ({ admission: all, uploadBytes }: Ticket, spares: number): boolean =>
+  all.slowBytes === 0 || all.slowBytes + uploadBytes <= all.roomBytes - spares * spareBytes(all)
+
 /** True if the next request of this ticket can have the thing for which this line waits. */
-const fits = (line: OrderedLine, { admission: all, uploadBytes, storedBytes }: Ticket, answerBytes = 0): boolean => {
+const fits = (line: OrderedLine, ticket: Ticket, answerBytes = 0): boolean => {
+  const { admission: all, uploadBytes, storedBytes } = ticket
   switch (line) {
     case "slow":
-      return all.slowBytes === 0 || all.slowBytes + uploadBytes <= all.roomBytes - 3 * spareBytes(all)
+      return fitsSlowly(ticket, 3)
     case "requests":
       return hasRoom(all, uploadBytes - storedBytes) || all.claimedBytes < spareBytes(all)
     case "window":
@@ -271,6 +280,11 @@ const setSlow = (ticket: Ticket, isSlow: boolean): void => {
   ticket.isSlow = isSlow
 }
 
+const continueSlowly = (ticket: Ticket): void => {
+  setSlow(ticket, true)
+  moveTo("requests", ticket)
+}
+
 const beginUpload = (ticket: Ticket): void => {
   hold(ticket, ticket.storedBytes, ticket.uploadBytes)
   ticket.uploadMs = 0
@@ -298,8 +312,7 @@ const advance = (all: Admission): void => {
     for (const ticket of all.lines[line]) {
       if (!fits(line, ticket, ticket.next?.answerBytes)) break
       if (line === "slow") {
-        setSlow(ticket, true)
-        moveTo("requests", ticket)
+        continueSlowly(ticket)
         continue
       }
       if (ticket.next === undefined) beginUpload(ticket)
@@ -316,8 +329,10 @@ export const stored = (ticket: Ticket, bytes: number): void => {
 }
 
 /** The bytes that a connection may store without asking. */
-export const readAheadBytes = ({ requestBytes, roomBytes, options }: Admission): number =>
-  requestBytes < roomBytes / 4 ? options.readAheadBytesMax : options.sizes.smallWriteBytes
+export const readAheadBytes = ({ requestBytes, roomBytes, options }: Admission, isBehind = false): number =>
+  requestBytes < roomBytes / 4
+    ? options.readAheadBytesMax * (isBehind ? behindFactor : 1)
+    : options.sizes.smallWriteBytes
 
 /** Input: a large request of this size has begun. True if its rest may be read; otherwise `changed` follows. */
 export const mayReceive = (ticket: Ticket, bytes: number): boolean => {
@@ -454,10 +469,16 @@ export const leave = (ticket: Ticket): void => {
 /** Takes the memory back from slow uploads that do not fit beside the other slow ones. */
 const reviewUploads = (all: Admission): void => {
   let interruptedBytes = 0
-  for (const ticket of all.lines.slow) interruptedBytes += ticket.storedBytes
+  for (const ticket of all.lines.slow) {
+    ticket.uploadMs += reviewMs
+    // Its library gives up soon, or it is dead and keeps its locks. Only reading tells, so it overtakes the others.
+    if (ticket.uploadMs > ticket.silentMsMax && fitsSlowly(ticket, 2)) continueSlowly(ticket)
+    else interruptedBytes += ticket.storedBytes
+  }
   for (const ticket of all.uploading) {
     ticket.uploadMs += reviewMs
-    if (ticket.isSlow || ticket.uploadMs < quickUploadMs) continue
+    const { isSlow, uploadMs, uploadBytes, arrivedBytes } = ticket
+    if (isSlow || uploadMs < trialMs || uploadMs * uploadBytes <= quickUploadMs * arrivedBytes) continue
     // Only the end of an upload frees its beginning, so interrupted ones must not fill the memory.
     if (passes("slow", ticket) || interruptedBytes + ticket.storedBytes > spareBytes(all)) {
       setSlow(ticket, true)

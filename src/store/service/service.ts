@@ -15,7 +15,7 @@ import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
-import { aclAndQuotaBytesOf, sessionBytes, treeBytesOf } from "../tree/limits.ts"
+import { aclAndQuotaBytesOf, freeRowBytesOf, sessionBytes, treeBytesOf } from "../tree/limits.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
 import { writerOf } from "../wire/jute-writer.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
@@ -205,6 +205,7 @@ const joinPool = (context: ServiceContext): void => {
   const { settings, dependencies, sessions, watches } = context
   const { lasting, onHeap, transit } = settings.prepare.pool
   lasting.tree = () => treeBytesOf(dependencies.tree())
+  settings.prepare.pool.freeRows = () => freeRowBytesOf(dependencies.tree())
   onHeap.tree = () => aclAndQuotaBytesOf(dependencies.tree())
   lasting.sessions = () =>
     sessionBytes * (dependencies.tree().sessions.size + sessions.localTracker().size) + context.identitiesBytes

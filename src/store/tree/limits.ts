@@ -48,15 +48,17 @@ export const nodeBytesOf = (tree: Tree): number => nodeBytes * tree.table.count 
 export const aclAndQuotaBytesOf = ({ acls, quotas, quotaPathsLength }: Tree): number =>
   listBytes * (acls.entries.length - acls.free.length) + quotaBytes * quotas.size + characterBytes * quotaPathsLength
 
+/** The memory of the rows of deleted nodes, in bytes. It stays until new nodes take it. */
+export const freeRowBytesOf = ({ table: { used, count } }: Tree): number => freeRowBytes * (used / Row.width - count)
+
 /**
  * The memory of the tree without its sessions, in bytes. A freed block stays in memory until data of its size comes, or until a third of
- * all blocks are free. It counts half, so that each deletion makes room. The row of a deleted node stays until a new node takes it.
+ * all blocks are free. It counts half, so that each deletion makes room.
  */
 export const treeBytesOf = (tree: Tree): number => {
   const { usedBytes, freedBytes } = tree.heap
   const blockBytes = usedBytes + Math.min(freedBytes, usedBytes / 2) / 2 + tree.acls.heap.usedBytes
-  const { used, count } = tree.table
-  return nodeBytes * count + freeRowBytes * (used / Row.width - count) + blockBytes + aclAndQuotaBytesOf(tree)
+  return nodeBytes * tree.table.count + freeRowBytesOf(tree) + blockBytes + aclAndQuotaBytesOf(tree)
 }
 
 const mebibyte = 2 ** 20

@@ -24,6 +24,8 @@ type Meter = () => number
 
 export type Pool = PoolSizes & {
   readonly lasting: Record<LastingPart, Meter>
+  /** The part of the tree that only new nodes can use again. */
+  freeRows: Meter
   /** The parts of the lasting data that are on the JavaScript heap. */
   readonly onHeap: Record<LastingPart, Meter>
   /** Transactions for other servers and the disk; output that waits for a lease; requests and answers. */
@@ -35,6 +37,7 @@ const none: Meter = () => 0
 /** A pool that counts nothing yet. */
 export const poolOf = (sizes: PoolSizes): Pool => ({
   ...sizes,
+  freeRows: none,
   lasting: { tree: none, sessions: none, watches: none, connections: none },
   onHeap: { tree: none, sessions: none, watches: none, connections: none },
   transit: { replication: none, withheld: none, clients: none },
@@ -79,8 +82,12 @@ const mebibytes = (bytes: number): number => Math.round(bytes / 2 ** 20)
 const partsText = (parts: Pool["lasting"], bytesMax: number): string =>
   `${mebibytes(sumOf(parts))} of ${mebibytes(bytesMax)} MiB (${lastingParts.map((part) => `${part} ${mebibytes(parts[part]())}`).join(", ")})`
 
-const memoryText = (pool: Pool): string =>
-  `the memory pool holds ${partsText(pool.lasting, growthBytesMax(pool))}; reduce the largest part, or give each server more memory`
+const remedyText = ({ freeRows, reserveBytes }: Pool): string =>
+  freeRows() > reserveBytes / 4
+    ? `deleted nodes still take ${mebibytes(freeRows())} MiB, so restart the servers one by one`
+    : "reduce the largest part, or give each server more memory"
+
+const memoryText = (pool: Pool): string => `the memory pool holds ${partsText(pool.lasting, growthBytesMax(pool))}; ${remedyText(pool)}`
 
 const heapText = (pool: Pool): string =>
   `the JavaScript heap holds ${partsText(pool.onHeap, heapLimitFor(pool, "growth"))}; reduce the largest part, or raise --max-old-space-size`

@@ -49,7 +49,7 @@ describe("a client that does not read", () => {
     expect(await friend.frame()).toEqual(Uint8Array.of(1))
   })
 
-  it("shows signs of life by sending requests or reading a part of its answers", async () => {
+  it("shows signs of life by sending requests, also behind many others", async () => {
     const port = await openPort(answering)
     const slow = call(port)
     slow.socket.pause()
@@ -60,16 +60,29 @@ describe("a client that does not read", () => {
       slow.send(request(1))
       await signs.until((all) => all.length === count)
     }
-    // Above the limit, the port stops reading requests, and notices only that the client reads.
+    // A ping can follow many requests, so the port reads all of these.
     slow.send(Buffer.concat(Array.from({ length: 100_000 }, () => request(0))))
     while (slow.socket.writableLength > 0) await new Promise(setImmediate)
-    const before = signs.entries.length
+    await signs.until((all) => all.length >= 5 + 600_000 / 65_536)
     expect(frames.entries.length).toBe(1)
     slow.socket.resume()
     await slow.bytes(60 * kib * kib + 4)
-    expect(signs.entries.length).toBeGreaterThan(before)
     await slow.bytes(5 * (kib + 4) + 100_000 * 4)
     expect(frames.entries.length).toBe(100_006)
+  })
+
+  it("shows signs of life by reading, while its requests stay in the socket", async () => {
+    const port = await openPort({ ...answering, poolBytes: 100 * kib })
+    const slow = call(port)
+    slow.socket.pause()
+    slow.send(Buffer.concat([request(60 * kib), ...Array.from({ length: 100_000 }, () => request(0))]))
+    const { frames, signs } = await port.guest(0)
+    await frames.until((all) => all.length === 1)
+    await signs.until((all) => all.length > 0)
+    const before = signs.entries.length
+    slow.socket.resume()
+    await slow.bytes(30 * kib * kib)
+    expect(signs.entries.length).toBeGreaterThan(before)
   })
 
   it("cannot exhaust the memory with incomplete requests", async () => {

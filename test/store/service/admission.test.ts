@@ -172,3 +172,11 @@ it("a quick write passes slow uploads that need several times the memory", () =>
   })
   expect([clients[0]?.doneAt, new Set(ends), lines.has("slow")]).toEqual([51, new Set(["served"]), true])
 })
+
+it("a moderate upload is not interrupted for slow ones", () => {
+  const upload = { requests: [{ isWrite: true, bytes: 10_000 }], failure: undefined, failsAt: 0 }
+  const slow = Array.from({ length: 60 }, () => ({ ...upload, speed: 40, beginsAt: 0 }))
+  const moderate = { ...upload, speed: 1000, beginsAt: 50 }
+  const { clients } = play({ plans: [moderate, ...slow], room: 200_000, commitSpeed: 100_000, outstandingMax: 1000 })
+  expect(clients[0]?.doneAt).toBe(60)
+})
