@@ -4,7 +4,7 @@ import { playerOf } from "../../../properties/server/player.ts"
 import { nightly } from "../../deep.ts"
 
 it("finds a server that loses what it has acknowledged", async () => {
-  const player = playerOf("LogUnsynced")
+  const player = playerOf("MainThreadUnsynced")
   onTestFinished(() => player.close())
   let found: string | undefined
   // Only multiples of three are samples, and only some runs have a power loss.

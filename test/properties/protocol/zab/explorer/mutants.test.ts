@@ -50,7 +50,10 @@ const inSpecAlone = [
   "RejoinersWait",
   // In the code, the step HearUptodate sends these acknowledgements, and has no rule for them that a mutant could replace.
   "ForgetsHeldAcks",
+  // It tests the models with five voters. For the code, the equal graphs with four and five voters tie its quorums to these models.
+  "OneFollowerSuffices",
   // These violate only liveness, which exploration does not check.
+  "LatestAckOnly",
   "FollowsOnlyNewEpochs",
   "KeepsOffice",
   "CommitsOnlyOnAcks",
