@@ -35,6 +35,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
   "the condition `kerberos` decides it": /kerberos\.|^security\.auth_to_local$|^server\.realm$/,
   "the clients of a run connect again too often": /^connection_throttle_/,
   "the condition `administration` decides it": /^(?:admin|metricsProvider)\./,
+  "the condition `overload` draws the memory of the machines instead": /^memoryLimitMb$/,
   "the condition `scrubbing` decides it": /^scrub\./,
   "it has the same effect as globalOutstandingLimit": /^request_throttle_max_requests$/,
   "the clients of a run send no multiRead": /^multiRead\./,

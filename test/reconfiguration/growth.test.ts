@@ -1,4 +1,6 @@
 /** Extends one server to an ensemble of three, with each procedure of ZooKeeper's guide and of Kubernetes operators. */
+import { spawnSync } from "node:child_process"
+import { join } from "node:path"
 import { afterEach, describe, expect, it } from "vitest"
 import { NewConfigNoQuorum } from "../../src/client/index.ts"
 import { retryOnLoss } from "../../src/client/repeat.ts"
@@ -109,8 +111,10 @@ describe("an ensemble that shrank to one server", () => {
     const startAll = (started: readonly number[]): Promise<unknown> => Promise.all(started.map((id) => all.start(id, ids)))
     await startAll(ids)
     await (await all.client(...ids)).create("/together", "x")
-    // Only the leader is certain to have every acknowledged transaction.
     const last = await all.leads(...ids)
+    // Two followers are a quorum, so even the leader's own log can lack an acknowledged transaction for a moment.
+    const isLogged = (): boolean => spawnSync("grep", ["-rq", "/together", join(all.configFile(last), "../data")]).status === 0
+    await expect.poll(isLogged, { timeout: 60_000 }).toBe(true)
     const others = ids.filter((id) => id !== last)
     await Promise.all(ids.map(all.kill))
     all.configure(last, [last])
