@@ -27,6 +27,9 @@ export type Machine = {
 
 let memoryBytes: number | undefined
 
+/** The process can grow by this much between two checks of its garbage. */
+const uncheckedBytes = 24 * 2 ** 20
+
 /** The next check of the garbage, and the traffic that may come before it. */
 const garbage = { check: (): void => undefined, afterBytes: Number.POSITIVE_INFINITY }
 
@@ -47,7 +50,7 @@ export const nodeMachine: Machine = {
     return { ...heap, heap_size_limit: Math.min(heap.heap_size_limit, nodeMachine.memoryBytes()) }
   },
   limitGarbage: (limitBytes) => {
-    const check = collectorOf(limitBytes, processMemory)
+    const check = collectorOf(limitBytes - uncheckedBytes, processMemory)
     let timer: NodeJS.Timeout | undefined
     const repeat = (): void => {
       const ms = check()

@@ -10,7 +10,7 @@ import type { ServerSizes } from "./sizes.ts"
 const mebibyte = 2 ** 20
 
 /** The memory for Node.js, the program, the young generation and uncollected buffers. */
-const processBytes = 92 * mebibyte
+const processBytes = 116 * mebibyte
 
 /** The smallest pool with which a server can work. */
 const poolBytesMin = 128 * mebibyte
