@@ -2,6 +2,7 @@
 import { pageOf, pageParts } from "../../packages/viewer/page.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run } from "../../packages/viewer/run.ts"
+import { type Coverage, coverageLines, takeCoverage } from "../exemptions.ts"
 import { withFormerNames } from "../former-names.ts"
 import { withSubject } from "../host/subject.ts"
 import { count, rate, table } from "../report/table.ts"
@@ -187,6 +188,7 @@ const missingText = (missing: readonly Missing[]): readonly string[] =>
 
 type Result<Tally, Finding> = {
   readonly tally: Tally
+  readonly coverage: Coverage
   readonly findings: readonly Finding[]
   readonly noted: readonly Finding[]
   readonly seconds: number
@@ -239,7 +241,7 @@ const page = (
 const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
-  { tally, findings, noted, seconds, judgement, repeated }: Result<Tally, Finding>,
+  { tally, coverage, findings, noted, seconds, judgement, repeated }: Result<Tally, Finding>,
 ): Promise<void> => {
   const { exitCode, sentence, missing } = judgement
   const violations = await Promise.all(
@@ -253,7 +255,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   })
   files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
   const differences = (await campaign.differencesIn?.(noted, options)) ?? []
-  const summary = campaign.summaryOf(tally, seconds, options)
+  const own = campaign.summaryOf(tally, seconds, options)
+  const summary = { ...own, lines: [...own.lines, ...coverageLines(coverage)], json: { ...own.json, coverage } }
   if (options.json) {
     const result = {
       campaign: campaign.nameOf(options),
@@ -307,7 +310,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
     const { run: repeated, finding, noted = [] } = await replay
     const findings = finding === undefined ? [] : [finding]
     const judgement = judgementOf<Missing>([], tally, findings.length, mutant ?? "the protocol")
-    await report(campaign, options, { tally, findings, noted, seconds: 0, judgement, repeated })
+    await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated })
     return findings.length === 0 ? 0 : 1
   }
 

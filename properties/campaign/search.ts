@@ -1,5 +1,6 @@
 /** Searches for violations with several threads until the time is over, and shows the progress. */
 import { parentPort, threadId, Worker, workerData } from "node:worker_threads"
+import { addCoverage, type Coverage, noCoverage, takeCoverage } from "../exemptions.ts"
 import { closeSubject, openSubject } from "../host/subject.ts"
 import { progressOn } from "../report/progress.ts"
 import type { Counters } from "./counters.ts"
@@ -29,6 +30,7 @@ export type Search<Options, Tally> = {
 
 export type SearchResult<Tally, Finding> = {
   readonly tally: Tally
+  readonly coverage: Coverage
   readonly findings: readonly Finding[]
   /** The runs that the threads have noted without ending the search. */
   readonly noted: readonly Finding[]
@@ -45,7 +47,7 @@ type Message<Tally, Finding> =
   | { readonly _tag: "Violated"; readonly property: string; readonly seed: number; readonly lines: readonly string[] }
   | { readonly _tag: "Shortening"; readonly line: string }
   | { readonly _tag: "Noted"; readonly finding: Finding }
-  | { readonly _tag: "Done"; readonly tally: Tally; readonly finding: Finding | undefined }
+  | { readonly _tag: "Done"; readonly tally: Tally; readonly coverage: Coverage; readonly finding: Finding | undefined }
 
 /** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
 export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
@@ -61,6 +63,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
   const begun = performance.now()
   const seconds = (): number => (performance.now() - begun) / 1000
   const tally = counters.empty()
+  const coverage = noCoverage()
   const findings: Finding[] = []
   const noted: Finding[] = []
   const stop = new SharedArrayBuffer(4)
@@ -82,6 +85,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
         counters.add(tally, message.tally)
         if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
+        addCoverage(message.coverage, coverage)
         if (message.finding !== undefined) findings.push(message.finding)
         resolve()
       })
@@ -97,7 +101,7 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
     process.off("SIGINT", stopAll)
     progress.end()
   }
-  return { tally, findings, noted, seconds: seconds() }
+  return { tally, coverage, findings, noted, seconds: seconds() }
 }
 
 export type Share<Options, Tally> = {
@@ -152,8 +156,12 @@ export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs
   function* numbers(): Generator<number> {
     for (let number = index; !isOver(); number += options.threads) yield number
   }
-  const violated = (property: string, seed: number, lines: readonly string[] = []): void =>
+  // The attempts to shorten a run do not count.
+  let beforeViolation: Coverage | undefined
+  const violated = (property: string, seed: number, lines: readonly string[] = []): void => {
+    beforeViolation ??= takeCoverage()
     report({ _tag: "Violated", property, seed, lines })
+  }
   const shortening = (line: string): void => report({ _tag: "Shortening", line })
   const note = (finding: Finding): void => report({ _tag: "Noted", finding })
   const searched = async (): Promise<void> => {
@@ -162,7 +170,7 @@ export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs
     begun = performance.now()
     const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, violated, shortening, note })
     measure()
-    report({ _tag: "Done", tally, finding })
+    report({ _tag: "Done", tally, coverage: beforeViolation ?? takeCoverage(), finding })
     if (options.subject !== undefined) closeSubject(options.subject)
   }
   void searched()
