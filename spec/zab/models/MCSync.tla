@@ -16,14 +16,16 @@ AnyVoter(s) == s \in Voter /\ Weight[s] > 0
 OnlyOne(s)   == s = 1 /\ MaximalInSomeQuorum(s)
 UpToThree(s) == s <= 3
 
-\* Histories: transaction (1, 1), then (1, 2).
+\* Histories: transaction (1, 1), then (1, 2) and (1, 3).
 Nothing_ == <<>>
 OneTxn   == <<Txn(Marker(1) + 1, 1)>>
 TwoTxns  == OneTxn \o <<Txn(Marker(1) + 2, 1)>>
+ThreeTxns == TwoTxns \o <<Txn(Marker(1) + 3, 1)>>
 
-\* Histories on single disks: server 3 lacks one transaction, or has none, or has logged one
-\* that no other server has.
+\* Histories on single disks: server 3 lacks one transaction or two, or has none, or has logged
+\* one that no other server has.
 ThreeLags(s)  == IF s = 3 THEN OneTxn ELSE TwoTxns
+ThreeLagsFar(s) == IF s = 3 THEN OneTxn ELSE ThreeTxns
 ThreeEmpty(s) == IF s = 3 THEN <<>> ELSE InitialHistory
 ThreeAhead(s) == IF s = 3 THEN TwoTxns ELSE OneTxn
 
