@@ -37,7 +37,7 @@ const tree = {
   smallBlocksInitial: 8,
   /** Up to this length, a loop copies bytes faster than `set` with a subarray. */
   loopBytesMax: 48,
-  /** The minimum of free memory for a compaction of the chunks, in bytes and as a share. */
+  /** The minimum of free memory for a compaction of the chunks, in bytes and as a share. The bytes also hold for packing the rows. */
   sparseBytesMin: 16 * mebibyte,
   sparsePercentMin: 33,
   /** The limits of a compaction for each transaction: the number of rows to check, and of bytes to move. */

@@ -126,7 +126,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "only damaged files reach it, which the campaign `disk` checks":
     /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
   "it is an estimate for the limits of memory":
-    /^server\/(?:connection|connectionHeap|tls|unchecked)Bytes$|^tree\/(?:nodesInPlaceMax|sessionBytes|quotaBytes)$/,
+    /^server\/(?:connection|connectionHeap|tls|unchecked)Bytes$|^tree\/(?:nodesInPlaceMax|packedNodesMax|sessionBytes|quotaBytes)$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
   "runs with the condition `overload` reach it": /^server\/timedBytesMin$/,

@@ -48,7 +48,7 @@ export const nodeBytesOf = (tree: Tree): number => nodeBytes * tree.table.count 
 export const aclAndQuotaBytesOf = ({ acls, quotas, quotaPathsLength }: Tree): number =>
   listBytes * (acls.entries.length - acls.free.length) + quotaBytes * quotas.size + characterBytes * quotaPathsLength
 
-/** The memory of the rows of deleted nodes, in bytes. It stays until new nodes take it. */
+/** The memory of the rows of deleted nodes, in bytes. It stays until new nodes take it, or the table is packed. */
 export const freeRowBytesOf = ({ table: { used, count } }: Tree): number => freeRowBytes * (used / Row.width - count)
 
 /**

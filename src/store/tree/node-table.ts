@@ -11,8 +11,19 @@ import * as Row from "./row.ts"
  */
 type Part = Int32Array
 
+/** The rows of the nodes until the table is packed (`packing.ts`). `moved` then gives the new row, or `none` for a free one. */
+export type Numbering = { next?: { readonly numbering: Numbering; readonly moved: (row: number) => number } }
+
+/** The present row for a row of an earlier numbering, or `none`. */
+export const presentRow = (numbering: Numbering, row: number): number => {
+  let present = row
+  for (let { next } = numbering; next !== undefined; next = next.numbering.next) present = next.moved(present)
+  return present
+}
+
 export type NodeTable = RowMemory & {
   readonly sizes: Sizes["tree"]
+  readonly numbering: Numbering
   /** The number of elements of `rows` that were ever in use. */
   used: number
   /** The first free row. Each free row refers to the next one as its sibling. */
@@ -43,6 +54,7 @@ const maskOf = (part: Part): number => (part.length >>> 1) - 2
 /** A table without nodes. */
 export const emptyTable = (sizes = usualSizes.tree): NodeTable => ({
   sizes,
+  numbering: {},
   rows: new Int32Array(rowsInitial * Row.width),
   memory: undefined,
   used: 0,

@@ -7,6 +7,7 @@ import { clear, writeBytes, writeHalves, writeInt, type Writer, writerOf, writeT
 import type { Acl } from "./acl.ts"
 import { type ParsedAcl, parsedAt } from "./acl-cache.ts"
 import { chunkAt, offsetOf } from "./byte-heap.ts"
+import { presentRow } from "./node-table.ts"
 import { kind, ttlOf } from "./owner.ts"
 import * as Row from "./row.ts"
 import { pathView, rowAt, type Tree } from "./tree.ts"
@@ -122,7 +123,11 @@ export const ownerlessPathsOf = (tree: Tree): readonly string[] =>
 
 /** The paths of a session's ephemeral nodes, read one by one. Changes during the iteration may or may not be included. */
 export function* ephemeralPaths(tree: Tree, session: bigint): Generator<string> {
-  for (const row of tree.ephemerals.get(session) ?? []) yield pathTextAt(tree, row)
+  const { numbering } = tree.table
+  for (const earlier of tree.ephemerals.get(session) ?? []) {
+    const row = presentRow(numbering, earlier)
+    if (tree.ephemerals.get(session)?.has(row) === true) yield pathTextAt(tree, row)
+  }
 }
 
 /** The number of descendants of a node. */

@@ -6,6 +6,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import * as Write from "../wire/jute-writer.ts"
 import { bytesAt, idAt, indexesOf } from "./acl-cache.ts"
 import { lastZxid } from "./apply.ts"
+import { type Numbering, presentRow } from "./node-table.ts"
 import * as Row from "./row.ts"
 import { dataView, pathView, type Tree } from "./tree.ts"
 
@@ -64,20 +65,26 @@ class Unvisited {
   readonly #tree: Tree
   /** Rows, each followed by its generation. */
   #stack: Int32Array
+  #numbering: Numbering
   length = 2
 
   constructor(tree: Tree) {
     const { table, root } = tree
     this.#tree = tree
+    this.#numbering = table.numbering
     this.#stack = Int32Array.of(root, table.rows[root + Row.generation] as number)
   }
 
   /** Replaces the last node by its children. Returns its row, or `none` if the node was deleted since it was added. */
   next(): number {
-    const { rows } = this.#tree.table
+    const { rows, numbering } = this.#tree.table
+    if (numbering !== this.#numbering) {
+      for (let at = 0; at < this.length; at += 2) this.#stack[at] = presentRow(this.#numbering, this.#stack[at] as number)
+      this.#numbering = numbering
+    }
     this.length -= 2
     const row = this.#stack[this.length] as number
-    if (rows[row + Row.generation] !== this.#stack[this.length + 1]) return Row.none
+    if (row === Row.none || rows[row + Row.generation] !== this.#stack[this.length + 1]) return Row.none
     const needed = this.length + 2 * (rows[row + Row.childCount] as number)
     if (needed > this.#stack.length) {
       const larger = new Int32Array(needed + (needed >>> 2))

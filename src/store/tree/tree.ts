@@ -338,8 +338,6 @@ export const emptyTree = (sizes = usualSizes.tree): Tree => {
 /** Makes a tree empty, so that remaining references to it keep no memory. Its consistent snapshots in progress fail. */
 export const clearTree = (tree: Tree): void => {
   for (const { cleared } of tree.frozen) cleared?.()
-  // A report can be in the middle of these rows.
-  for (const rows of tree.ephemerals.values()) rows.clear()
   Object.assign(tree, emptyTree(tree.sizes))
 }
 

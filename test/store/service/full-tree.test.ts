@@ -2,6 +2,8 @@ import { expect, it } from "vitest"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { largestTree } from "../../../src/store/tree/limits.ts"
+import { usualSizes } from "../../../src/base/sizes.ts"
+import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { alone, settings } from "./alone.ts"
 import { answered, asking, begun, connecting } from "./talking.ts"
 import type { Request } from "../../../src/store/request/request.ts"
@@ -38,9 +40,9 @@ const watch = (path: string): Request => ({ _tag: "exists", path, watch: true })
 const list: Request = { _tag: "getChildren", path: "/", watch: true }
 const [ephemeral, container] = [1, 4]
 
-const small = (pool = poolWith(1_000_000, 200_000), holds = false) => {
+const small = (pool = poolWith(1_000_000, 200_000), holds = false, tree = emptyTree()) => {
   const reasons: string[] = []
-  const server = alone({ pool, holds, settings: { prepare: { ...settings.prepare, refused: (why) => void reasons.push(why) } } })
+  const server = alone({ pool, holds, tree, settings: { prepare: { ...settings.prepare, refused: (why) => void reasons.push(why) } } })
   const open = (sessionId = 0n) => {
     const talk = server.connect()
     talk.say(connecting({ sessionId }))
@@ -84,7 +86,14 @@ it("simultaneous writes leave the reserve free", () => {
   expect(usedPercent(pool)).toBeOneOf([100, 101, 102])
 })
 
-it("the rows of deleted nodes take new nodes, but no longer values", () => {
+it("the memory of many deleted nodes takes longer values", () => {
+  const { ask, fill } = small(undefined, false, emptyTree({ ...usualSizes.tree, sparseBytesMin: 20_000 })).open()
+  const count = fill((at) => create(`/${at}`))
+  for (let at = 0; at < count; at += 1) if (at % 20 > 0) ask({ _tag: "delete", path: `/${at}`, version: -1 })
+  expect(ask(create("/large", 700_000))).toBe(ok)
+})
+
+it("the rows of a few deleted nodes take only new nodes", () => {
   const { open, reasons } = small()
   const { ask, fill } = open()
   const count = fill((at) => create(`/${at}`))

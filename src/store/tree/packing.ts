@@ -1,0 +1,41 @@
+/** Gives the memory of deleted nodes back, by moving all others to a new table without free rows. */
+import { freeRowBytesOf, nodeBytes } from "./limits.ts"
+import { allocateRow, emptyTable, enter } from "./node-table.ts"
+import { countedBytes, type Pool } from "./pool.ts"
+import { nextBelow } from "./reading.ts"
+import * as Row from "./row.ts"
+import type { Tree } from "./tree.ts"
+
+/** The server pauses while it packs. With more nodes, its neighbours could suspect it. */
+const packedNodesMax = 500_000
+
+const links = [Row.parent, Row.firstChild, Row.nextSibling, Row.previousSibling]
+
+/** Changes the rows of all nodes. No consistent snapshot may be in progress; other readers follow the table's `numbering`. */
+export const packRows = (tree: Tree): void => {
+  const { table, root, ephemerals } = tree
+  const packed = emptyTable(tree.sizes)
+  /** The new row + 1, so that the pages for free rows are never written. */
+  const moves = new Int32Array(table.used / Row.width)
+  for (let row = root; row !== Row.none; row = nextBelow(table.rows, root, row)) {
+    const to = allocateRow(packed)
+    for (let field = 0; field < Row.width; field += 1) packed.rows[to + field] = table.rows[row + field] as number
+    enter(packed, to)
+    moves[row / Row.width] = to + 1
+  }
+  const moved = (row: number): number => (row === Row.none ? row : (moves[row / Row.width] as number) - 1)
+  const { rows, used, numbering } = packed
+  for (let row = 0; row < used; row += Row.width) for (const link of links) rows[row + link] = moved(rows[row + link] as number)
+  for (const list of [tree.containers, tree.timed, tree.ownerless]) for (const [at, row] of list.entries()) list[at] = moved(row)
+  for (const [session, owned] of ephemerals) ephemerals.set(session, new Set(Array.from(owned, moved)))
+  tree.root = moved(root)
+  table.numbering.next = { numbering, moved }
+  Object.assign(table, packed)
+}
+
+/** Packs the rows if a third of them are free, and the new table fits into the pool beside the old one. */
+export const packIfSparse = (tree: Tree, pool: Pool): void => {
+  const { count, used } = tree.table
+  if (2 * used < 3 * count * Row.width || freeRowBytesOf(tree) < tree.sizes.sparseBytesMin) return
+  if (count <= packedNodesMax && tree.frozen.size === 0 && count * nodeBytes <= pool.bytesMax - countedBytes(pool)) packRows(tree)
+}
