@@ -29,6 +29,9 @@ const tightBytes = 64 * mebibyte
 /** The young generation gives up its 32 MiB if a collection leaves less than this free, unless a large heap would make the pause long. */
 const shrinking = { freeBytes: 20 * mebibyte, heapBytesMax: 64 * mebibyte }
 
+/** The caller's limit is somewhat below the kernel's. A process that lives this far above it has no enforced limit. */
+const excessBytesMax = 48 * mebibyte
+
 /** Less growth is not worth a collection. */
 const growthBytesMin = 4 * mebibyte
 
@@ -81,7 +84,8 @@ export const collectorOf = (limitBytes: number, memory: Collectable): (() => num
     if (percent !== heapGrowth) memory.setHeapGrowth((heapGrowth = percent))
     const grownBytes = Math.max(allocated.bytes(heapBytes + memory.bufferBytes()), resident.bytes(residentBytes))
     const allowedBytes = Math.max(freeBytes, growthBytesMin, heapBytes / 8)
-    if (freeBytes < tightBytes && grownBytes > allowedBytes && (nowMs >= restsUntilMs || Math.abs(freeBytes) < shrinking.freeBytes)) {
+    const isAtLimit = freeBytes < shrinking.freeBytes && -freeBytes < excessBytesMax
+    if (freeBytes < tightBytes && grownBytes > allowedBytes && (nowMs >= restsUntilMs || isAtLimit)) {
       collect(allowedBytes)
       if (!isYoungSmall && limitBytes - memory.residentBytes() < shrinking.freeBytes && heapBytes < shrinking.heapBytesMax)
         memory.keepYoungSmall((isYoungSmall = true))

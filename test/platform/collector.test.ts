@@ -58,6 +58,10 @@ it("a process above its limit keeps half of its time, and shrinks its young gene
   expect(shrinkings).toBe(1)
 })
 
+it("collections do not rest just above the limit, where the kernel's begins", () => {
+  expect(run(limitMib + 16, "old", 600).peak).toBeLessThan(limitMib + 24)
+})
+
 it("a real process frees dead buffers at once", () => {
   const buffers = Array.from({ length: 64 }, () => new Uint8Array(mebibyte).fill(1))
   processMemory.collectAll()

@@ -97,7 +97,7 @@ const lingerTimeoutMs = 1000
 /** The measured memory of an idle connection with its socket, the part of it on the JavaScript heap, and the further memory for TLS, whose buffers stay after a long answer. */
 const connectionBytes = 9 * 1024
 const connectionHeapBytes = 8 * 1024
-const tlsBytes = 59 * 1024
+const tlsBytes = 55 * 1024
 
 /** This many connections without a session are accepted beyond the pool, so that probes get their answers. */
 const probesMax = 64

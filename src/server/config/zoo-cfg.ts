@@ -288,7 +288,7 @@ const readServerSettings = (
     logSizeLimitBytes: get("txnLogSizeLimitInKb", sizeLimit, 0) * 1024,
     preallocBytes: get("preAllocSize", property({ what: "KiB", from: 0, to: preAllocSizeMax }), 65_536) * 1024,
     scrubIntervalMs: get("scrub.intervalMs", int({ what: "milliseconds, or 0 for never,", from: 0, to: maxInt }), 86_400_000),
-    memoryLimitBytes: get("memoryLimitMb", int({ what: "MiB", from: 192, to: 2 ** 24 }), 0) * 2 ** 20 || null,
+    memoryLimitBytes: get("memoryLimitMb", int({ what: "MiB", from: 228, to: 2 ** 24 }), 0) * 2 ** 20 || null,
     createsFolders: get("datadir.autocreate", flag(true), true),
     createsDatabase: get("db.autocreate", flag(true), true),
     trustsEmpty: get("snapshot.trust.empty", flag(false), false),

@@ -10,7 +10,7 @@ import type { ServerSizes } from "./sizes.ts"
 const mebibyte = 2 ** 20
 
 /** The memory for Node.js, the program, the young generation and uncollected buffers. */
-const processBytes = 116 * mebibyte
+const processBytes = 100 * mebibyte
 
 /** The smallest pool with which a server can work. */
 const poolBytesMin = 128 * mebibyte
@@ -45,7 +45,7 @@ export type Budget = {
  */
 export const budgetFor = (memoryBytes: number, oldGenerationBytes: number, frameBytesMax = 0): Budget => {
   const bytesMax = Math.max(memoryBytes - processBytes, poolBytesMin)
-  const reserveBytes = Math.floor(Math.max(8 * mebibyte + bytesMax / 12, 24 * mebibyte))
+  const reserveBytes = Math.floor(Math.max(bytesMax / 12, 24 * mebibyte))
   const nodeBytesMax = Math.min((bytesMax * 3) / 4, largestTree.nodeBytesMax)
   const freeBytesMin = Math.max(Math.floor(reserveBytes / 4), 4 * frameBytesMax)
   return {

@@ -191,7 +191,7 @@ describe("the configuration of a standalone server", () => {
     expect(await limited("256")).toMatchObject({ settings: { memoryLimitBytes: 2 ** 28 }, warnings: [] })
     expect(await limited("16000000")).toMatchObject({ warnings: [expect.stringContaining("memoryLimitMb: exceeds the memory")] })
     for (const value of ["1g", "4", "0"])
-      expect(await limited(value)).toEqual([expect.stringContaining("write MiB as a whole number from 192")])
+      expect(await limited(value)).toEqual([expect.stringContaining("write MiB as a whole number from 228")])
   })
 
   it("is rejected if a folder is missing and must not be created", async () => {
