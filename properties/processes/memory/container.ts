@@ -1,6 +1,6 @@
 /** Namespaces in which processes see a memory limit, and the measurement of their memory. */
 import { spawnSync } from "node:child_process"
-import { readFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { UsageError } from "../../options.ts"
 
 export const mebibyte = 2 ** 20
@@ -49,9 +49,23 @@ export const processFile = (pid: number, file: string): string => {
   }
 }
 
-/** The highest resident memory, without the files that the system can read again; 0 if the process has ended. */
+const lastSamples = new Map<number, { readonly peakKib: number; readonly fileKib: number }>()
+
+/**
+ * The highest resident memory, without the files that the system can read again; 0 if the process has ended. The system's own peak includes
+ * these files, whose share changes. So each call starts a new peak, and calls must be frequent.
+ */
 export const peakMibOf = (pid: number): number => {
   const status = processFile(pid, "status")
   const kibOf = (name: string): number => Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1] ?? 0)
-  return Math.ceil((kibOf("VmHWM") - kibOf("RssFile")) / 1024)
+  if (kibOf("VmHWM") === 0) return 0
+  try {
+    writeFileSync(`/proc/${pid}/clear_refs`, "5")
+  } catch {
+    // The process has just ended, or the kernel lacks the file. The old peak is never too low.
+  }
+  const [last, fileKib] = [lastSamples.get(pid), kibOf("RssFile")]
+  const peakKib = Math.max(last?.peakKib ?? 0, kibOf("RssAnon"), kibOf("VmHWM") - Math.max(last?.fileKib ?? 0, fileKib))
+  lastSamples.set(pid, { peakKib, fileKib })
+  return Math.ceil(peakKib / 1024)
 }

@@ -200,12 +200,14 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
 const playRow = async (stages: readonly Stage[], setup: Setup, seconds: number) => {
   const dataDir = mkdtempSync(join(tmpdir(), "zoocheck-memory-"))
   const { servers, stop } = await startServers(dataDir, setup)
+  const measuring = setInterval(() => servers.map(({ peakMib }) => peakMib()), 100)
   try {
     const client = await connect(servers.map((server) => `${loopback}:${server.ports.client}`).join(","))
     await client.create(largePath, largeValue)
     await client.close()
     return await playStages(servers, stages, seconds)
   } finally {
+    clearInterval(measuring)
     await stop()
     rmSync(dataDir, { recursive: true })
   }
