@@ -14,7 +14,10 @@ const minuteMs = 60_000
  */
 export const containerRemoval = (context: ServiceContext): (() => void) => {
   const { checkIntervalMs, perMinuteMax, neverUsedMs } = context.settings.containers
-  const pathsPerSearch = Math.max(1, Math.floor((perMinuteMax * checkIntervalMs) / minuteMs))
+  const { tickTimeMs } = context.settings
+  // A search begins only at a tick, so it has the allowance for whole ticks.
+  const searchMs = Math.max(Math.ceil(checkIntervalMs / tickTimeMs), 1) * tickTimeMs
+  const pathsPerSearch = Math.max(1, Math.floor((perMinuteMax * searchMs) / minuteMs))
   let checkedMs = context.dependencies.elapsedMs()
   /** The position of the current search; undefined if it is complete. */
   let from: number | undefined
