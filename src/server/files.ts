@@ -14,7 +14,7 @@ import { fileWaits, type FileWaits, stallText, waitIntervalMs } from "./disk/fil
 import { foldersOf } from "./disk/folders.ts"
 import { linesFor } from "./disk/setting-aside.ts"
 import { freeTree } from "./disk/tree-memory.ts"
-import type { Log } from "./log/log.ts"
+import { type Log, warnOnce } from "./log/log.ts"
 import { ownFolders } from "./ownership.ts"
 import { readSystem, type Services, SystemClock } from "./system/services.ts"
 import type { System } from "./system/system.ts"
@@ -92,6 +92,7 @@ const openLocked = (
     Effect.tryPromise({
       try: async () => {
         const beganMs = clocks.elapsedMs()
+        const warn = warnOnce(log, "Database")
         const database = await openDatabase({
           system,
           folders: foldersOf(dataDir, dataLogDir),
@@ -118,6 +119,8 @@ const openLocked = (
               "Database",
             ),
           flushed,
+          folderUnsynced: (path) =>
+            warn(`the file system of ${path} cannot sync folders, so a power loss can lose new files; use a local disk`),
           freed: (paths) => log("WARN", `the disk is full; deleted ${paths.join(", ")}, which were only kept as a precaution`, "Database"),
           setAside: (kept) => {
             for (const [level, text] of linesFor(kept)) log(level, text, "Database")

@@ -67,8 +67,14 @@ const replaceFile = (path: string, text: string): void => {
   // Windows cannot open a folder as a file.
   if (process.platform === "win32") return
   const folder = openSync(dirname(path), "r")
-  fsyncSync(folder)
-  closeSync(folder)
+  try {
+    fsyncSync(folder)
+  } catch (error) {
+    // The shared folders of some virtual machines cannot be synced.
+    if (!["EINVAL", "ENOTSUP"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error
+  } finally {
+    closeSync(folder)
+  }
 }
 
 export type CheckpointFolder = CheckpointStore & {

@@ -84,6 +84,8 @@ export type DatabaseOptions = {
   readonly setAside?: (kept: SetAside) => void
   /** Called when files that were only kept as a precaution were removed from a full disk. */
   readonly freed?: (paths: readonly string[]) => void
+  /** Called each time a file system cannot sync a folder. */
+  readonly folderUnsynced?: (path: string) => void
   /** Records all file operations while they run. */
   readonly waits?: FileWaits
   /**
@@ -231,19 +233,19 @@ const ignoreUnreadable = (error: unknown): undefined => {
   throw error
 }
 
-type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty" | "freed">
+type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty" | "freed" | "folderUnsynced">
 
 /** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
 const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
   system: System,
-  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed }: RecoveryOptions,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed, folderUnsynced }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
   const names = (): Promise<FileNames> => readFolders(folders, system.files, waits)
   const freeSpace = spaceFreerOf({ system, folders, waits, names }, freed)
-  const disk = diskOver(folders, system, waits, alone, freeSpace)
+  const disk = diskOver(folders, system, waits, alone, freeSpace, folderUnsynced)
   /** Runs a function of src/store/storage on the files that exist now. */
   const readFiles = async <A>(reading: (names: FileNames) => FileReading<A>): Promise<A> =>
     readInParts(folders, reading(await names()), { waits, system })

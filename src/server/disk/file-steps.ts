@@ -114,6 +114,7 @@ export const diskOver = (
   waits: FileWaits = fileWaits(),
   isAlone = false,
   freeSpace?: FreeSpace,
+  folderUnsynced?: (path: string) => void,
 ): Disk => {
   const { files } = system
   /** The bytes that the next sync has to write. */
@@ -170,7 +171,7 @@ export const diskOver = (
         await closeIfOpen(step.file)
         return files.promises.unlink(pathOf(step.file))
       case "SyncDirectory":
-        return syncFolder(folders[step.folder], files)
+        return syncFolder(folders[step.folder], files, folderUnsynced)
     }
   }
 

@@ -44,11 +44,17 @@ export const makeFolder = (path: string, files: Files): void => {
   trySyncFolder(parent, files)
 }
 
-/** Syncs a folder. Uses the callback API, because a `FileHandle` has no `sync` under Yarn's Plug'n'Play. */
-export const syncFolder = async (path: string, files: Files): Promise<void> => {
+/**
+ * Syncs a folder, or calls `unsupported` if its file system cannot, like the shared folders of some virtual machines. Uses the callback API,
+ * because a `FileHandle` has no `sync` under Yarn's Plug'n'Play.
+ */
+export const syncFolder = async (path: string, files: Files, unsupported?: (path: string) => void): Promise<void> => {
   const folder = await files.promises.open(path, "r")
   try {
     await new Promise<void>((resolve, reject) => files.fs.fsync(folder.fd, (error) => (error === null ? resolve() : reject(error))))
+  } catch (error) {
+    if (!["EINVAL", "ENOTSUP"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error
+    unsupported?.(path)
   } finally {
     await folder.close()
   }

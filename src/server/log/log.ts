@@ -98,13 +98,13 @@ export const logRejections = (log: Log, port: string): ((reason: string, detail:
   }
 }
 
-/** Creates a function that logs each warning only once, and only a limited number of them, because clients cause them. */
-export const warnOnce = (log: Log): ((text: string) => void) => {
+/** Creates a function that logs each warning only once, and only a limited number of them, because clients can cause them. */
+export const warnOnce = (log: Log, source: Parameters<Log>[2] = "Clients"): ((text: string) => void) => {
   const logged = new Set<string>()
   return (text) => {
     if (logged.has(text) || logged.size >= detailsMax) return
     logged.add(text)
-    log("WARN", text, "Clients")
+    log("WARN", text, source)
   }
 }
 
