@@ -39,8 +39,8 @@ const tree = {
   loopBytesMax: 48,
   /** The minimum of free memory for a compaction of the chunks, in bytes and as a share. The bytes also hold for packing the rows. */
   sparseBytesMin: 16 * mebibyte,
-  sparsePercentMin: 33,
-  /** The limits of a compaction for each transaction: the number of rows to check, and of bytes to move. */
+  sparsePercentMin: 12,
+  /** The limits of a compaction for each small transaction: the number of rows to check, and of bytes to move. */
   compactedRowsMax: 64,
   compactedBytesMax: 64 * kibibyte,
   /**

@@ -83,7 +83,7 @@ export const emptyAclCache = (sizes = usualSizes.tree): AclCache => ({
   entries: [entryWithoutBytes(openId, { list: openAcl, worldPerms: -1 })],
   free: [],
   // The blocks of this heap cannot be moved, because `compactChunks` moves only the blocks of nodes.
-  heap: emptyHeap(sizes, false),
+  heap: emptyHeap(sizes),
   bytes: 0,
   byHash: new Map(),
   byId: new Map([[openId, openIndex]]),

@@ -21,7 +21,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import * as Jute from "../wire/jute.ts"
 import { clear, type Writer, writerOf } from "../wire/jute-writer.ts"
 import * as Acl from "./acl-cache.ts"
-import { isCompacting, none } from "./byte-heap.ts"
+import { isCompacting, needsCompaction, none } from "./byte-heap.ts"
 import { crcBegin, crcOfBytes } from "./crc32.ts"
 import { find } from "./node-table.ts"
 import { containerHigh, type Kind, kind, setKind, ttlOwnerHigh } from "./owner.ts"
@@ -327,12 +327,17 @@ export const findOwnerless = (tree: Tree, reader: Jute.Reader): void => {
   }
 }
 
-/** Compacts the byte heap step by step. Each transaction moves the blocks of a few nodes, so that no transaction takes long. */
-const compactChunks = (tree: Tree): void => {
+/**
+ * Compacts the byte heap step by step, so that no transaction takes long. The step grows with the bytes that the transaction has added or
+ * freed, or large changes would outrun it.
+ */
+const compactChunks = (tree: Tree, changedBytes: number): void => {
   const { heap, table, sizes } = tree
   const { rows } = table
+  const moreBytes = Math.min((100 * changedBytes) / sizes.sparsePercentMin, sizes.sparseBytesMin / 2)
+  const [rowsMax, bytesMax] = [sizes.compactedRowsMax + moreBytes / 16, sizes.compactedBytesMax + moreBytes]
   let bytes = 0
-  for (let looked = 0; looked < sizes.compactedRowsMax && bytes < sizes.compactedBytesMax && heap.compacting > 0; looked += 1) {
+  for (let looked = 0; looked < rowsMax && bytes < bytesMax && needsCompaction(heap); looked += 1) {
     const row = tree.compactionRow < table.used ? tree.compactionRow : 0
     tree.compactionRow = row + Row.width
     const block = rows[row + Row.block] as number
@@ -472,8 +477,9 @@ export const apply = (tree: Tree, reader: Jute.Reader, applied = emptyApplied())
   if (!locate(reader, txn)) return reader.failure as Jute.Malformed
   applied.bytes = reader.bytes
   if (tree.frozen.size > 0) for (const { begins } of tree.frozen) begins?.(zxidOf(txn))
+  const { usedBytes } = tree.heap
   applied.error = applyBody(tree, reader, txn.body, applied)
-  if (tree.heap.compacting > 0) compactChunks(tree)
+  if (needsCompaction(tree.heap)) compactChunks(tree, Math.abs(tree.heap.usedBytes - usedBytes))
   const { zxidHigh, zxidLow } = txn
   if (zxidHigh > tree.zxidHigh || (zxidHigh === tree.zxidHigh && zxidLow >>> 0 > tree.zxidLow >>> 0)) {
     tree.zxidHigh = zxidHigh

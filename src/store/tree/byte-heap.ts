@@ -36,8 +36,6 @@ type Slab = {
 /** The chunks of a tree, and their allocation state. */
 export type ByteHeap = {
   readonly sizes: Sizes["tree"]
-  /** True if blocks can be moved to other chunks. */
-  readonly isMovable: boolean
   /** A freed chunk is an empty array. */
   readonly chunks: Uint8Array[]
   readonly slabs: Slab[]
@@ -51,6 +49,8 @@ export type ByteHeap = {
   /** The size of the blocks in use, and of the freed ones in chunks that remain. */
   usedBytes: number
   freedBytes: number
+  /** The bytes that were freed since the last search for sparse chunks. */
+  uncheckedBytes: number
 }
 
 /** An address has this many bits for the offset in a chunk, which is enough for 4 MiB. */
@@ -68,9 +68,8 @@ export const none = -1
 const nothing = new Uint8Array(0)
 
 /** A heap without blocks. */
-export const emptyHeap = (sizes = usualSizes.tree, isMovable = true): ByteHeap => ({
+export const emptyHeap = (sizes = usualSizes.tree): ByteHeap => ({
   sizes,
-  isMovable,
   chunks: [],
   slabs: [],
   freeChunks: [],
@@ -80,6 +79,7 @@ export const emptyHeap = (sizes = usualSizes.tree, isMovable = true): ByteHeap =
   freeLarge: [],
   usedBytes: 0,
   freedBytes: 0,
+  uncheckedBytes: 0,
 })
 
 const isLarge = (address: Address): boolean => address < 0 && address >= -largeMax
@@ -129,23 +129,31 @@ const closeSlab = (heap: ByteHeap, slab: Slab): void => {
   if (at !== -1) open.splice(at, 1)
 }
 
-/** If the whole heap is sparse, selects its sparse chunks for compaction. */
+/**
+ * If the whole heap is sparse, selects its sparsest chunks for compaction. A chunk stays until its last block has moved, so only a small
+ * part of all blocks moves at a time.
+ */
 const beginCompaction = (heap: ByteHeap): void => {
   const { sparseBytesMin, sparsePercentMin, keptChunkBytes } = heap.sizes
-  const isSparse = (inUse: number, all: number): boolean => 100 * (all - inUse) >= sparsePercentMin * all
-  let filled = 0
-  let used = 0
-  for (const slab of heap.slabs) {
-    filled += slab.filled
-    used += slab.used * slab.size
-  }
-  if (heap.compacting > 0 || filled - used < sparseBytesMin || !isSparse(used, filled)) return
-  for (const slab of heap.slabs) {
-    if (slab.filled <= keptChunkBytes || !isSparse(slab.used * slab.size, slab.filled)) continue
+  const { usedBytes, freedBytes } = heap
+  heap.uncheckedBytes = 0
+  if (freedBytes < sparseBytesMin || 100 * freedBytes < sparsePercentMin * (usedBytes + freedBytes)) return
+  const freePercent = ({ used, size, filled }: Slab): number => 100 * (1 - (used * size) / filled)
+  const sparse = heap.slabs.filter((slab) => slab.filled > keptChunkBytes && freePercent(slab) >= sparsePercentMin)
+  let bytesLeft = Math.max(sparseBytesMin / 2, usedBytes / 32)
+  for (const slab of sparse.toSorted((one, other) => freePercent(other) - freePercent(one))) {
     slab.isCompacting = true
     closeSlab(heap, slab)
     heap.compacting += 1
+    bytesLeft -= slab.used * slab.size
+    if (bytesLeft <= 0) return
   }
+}
+
+/** True if blocks must be moved. Begins a compaction if one is due. */
+export const needsCompaction = (heap: ByteHeap): boolean => {
+  if (heap.compacting === 0 && heap.uncheckedBytes > heap.sizes.keptChunkBytes) beginCompaction(heap)
+  return heap.compacting > 0
 }
 
 /** True if the block must be moved, because its chunk is being compacted. */
@@ -158,7 +166,6 @@ const growChunk = (heap: ByteHeap, { index, size }: Slab): void => {
   const larger = new Uint8Array(Math.min(2 * chunk.length, chunkBytes - (chunkBytes % size)))
   larger.set(chunk)
   heap.chunks[index] = larger
-  if (heap.isMovable && larger.length > chunkBytes / 2) beginCompaction(heap)
 }
 
 const allocateLarge = (heap: ByteHeap, length: number): Address => {
@@ -204,6 +211,7 @@ const dropSlab = (heap: ByteHeap, slab: Slab): void => {
   if (slab.isCompacting) heap.compacting -= 1
   else closeSlab(heap, slab)
   heap.freedBytes -= slab.filled
+  heap.uncheckedBytes += slab.filled
   slab.filled = 0
   heap.chunks[slab.index] = nothing
   heap.freeChunks.push(slab.index)
@@ -211,7 +219,9 @@ const dropSlab = (heap: ByteHeap, slab: Slab): void => {
 
 /** Frees a block. */
 export const release = (heap: ByteHeap, address: Address): void => {
-  heap.usedBytes -= sizeAt(heap, address)
+  const size = sizeAt(heap, address)
+  heap.usedBytes -= size
+  heap.uncheckedBytes += size
   if (isLarge(address)) {
     heap.large[address + largeMax] = nothing
     heap.freeLarge.push(address + largeMax)

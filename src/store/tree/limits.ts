@@ -52,12 +52,12 @@ export const aclAndQuotaBytesOf = ({ acls, quotas, quotaPathsLength }: Tree): nu
 export const freeRowBytesOf = ({ table: { used, count } }: Tree): number => freeRowBytes * (used / Row.width - count)
 
 /**
- * The memory of the tree without its sessions, in bytes. A freed block stays in memory until data of its size comes, or until a third of
- * all blocks are free. It counts half, so that each deletion makes room.
+ * The memory of the tree without its sessions, in bytes. A freed block stays in memory until data of its size comes, or until a compaction
+ * frees its chunk. It counts half, so that each deletion makes room.
  */
 export const treeBytesOf = (tree: Tree): number => {
   const { usedBytes, freedBytes } = tree.heap
-  const blockBytes = usedBytes + Math.min(freedBytes, usedBytes / 2) / 2 + tree.acls.heap.usedBytes
+  const blockBytes = usedBytes + freedBytes / 2 + tree.acls.heap.usedBytes
   return nodeBytes * tree.table.count + freeRowBytesOf(tree) + blockBytes + aclAndQuotaBytesOf(tree)
 }
 

@@ -33,9 +33,13 @@ export const packRows = (tree: Tree): void => {
   Object.assign(table, packed)
 }
 
-/** Packs the rows if a third of them are free, and the new table fits into the pool beside the old one. */
+/**
+ * Packs the rows if a third of them are free, and the new table fits beside the old one. Garbage can fill most of the free pool, and is not
+ * collected meanwhile, so the table may not exceed the reserve.
+ */
 export const packIfSparse = (tree: Tree, pool: Pool): void => {
   const { count, used } = tree.table
   if (2 * used < 3 * count * Row.width || freeRowBytesOf(tree) < tree.sizes.sparseBytesMin) return
-  if (count <= packedNodesMax && tree.frozen.size === 0 && count * nodeBytes <= pool.bytesMax - countedBytes(pool)) packRows(tree)
+  if (count > packedNodesMax || tree.frozen.size > 0) return
+  if (count * nodeBytes <= Math.min(pool.reserveBytes, pool.bytesMax - countedBytes(pool))) packRows(tree)
 }

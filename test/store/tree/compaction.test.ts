@@ -35,6 +35,8 @@ it("compacts the memory of the tree when most of it is free", () => {
       apply({ _tag: "delete", path: `/${nodes * round + index}` })
       lengths.delete(nodes * round + index)
     }
+    // The memory must be free without further writes, because long values, watches and connections cannot use these chunks.
+    expect((heldBytes() - tree.heap.usedBytes) / mebibyte).toBeLessThan(25)
   }
   const wrong = [...lengths].filter(([index, length]) => {
     const data = znodeAt(tree, `/${index}`)?.data
