@@ -31,6 +31,7 @@ const plansFor = (memoryMib: number): Readonly<Record<OrdinaryName, Plan>> => {
   const ofBurst = (amount: number) => [...ofClients, { amount, reason: "largest burst" }]
   return {
     tree: { first: fitting(10_000), stepsPerDoubling: 16, ceilings: ofNodes(2000) },
+    values: { first: fitting(12_000), stepsPerDoubling: 16, ceilings: ofNodes(8192) },
     queue: { first: fitting(3500), stepsPerDoubling: 6, ceilings: ofNodes(500) },
     idle: { first: fitting(200_000), stepsPerDoubling: 8, ceilings: ofClients },
     "idle-tls": { first: fitting(400_000), stepsPerDoubling: 8, ceilings: ofClients },

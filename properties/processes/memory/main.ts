@@ -26,6 +26,7 @@ const waitMsMax = 90_000
 /** The amounts of ordinary loads that the servers must serve together. */
 const fitting: Readonly<Record<OrdinaryName, number>> = {
   tree: 60_000,
+  values: 30_000,
   queue: 48_000,
   idle: 3 * 2500,
   "idle-tls": 3 * 1000,

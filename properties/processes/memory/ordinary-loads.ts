@@ -95,10 +95,10 @@ export const takeLock = async (site: Site, server: number): Promise<void> => {
   client.disconnect()
 }
 
-const tree: OrdinaryLoad = {
-  unit: "nodes of 2 KB",
-  prepare: async (_site, writer) => growingTree(writer, (index) => `/part-${index}`, 2000),
-}
+const treeOf = (bytes: number, size: string): OrdinaryLoad => ({
+  unit: `nodes of ${size}`,
+  prepare: async (_site, writer) => growingTree(writer, (index) => `/part-${index}`, bytes),
+})
 
 const childOf = (index: number): string => `/queue/${String(index).padStart(500, "0")}`
 
@@ -239,7 +239,8 @@ const returning: OrdinaryLoad = {
 const withTls = (load: OrdinaryLoad): OrdinaryLoad => ({ ...load, unit: `${load.unit}, with TLS`, hasTls: true })
 
 const all = {
-  tree,
+  tree: treeOf(2000, "2 KB"),
+  values: treeOf(8192, "8 KiB"),
   queue,
   idle,
   "idle-tls": withTls(idle),

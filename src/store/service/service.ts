@@ -26,7 +26,7 @@ import { requestCopies } from "./request-copies.ts"
 import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
-import { type Applied, sessionOf, zxidOf } from "../tree/apply.ts"
+import { type Applied, compactChunks, sessionOf, zxidOf } from "../tree/apply.ts"
 import { txnType } from "../tree/txn.ts"
 import type { Tree } from "../tree/tree.ts"
 import { watchesOf } from "./watch/watches.ts"
@@ -401,6 +401,7 @@ export const serviceOver = (context: ServiceContext): Service => {
       removeContainers()
       removeOwnerless()
       limitWatches(context)
+      if (context.mode !== undefined) compactChunks(dependencies.tree())
     },
     forwarded,
     learnerLeft: (learner) => {

@@ -329,9 +329,9 @@ export const findOwnerless = (tree: Tree, reader: Jute.Reader): void => {
 
 /**
  * Compacts the byte heap step by step, so that no transaction takes long. The step grows with the bytes that the transaction has added or
- * freed, or large changes would outrun it.
+ * freed, or large changes would outrun it. Without a transaction, it is the largest one.
  */
-const compactChunks = (tree: Tree, changedBytes: number): void => {
+export const compactChunks = (tree: Tree, changedBytes = Number.POSITIVE_INFINITY): void => {
   const { heap, table, sizes } = tree
   const { rows } = table
   const moreBytes = Math.min((100 * changedBytes) / sizes.sparsePercentMin, sizes.sparseBytesMin / 2)

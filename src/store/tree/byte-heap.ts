@@ -91,18 +91,25 @@ export const chunkAt = (heap: ByteHeap, address: Address): Uint8Array =>
 /** The offset of a block in its array. */
 export const offsetOf = (address: Address): number => (isLarge(address) ? 0 : (address & chunkUnitMask) << unitBits)
 
+/** Values often have a round length, and their path comes on top. So the size classes above 1 KiB end a little later. */
+const pathAllowance = (length: number): number => (length > 1024 + 128 ? 128 : 0)
+
 /** The size class of a length in bytes: one class for each 16 bytes up to 128, then eight classes for each doubling. */
 const classOf = (length: number): number => {
   if (length <= 128) return length <= 16 ? 0 : (length - 1) >>> 4
-  const bits = 31 - Math.clz32(length - 1)
-  return 8 + (bits - 7) * 8 + (((length - 1) >>> (bits - 3)) & 7)
+  const allowance = pathAllowance(length)
+  const last = length - allowance - 1
+  const bits = 31 - Math.clz32(last)
+  return 8 + (bits - 7) * 8 + ((last >>> (bits - 3)) & 7) + Math.sign(allowance)
 }
 
 /** The size of the block for a length, in bytes. */
-const sizeFor = ({ sizes }: ByteHeap, length: number): number => {
+export const sizeFor = ({ sizes }: ByteHeap, length: number): number => {
   if (length <= 128) return length <= 16 ? 16 : (length + 15) & ~15
-  const step = length > sizes.sharedBlockBytesMax ? 4096 : 1 << (31 - Math.clz32(length - 1) - 3)
-  return (length + step - 1) & -step
+  const allowance = pathAllowance(length)
+  const last = length - allowance - 1
+  const step = length > sizes.sharedBlockBytesMax ? 4096 : 1 << (31 - Math.clz32(last) - 3)
+  return ((last + step) & -step) + allowance
 }
 
 /** The size of a block in bytes. */

@@ -14,7 +14,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import { writerOf, written } from "../wire/jute-writer.ts"
 import { readOnlyAcl, writeAcl } from "./acl.ts"
 import * as Acl from "./acl-cache.ts"
-import { allocate, type ByteHeap, chunkAt, emptyHeap, fill, none as noBlock, offsetOf, release, sizeAt } from "./byte-heap.ts"
+import { allocate, type ByteHeap, chunkAt, emptyHeap, fill, none as noBlock, offsetOf, release, sizeAt, sizeFor } from "./byte-heap.ts"
 import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { allocateRow, emptyTable, enter, find, freeRow, type NodeTable, remove } from "./node-table.ts"
 import { noOwnedRows, type OwnedRows, removeFromIndex } from "./owner.ts"
@@ -153,11 +153,11 @@ export const moveBlock = ({ table: { rows }, heap }: Tree, row: number, length: 
 
 /**
  * Prepares a node's block for `length` bytes of path and data. Moves them to another block if the present block is too short, or if it has
- * more than 128 bytes and less than half of it would be used.
+ * more than 128 bytes and a shorter one is enough.
  */
 const fitBlock = (tree: Tree, row: number, length: number): void => {
   const size = sizeAt(tree.heap, tree.table.rows[row + Row.block] as number)
-  if (length > size || (size > 128 && 2 * length < size)) moveBlock(tree, row, length)
+  if (length > size || (size > 128 && sizeFor(tree.heap, length) < size)) moveBlock(tree, row, length)
 }
 
 /** Sets the data of a node, without updating the digest. */
@@ -170,6 +170,8 @@ export const putData = (tree: Tree, row: number, bytes: Uint8Array, from: number
   const pathLength = rows[row + Row.pathLength] as number
   if (length !== before) {
     tree.bytes += length - before
+    // The old data need not move.
+    rows[row + Row.dataLength] = 0
     fitBlock(tree, row, pathLength + length)
   }
   if (length > 0) fill(tree.heap, rows[row + Row.block] as number, pathLength, bytes, from, to)

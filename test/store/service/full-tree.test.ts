@@ -93,6 +93,24 @@ it("the memory of many deleted nodes takes longer values", () => {
   expect(ask(create("/large", 700_000))).toBe(ok)
 })
 
+it("shorter values make room", () => {
+  const { ask, fill } = small().open()
+  const count = fill((at) => create(`/${at}`, 20_000))
+  for (let at = 0; at < count; at += 1) ask({ _tag: "setData", path: `/${at}`, data: new Uint8Array(11_000), version: -1 })
+  expect(fill((at) => create(`/more-${at}`, 11_000))).toBeGreaterThan(0.7 * count)
+})
+
+it("the memory of a closed session's nodes becomes free without further writes", () => {
+  const tree = emptyTree({ ...usualSizes.tree, sparseBytesMin: 20_000 })
+  const { open, pass } = small(undefined, false, tree)
+  const { ask, fill } = open()
+  fill((at) => create(`/${at}`, 4096, at % 5 === 0 ? 0 : ephemeral))
+  ask({ _tag: "closeSession" })
+  expect(tree.heap.freedBytes).toBeGreaterThan(500_000)
+  for (let tick = 0; tick < 3; tick += 1) pass(settings.tickTimeMs)
+  expect(tree.heap.freedBytes).toBe(0)
+})
+
 it("the rows of a few deleted nodes take only new nodes", () => {
   const { open, reasons } = small()
   const { ask, fill } = open()

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
+import { allocate, emptyHeap, release, sizeAt, sizeFor } from "../../../src/store/tree/byte-heap.ts"
 import { znodeAt } from "../../../src/store/tree/content.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -8,6 +9,17 @@ import type { Txn } from "../../../src/store/tree/txn.ts"
 
 const mebibyte = 1024 * 1024
 const nodes = 1500
+
+it("each length gets a block with at most an eighth or 16 bytes more, and a round value has room for its path", () => {
+  const heap = emptyHeap()
+  const wrong = Array.from({ length: 66_000 }, (_, length) => length).filter((length) => {
+    const block = allocate(heap, length)
+    const size = sizeAt(heap, block)
+    release(heap, block)
+    return size !== sizeFor(heap, length) || size % 16 > 0 || size < length || size > length + Math.max(length / 8, 16)
+  })
+  expect([wrong, sizeFor(heap, 8192 + 40)]).toEqual([[], 8320])
+})
 
 it("compacts the memory of the tree when most of it is free", () => {
   const tree = emptyTree()
