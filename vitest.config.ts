@@ -17,7 +17,7 @@ process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
 const nightly = [
   "packages/tla/test/prove/{random-modules,second-solver}.test.ts",
   "test/properties/protocol/*/hosted-mutants.test.ts",
-  "test/properties/{simulated-code,server/stored-runs}.test.ts",
+  "test/properties/{simulated-code,server/exemptions,server/stored-runs}.test.ts",
   "test/properties/protocol/log/etcd-raft.test.ts",
   "test/spec/{change,proof-extensions,vacuity}.test.ts",
 ]

@@ -15,6 +15,21 @@ export type Exemption = {
 export const exemptions = {
   // State machines
   // Complete servers
+  OperatorContinues: {
+    reason: "after `zkServer.sh continue` at the end of a run, a leader may lack committed transactions",
+    limit: ["acknowledged-writes-can-be-lost", "without the server that has the newest data"],
+    run: "server/exempt-OperatorContinues.json",
+  },
+  UnheardClient: {
+    reason: "a session ends a timeout after its last request, although its client has received something since",
+    limit: ["a-lock-can-have-two-holders", "own packets are lost, while it still gets events"],
+    run: "server/exempt-UnheardClient.json",
+  },
+  DistantServer: {
+    reason: "a very distant server needs so long to join a leader that it sends away clients with short timeouts",
+    limit: ["the-service-can-pause", "if its server is 150 ms from the leader"],
+    run: "server/exempt-DistantServer.json",
+  },
 } as const satisfies Readonly<Record<string, Exemption>>
 
 export type ExemptionName = keyof typeof exemptions

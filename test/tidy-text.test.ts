@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join, relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { campaigns } from "../properties/campaigns.ts"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 const read = (file: string): string => readFileSync(join(root, file), "utf8")
@@ -69,13 +70,11 @@ describe("documentation", () => {
 
 describe("docs/campaigns.md and the self-tests in docs/contributing.md", () => {
   it("name every campaign", () => {
-    const campaigns = Array.from(read("properties/main.ts").matchAll(/^ {2}\["([\w-]+)", /gm), ([, name = ""]) => name)
     const selfTests = /^## Test the checks$.*?^## /ms.exec(read("docs/contributing.md"))?.[0] ?? ""
     const named = new Set(
       Array.from((read("docs/campaigns.md") + selfTests).matchAll(/`(?:npm run campaign -- )?([\w-]+)`/g), ([, name = ""]) => name),
     )
-    expect(campaigns.length).toBeGreaterThan(10)
-    expect(campaigns.filter((name) => !named.has(name))).toEqual([])
+    expect(Object.keys(campaigns).filter((name) => !named.has(name))).toEqual([])
   })
 })
 

@@ -5,7 +5,7 @@ import { integer, jsonFlag, runCommand, say, UsageError } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count } from "../report/table.ts"
 import { replayOf } from "../server/finding.ts"
-import { conditionsOf, type CampaignName } from "../server/campaigns.ts"
+import { conditionNamed, conditionsOf, limitsFaults, type CampaignName } from "../server/campaigns.ts"
 import { simulationThreads } from "../server/loading/threads.ts"
 import { notSimulated } from "./not-simulated.ts"
 import type { Counted, CoverageThread, Reach } from "./thread.ts"
@@ -62,9 +62,6 @@ const campaigns: readonly CampaignName[] = ["server", "service", "server", "memb
 /** The number of runs in which a campaign has each of its conditions once. */
 const conditionRounds = 4
 
-/** The conditions that get further runs of their own, because they would replace the others. */
-const replacingConditions: readonly string[] = ["sessions", "disturbances", "neighbours", "overload", "names", "successors", "changes"]
-
 /** The conditions that `service` has only for its model of replies. They enter the same code as in `server`. */
 const repeatedConditions: readonly string[] = ["outages", "scrubbing", "losses", "shortages", "failover", "names", "successors"]
 
@@ -92,8 +89,11 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       const number = played.get(campaign) ?? 0
       played.set(campaign, number + 1)
       // A run with an operator has no other condition. Aimed faults are the usual ones, at other times.
-      const all = conditionsOf(campaign).filter((one) => campaign !== "service" || !repeatedConditions.includes(one))
-      const alone = all.filter((one) => replacingConditions.includes(one))
+      const all = conditionsOf(campaign)
+        .filter((one) => conditionNamed(one).campaigns.includes(campaign))
+        .filter((one) => campaign !== "service" || !repeatedConditions.includes(one))
+      // Mixed runs take longer.
+      const alone = all.filter(limitsFaults)
       const round = number % (conditionRounds + alone.length)
       const shared = all
         .filter((one) => one !== "operator" && one !== "aimed" && !alone.includes(one))

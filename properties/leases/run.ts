@@ -8,7 +8,8 @@ import { decodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { TxnRecord } from "../../src/store/tree/txn.ts"
 import { isMalformed } from "../../src/store/wire/jute.ts"
 import { keepFailOverTraces } from "../server/checks/core-steps.ts"
-import { isBetweenServers, isQuorumPort, openSimulated, routeIn, type SimulatedEnsemble } from "../server/ensemble.ts"
+import { isBetweenServers, isQuorumPort, routeIn } from "../server/addresses.ts"
+import { openSimulated, type SimulatedEnsemble } from "../server/ensemble.ts"
 import { beginRun } from "../server/running.ts"
 import type { LogEntry } from "../server/checks/judging.ts"
 import { serverSizesOf } from "../server/system/constants.ts"
@@ -20,6 +21,7 @@ import { simulatedSystem } from "../server/system/services.ts"
 import { type Conversation, startClient } from "./client.ts"
 import { inject, type Surroundings } from "./faults.ts"
 import { type Act, type Scenario, tickMs } from "./scenarios.ts"
+import { becomes } from "../server/events.ts"
 
 /** A transaction, with the simulated time of its proposal. */
 export type Logged = TxnRecord & { readonly at: number }
@@ -84,9 +86,9 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   let [leader, newest] = [1, 0]
   ensemble.listeners.add({
     started: ({ id }) => void epochs.delete(id),
-    logged: ({ id }, line) => {
-      if (line.includes("LOOKING leader=")) epochs.delete(id)
-      const epoch = Number(/epoch (\d+) is established/.exec(line)?.[1] ?? 0)
+    happened: ({ id }, event) => {
+      if (becomes(event, "LOOKING")) epochs.delete(id)
+      const epoch = event._tag === "Established" ? event.epoch : 0
       if (epoch > 0) epochs.set(id, epoch)
       if (epoch <= newest) return
       ;[leader, newest] = [id, epoch]

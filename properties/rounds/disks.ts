@@ -89,7 +89,7 @@ export const lastTree = (
   for (const { id, folder, logFolder } of members) {
     const tree = treeOf(folder, logFolder, firstCounter)
     if ("refused" in tree) {
-      wrong.push(`server ${id} does not start with its files: ${tree.refused}`)
+      wrong.push(`Restartable: server ${id} does not start with its files: ${tree.refused}`)
       continue
     }
     const found = lastTreeOf(tree)
@@ -97,7 +97,7 @@ export const lastTree = (
     const differing = differences(first.tree, tree)
     if (found.digest === first.digest && found.zxid === first.zxid && differing === "") continue
     wrong.push(
-      `the trees of servers ${first.id} and ${id} differ: zxid ${zxidText(first.zxid)} with digest ${first.digest}, zxid ${zxidText(found.zxid)} with digest ${found.digest}: ${differing}`,
+      `EqualZxidEqualTree: the trees of servers ${first.id} and ${id} differ: zxid ${zxidText(first.zxid)} with digest ${first.digest}, zxid ${zxidText(found.zxid)} with digest ${found.digest}: ${differing}`,
     )
   }
   return { last: first, wrong }

@@ -10,33 +10,52 @@ import { logsIn } from "../../src/store/storage/directory.ts"
 import { type Ensemble, type LinkState, type Member, noFaults, type Proxy } from "./ensemble.ts"
 import { changeMembers } from "./members.ts"
 
+/** The facts by which the simulation draws and selects faults. */
+export type Traits = {
+  /** The relative frequency; 2 by default. */
+  readonly weight?: number
+  /** The victim: one server, whatever its role is, the links between servers, or those of clients. */
+  readonly hits?: "server" | "links" | "clients"
+  /** The worst effect, if it is less than the end of a process: a delay that can end a role, or a harmless one that must not. */
+  readonly effect?: "delay" | "harmless"
+}
+
+/** The weight of faults of the leader, and of power losses. Only these reveal what was not synced. */
+export const frequent = 4
+
+const ofClients = { weight: 1, hits: "clients", effect: "harmless" } as const
+
+const traits = {
+  "kill the leader": { weight: frequent },
+  "kill another": { hits: "server" },
+  "kill a majority": {},
+  "stop one": { hits: "server" },
+  "power loss of one": { weight: frequent, hits: "server" },
+  "power loss of all": { weight: frequent },
+  "pause the leader": { weight: frequent, effect: "delay" },
+  "pause another": { hits: "server", effect: "delay" },
+  "full disk": { hits: "server" },
+  "isolate the leader": { weight: frequent, hits: "links", effect: "delay" },
+  "isolate another": { hits: "links", effect: "delay" },
+  "break a connection": { hits: "links", effect: "delay" },
+  "one-way link": { hits: "links", effect: "delay" },
+  "slow links": { hits: "links", effect: "harmless" },
+  "cut clients off": ofClients,
+  "slow clients": ofClients,
+  "deaf clients": ofClients,
+  "silent clients": ofClients,
+} satisfies Readonly<Record<string, Traits>>
+
 /** The kinds of faults for an ensemble whose members do not change. */
-export const faultKinds = [
-  "kill the leader",
-  "kill another",
-  "kill a majority",
-  "stop one",
-  "power loss of one",
-  "power loss of all",
-  "pause the leader",
-  "pause another",
-  "full disk",
-  "isolate the leader",
-  "isolate another",
-  "break a connection",
-  "one-way link",
-  "slow links",
-  "cut clients off",
-  "slow clients",
-  "deaf clients",
-  "silent clients",
-] as const
+export const faultKinds = Object.keys(traits) as readonly (keyof typeof traits)[]
 export type FaultKind = (typeof faultKinds)[number] | "change a member"
+
+const traitsOf = (kind: FaultKind): Traits => (kind === "change a member" ? {} : traits[kind])
 
 /** The faults of an ensemble that is reconfigured. Reconfigurations are the most frequent ones. */
 export const changingKinds: readonly FaultKind[] = [
   ...Array.from({ length: 6 }, (): FaultKind => "change a member"),
-  ...faultKinds.filter((kind) => !/isolate|connection|link/.test(kind)),
+  ...faultKinds.filter((kind) => traitsOf(kind).hits !== "links"),
 ]
 
 export type FaultsOptions<Of extends Ensemble = Ensemble> = {
@@ -54,7 +73,10 @@ export type EndFault = () => Promise<void> | void
 type Started = EndFault | undefined | Promise<EndFault | undefined>
 
 /** A fault with its name in the report. `start` returns undefined if it is not possible at the moment. */
-export type Fault<Of extends Ensemble = Ensemble> = { readonly name: string; readonly start: (options: FaultsOptions<Of>) => Started }
+export type Fault<Of extends Ensemble = Ensemble> = Traits & {
+  readonly name: string
+  readonly start: (options: FaultsOptions<Of>) => Started
+}
 
 /** The end of a fault that ends by itself. */
 export const noEnd: EndFault = () => undefined
@@ -212,4 +234,4 @@ const startFault = async (kind: FaultKind, options: FaultsOptions): Promise<EndF
 
 /** The faults of these kinds. */
 export const faultsOf = (kinds: readonly FaultKind[]): readonly Fault[] =>
-  kinds.map((kind) => ({ name: kind, start: (options) => startFault(kind, options) }))
+  kinds.map((kind) => ({ ...traitsOf(kind), name: kind, start: (options) => startFault(kind, options) }))

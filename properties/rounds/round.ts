@@ -13,6 +13,11 @@ import type { Ensemble, EnsembleOptions, OtherProgram } from "./ensemble.ts"
 import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf, type FaultsOptions } from "./faults.ts"
 import { haveLoggedTheSame, lastTree } from "./disks.ts"
 
+type Divergence = `${"Converges" | "EqualZxidEqualTree"}: ${string}`
+
+/** The number of established epochs, and a server that has reported a wrong digest. */
+type Summary = { readonly epochs: number; readonly differing: number | undefined }
+
 /** The steps of a round that a stage can use. */
 export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
   /** Lets the clients work. */
@@ -20,11 +25,11 @@ export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
   /** Starts and ends one or two of these faults. */
   readonly disturb: (faults: readonly Fault<Of>[]) => Promise<void>
   /** Waits until all servers have the same tree. Returns an error after the time limit. */
-  readonly untilConverged: () => Promise<string | undefined>
+  readonly untilConverged: () => Promise<Divergence | undefined>
 }
 
 /** A special beginning or end of a round. It starts the servers itself, and returns the problems. */
-export type Stage<Of extends Ensemble> = (steps: StageSteps<Of>) => Promise<readonly string[]>
+export type Stage<Of extends Ensemble, Problem = string> = (steps: StageSteps<Of>) => Promise<readonly Problem[]>
 
 export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly participants: number
@@ -44,6 +49,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly closing?: Stage<Of> | undefined
   /** Finds the leader for faults. By default, its log shows it, which only works for servers that run zoocheck. */
   readonly leader?: (ensemble: Ensemble) => Promise<number | undefined>
+  /** Counts the events of the servers at the end. By default, their logs show them. */
+  readonly summarize?: (ensemble: Of, count: FaultsOptions["count"]) => Summary
   /** The average pause of a client between two actions is this time multiplied by `clients`, in milliseconds. */
   readonly pauseMs?: number
   /** The limits of session timeouts. */
@@ -54,8 +61,8 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly acknowledged?: (zxid: number) => void
   /** The faults that are left out, by number. The first fault of a run has number 1. */
   readonly leftOut?: ReadonlySet<number>
-  /** Called at the beginning and at the end of a fault. */
-  readonly noted?: (line: string) => void
+  /** Called at the beginning and at the end of a fault. `begun` is undefined at the end. */
+  readonly noted?: (line: string, number: number, begun?: Fault<Of>) => void
   /** True for simulated disks that report a flush without doing it. The campaign must detect this. */
   readonly skipsFlushes?: boolean
   /** The programs of servers that do not run zoocheck, by server id. */
@@ -82,8 +89,6 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly checkServers?: () => Promise<readonly string[]>
   /** The time limit for the ensemble to converge after the faults. */
   readonly convergenceTimeoutMs?: number
-  /** Gets the clients as soon as they have started. */
-  readonly started?: (population: Population) => void
   readonly report: (line: string) => void
 }
 
@@ -139,7 +144,7 @@ const converge = async (
   convergenceTimeoutMs: number,
   pollIntervalMs: number,
   living?: Population["living"],
-): Promise<string | undefined> => {
+): Promise<Divergence | undefined> => {
   const until = Date.now() + convergenceTimeoutMs
   let statuses: readonly (Status | undefined)[] = []
   let sessions: number | undefined
@@ -166,7 +171,7 @@ const converge = async (
     // A log of Apache ZooKeeper can contain a transaction twice. The server then counts a digest mismatch, so this check skips servers of
     // Apache ZooKeeper.
     const differing = statuses.findIndex((one, index) => ensemble.members[index]?.isOurs === true && (one?.differing ?? 0) > 0)
-    if (differing !== -1) return `server ${differing + 1} has another tree than its leader`
+    if (differing !== -1) return `EqualZxidEqualTree: server ${differing + 1} has another tree than its leader`
     if (agree()) return undefined
     await sleep(pollIntervalMs)
   }
@@ -177,11 +182,10 @@ const converge = async (
     return `server ${index + 1}: ${said}`
   })
   const wanted = sessions === undefined ? "" : `, or do not have ${sessions} sessions`
-  return `after ${convergenceTimeoutMs / 1000} s the servers still differ, or miss transaction ${zxidText(population.newest())}${wanted}: ${text.join("; ")}`
+  return `Converges: after ${convergenceTimeoutMs / 1000} s the servers still differ, or miss transaction ${zxidText(population.newest())}${wanted}: ${text.join("; ")}`
 }
 
-/** Counts the events in the logs, and returns the number of established epochs. */
-const countLog = (log: readonly string[], count: (name: string, by?: number) => void): number => {
+const summarizeLog = ({ log }: Ensemble, count: FaultsOptions["count"]): Summary => {
   const epochs = new Set<string>()
   for (const line of log) {
     const [, mode] = / synchronizes this server by (DIFF|TRUNC|SNAP)$/.exec(line) ?? []
@@ -191,7 +195,8 @@ const countLog = (log: readonly string[], count: (name: string, by?: number) => 
     const [, epoch] = / epoch (\d+) is established$/.exec(line) ?? []
     if (epoch !== undefined) epochs.add(epoch)
   }
-  return epochs.size
+  const report = log.find((line) => line.includes(" - wrong digest: "))
+  return { epochs: epochs.size, differing: report === undefined ? undefined : Number.parseInt(report, 10) }
 }
 
 const errorsMax = 25
@@ -217,6 +222,7 @@ export const playRound = async <Of extends Ensemble>({
   opening,
   closing,
   leader = async ({ log }) => leaderIn(log),
+  summarize = summarizeLog,
   startClients = populate,
   firstCounter,
   pauseMs,
@@ -235,7 +241,6 @@ export const playRound = async <Of extends Ensemble>({
   removesSlowly = false,
   checkServers,
   convergenceTimeoutMs = convergenceDefaultTimeoutMs,
-  started,
   report,
 }: RoundOptions<Of>): Promise<Round> => {
   const random = new Random(seed)
@@ -243,6 +248,7 @@ export const playRound = async <Of extends Ensemble>({
   const counts = new Map<string, number>()
   const count = (name: string, by = 1): void => void counts.set(name, (counts.get(name) ?? 0) + by)
   const wrong: string[] = []
+  const unexpectedEnds = (): readonly string[] => ensemble.unexpectedEnds.map((what) => `ServersKeepRunning: ${what}`)
   if (opening === undefined) for (const { process } of ensemble.members) process.start()
   const connectString = (client: number): string =>
     ensemble
@@ -251,14 +257,13 @@ export const playRound = async <Of extends Ensemble>({
       .join(",")
   const isStrict = hasLeases && ensemble.members.every(({ isOurs }) => isOurs)
   const population = startClients({ count: clients, seed, connectString, pauseMs, timeoutsMs, acknowledged, isStrict })
-  started?.(population)
   /** Lets the clients work for some time, so that there are transactions to lose. */
   const work = async (): Promise<void> => {
     const until = Date.now() + workMaxMs
     const enough = population.answers() + random.between(10, 50) * clients
     while (population.answers() < enough && Date.now() < until) await sleep(10)
   }
-  const untilConverged = (living?: Population["living"]): Promise<string | undefined> =>
+  const untilConverged = (living?: Population["living"]): Promise<Divergence | undefined> =>
     converge(ensemble, population, convergenceTimeoutMs, pollIntervalMs, living)
   /** False if a server has ended, or if clients or servers have not come to rest within the time limit. */
   let isSettled = true
@@ -270,7 +275,7 @@ export const playRound = async <Of extends Ensemble>({
     }
     isSettled = problem === undefined && ensemble.unexpectedEnds.length === 0
     if (problem !== undefined) wrong.push(problem)
-    wrong.push(...ensemble.unexpectedEnds)
+    wrong.push(...unexpectedEnds())
     if (wrong.length === 0 && checkServers !== undefined) wrong.push(...(await checkServers()))
     population.resume()
   }
@@ -283,17 +288,17 @@ export const playRound = async <Of extends Ensemble>({
       drawn += 1
       const number = drawn
       if (fault === undefined || leftOut.has(number)) continue
-      noted(`fault ${number}: ${fault.name}`)
+      noted(`fault ${number}: ${fault.name}`, number, fault)
       const endFault = await fault.start(options)
       if (endFault === undefined) {
-        noted(`end of fault ${number} (it could not start)`)
+        noted(`end of fault ${number} (it could not start)`, number)
         continue
       }
       count(fault.name)
       endings.push(async () => {
         await endFault()
         // The fault includes the restart of its victim, so checks that need a time without faults must wait for it.
-        noted(`end of fault ${number}`)
+        noted(`end of fault ${number}`, number)
       })
     }
     // Half of the faults last longer than the timeouts between servers, so that another leader is elected. Most of these faults end soon
@@ -321,7 +326,7 @@ export const playRound = async <Of extends Ensemble>({
       const until = Date.now() + (problem === undefined && ensemble.unexpectedEnds.length === 0 ? convergenceTimeoutMs : 0)
       while (Date.now() < until && !haveLoggedTheSame(ensemble.members, firstCounter)) await sleep(diskPollIntervalMs)
     }
-    if (wrong.length === 0) wrong.push(...ensemble.unexpectedEnds)
+    if (wrong.length === 0) wrong.push(...unexpectedEnds())
     if (problem !== undefined) wrong.push(problem)
     await Promise.all(ensemble.members.map(({ process }) => process.kill()))
     await population.stop()
@@ -332,6 +337,7 @@ export const playRound = async <Of extends Ensemble>({
   }
 
   let isFinished = false
+  let epochs = 0
   try {
     const steps = { ...options, work, disturb: startFaults, untilConverged }
     if (opening !== undefined) wrong.push(...(await opening(steps)))
@@ -347,13 +353,15 @@ export const playRound = async <Of extends Ensemble>({
       report(`${population.answers().toLocaleString("en-US")} answers and events, last leader ${leaderIn(ensemble.log) ?? "none"}`)
     }
     await end()
-    if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...ensemble.unexpectedEnds)
+    if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...unexpectedEnds())
+    const summary = summarize(ensemble, count)
+    ;({ epochs } = summary)
     // A restart or a snapshot resets the metric that `converge` reads.
-    const [reporter] = ensemble.log.find((line) => line.includes(" - wrong digest: "))?.split(":") ?? []
-    if (reporter !== undefined && wrong.length === 0) wrong.push(`server ${reporter} has another tree than its leader`)
+    if (summary.differing !== undefined && wrong.length === 0)
+      wrong.push(`EqualZxidEqualTree: server ${summary.differing} has another tree than its leader`)
     for (const [name] of counts)
       if (/^(?:ended|stopped) with (?!3 |SIGKILL )\S+ on a (?:full|faulty) disk$|^stopped with (?![03]$)/.test(name))
-        wrong.push(`a server ${name}`)
+        wrong.push(`ServersKeepRunning: a server ${name}`)
     isFinished = true
   } finally {
     await population.stop()
@@ -364,7 +372,7 @@ export const playRound = async <Of extends Ensemble>({
   }
   return {
     ...population.totals(),
-    epochs: countLog(ensemble.log, count),
+    epochs,
     counts,
     wrong: wrong.length > errorsMax ? [...wrong.slice(0, errorsMax), `and ${wrong.length - errorsMax} more`] : wrong,
     kept: wrong.length > 0 ? ensemble.folder : undefined,

@@ -1,6 +1,9 @@
 /** The campaigns that simulate complete servers, and the conditions that some of their runs have. */
 import { Random } from "../../src/base/random.ts"
 import { known } from "../options.ts"
+import { pick } from "../campaign/ensembles.ts"
+import type { ConditionDefinition } from "./condition.ts"
+import * as definitions from "./conditions/all.ts"
 
 /** The campaigns. They differ in clients, faults and duration. */
 export type CampaignName = "server" | "service" | "soak" | "members"
@@ -8,207 +11,103 @@ export type CampaignName = "server" | "service" | "soak" | "members"
 /** The usual value of `Plan.seconds`. Short runs find more errors per second of real time. */
 export const runSecondsOf = (campaign: CampaignName): number => ({ server: 40, service: 8, soak: 120, members: 8 })[campaign]
 
-/** The conditions. Each of them tests a part of the server or the client that other runs do not reach. */
-const conditions = {
-  counters: "each epoch begins shortly before the transaction counter reaches 2^31 or 2^32",
-  acknowledgements: "some learners acknowledge in the order of Apache's, and some ACKs arrive after the learner has reconnected",
-  acl: "clients authenticate, and use access control lists",
-  settings: "the servers have random values for all settings, such as limits and the read-only mode",
-  tls: "servers connect to each other with TLS, and some ensembles switch it on while they run",
-  recipes: "clients use recipes, lose connections, and are paused, while some servers are behind their leader",
-  races: "clients abort calls of recipes that share a transaction, delete nodes that caches read, and end watches beside others",
-  amounts: "buffers, blocks and other amounts in the code are so small that a few requests fill them",
-  standalone: "a standalone server becomes the ensemble, while its clients continue",
-  credentials: "certificates, passwords and zoo.cfg change while servers and visitors connect",
-  minority: "faults spare the leader and a quorum of its followers",
-  administration: "an operator reads reports and backups over HTTP, and restores a backup at the end",
-  pauses: "clients with leases are paused until their sessions expire, while servers have no faults",
-  hangs: "disks also hang, and links also fail in one direction or between random pairs",
-  outages: "all faults are hangs and partial partitions, and last long enough to show if writes continue",
-  failover: "single failures of a leader or a link, in which clients must stay connected and wait only briefly",
-  sessions: "clients reuse the numbers of requests, add identities late, close or pass on their sessions, and die",
-  disturbances: "distant servers have short disturbances, long cuts or no fault, while clients ping like the real libraries",
-  neighbours: "other applications send large writes or many reads, or lose many sessions at once, while ordinary writers must not wait",
-  overload: "clients send more than slow links and processors can take, to servers with different limits",
-  names: "servers have host names; leaders fail while the name service does, and servers return with new addresses",
-  successors: "leaders are asked to hand over while the KDC or a firewall keeps servers from the successor",
-  changes: "the members change while followers are frozen, or before the leader freezes",
-  scrubbing: "servers check their files every few ticks, and bytes of these files flip",
-  losses: "a minority of the servers lose files, or bytes in them change, also during a repair",
-  shortages: "at the end, too few servers are intact: first all are present, and then an operator continues without the leader",
-  aimed: "a second fault begins at an event to which the first one leads, such as a promise, a truncation or a hand-over",
-  zones: "the leader is cut off together with a follower or an observer, while some clients only call sync, or only open sessions",
-  three: "three servers vote",
-  four: "four servers vote",
-  five: "five servers vote",
-  kerberos: "servers and visitors log in with tickets that expire, while the KDC fails and keys change",
-  operator: "an operator restores backups, confuses volumes and addresses, removes old files, and changes the members by restarts",
-} as const
+export type Condition = keyof typeof definitions
 
-export type Condition = keyof typeof conditions
+export const conditionNamed = (name: Condition): ConditionDefinition => definitions[name]
 
-const available: Readonly<Record<CampaignName, readonly Condition[]>> = {
-  server: [
-    "counters",
-    "acknowledgements",
-    "settings",
-    "recipes",
-    "tls",
-    "amounts",
-    "standalone",
-    "credentials",
-    "minority",
-    "races",
-    "administration",
-    "pauses",
-    "outages",
-    "scrubbing",
-    "losses",
-    "shortages",
-    "kerberos",
-    "failover",
-    "names",
-    "successors",
-  ],
-  service: [
-    "counters",
-    "acknowledgements",
-    "acl",
-    "settings",
-    "tls",
-    "amounts",
-    "standalone",
-    "credentials",
-    "minority",
-    "administration",
-    "kerberos",
-    "sessions",
-    "disturbances",
-    "neighbours",
-    "overload",
-    "outages",
-    "scrubbing",
-    "losses",
-    "shortages",
-    "failover",
-    "names",
-    "successors",
-  ],
-  soak: [
-    "counters",
-    "acknowledgements",
-    "settings",
-    "recipes",
-    "tls",
-    "amounts",
-    "credentials",
-    "minority",
-    "races",
-    "administration",
-    "losses",
-  ],
-  members: ["counters", "acknowledgements", "amounts", "changes"],
-}
+/** These conditions change a run in this order, on which the seeds of stored runs depend. All others follow. */
+const ordered: readonly Condition[] = [
+  "operator",
+  "sessions",
+  "disturbances",
+  "neighbours",
+  "overload",
+  "changes",
+  "failover",
+  "names",
+  "successors",
+  "reconfig",
+  "recipes",
+  "races",
+  "settings",
+  "aimed",
+  "counters",
+  "losses",
+  "tls",
+  "acl",
+  "acknowledgements",
+  "amounts",
+  "standalone",
+  "credentials",
+  "administration",
+  "hangs",
+  "pauses",
+  "outages",
+  "minority",
+  "scrubbing",
+  "shortages",
+  "zones",
+  "kerberos",
+  "three",
+  "four",
+  "five",
+]
 
-/** The conditions that select three, four or five voters. Without them, each run draws this number. */
-export const sizeConditions = ["three", "four", "five"] as const
+export const allConditions: readonly Condition[] = [...new Set([...ordered, ...(Object.keys(definitions) as Condition[]).toSorted()])]
 
 /** The conditions that a campaign can use. */
-export const conditionsOf = (campaign: CampaignName): readonly Condition[] => [
-  ...available[campaign],
-  "hangs",
-  ...(campaign === "server" ? (["operator"] as const) : []),
-  ...(campaign === "members" ? [] : sizeConditions),
-  "aimed",
-  ...(campaign === "service" ? (["zones"] as const) : []),
-]
+export const conditionsOf = (campaign: CampaignName): readonly Condition[] =>
+  allConditions.filter((name) => {
+    const { campaigns, mixedIn = [] } = conditionNamed(name)
+    return [...campaigns, ...mixedIn].includes(campaign)
+  })
 
 /** The conditions of a campaign with their meanings, for its help text. */
 export const conditionLines = (campaign: CampaignName): string =>
   conditionsOf(campaign)
-    .map((name) => `  ${name}: ${conditions[name]}`)
+    .toSorted()
+    .map((name) => `  ${name}: ${conditionNamed(name).about}`)
     .join("\n")
 
-/**
- * The probability with which a run draws each condition. Of two conditions that exclude each other, it keeps the earlier one, so those that
- * exclude many others come first, and are rare.
- */
-const shares: Readonly<Record<Exclude<Condition, (typeof sizeConditions)[number]>, number>> = {
-  operator: 0.06,
-  sessions: 0.05,
-  disturbances: 0.06,
-  neighbours: 0.02,
-  changes: 0.12,
-  failover: 0.07,
-  names: 0.02,
-  successors: 0.02,
-  pauses: 0.03,
-  outages: 0.03,
-  minority: 0.05,
-  standalone: 0.08,
-  credentials: 0.08,
-  kerberos: 0.08,
-  shortages: 0.12,
-  administration: 0.12,
-  scrubbing: 0.15,
-  losses: 0.2,
-  counters: 0.2,
-  acknowledgements: 0.2,
-  acl: 0.25,
-  settings: 0.25,
-  tls: 0.2,
-  recipes: 0.15,
-  races: 0.15,
-  amounts: 0.2,
-  hangs: 0.35,
-  aimed: 0.4,
-  zones: 0.2,
-  // Few runs are left for this one, because it excludes all others.
-  overload: 0.5,
+/** The number of voters combines with everything. */
+const canConflict = (one: Condition, other: Condition): boolean => one !== other && typeof conditionNamed(other).voters !== "number"
+
+const replaces = (one: Condition, other: Condition): boolean => {
+  const { replaces: replaced = [] } = conditionNamed(one)
+  return canConflict(one, other) && (replaced === "all" || replaced.includes(other))
 }
 
-const drawnConditions = Object.keys(shares) as readonly (keyof typeof shares)[]
-
-const allExcept = (...kept: readonly Condition[]): readonly Condition[] => drawnConditions.filter((one) => !kept.includes(one))
-
-/** The conditions whose runs have single failures, with limits for the pauses of clients. */
-export const failOverConditions: readonly Condition[] = ["failover", "names", "successors"]
-
-/** Each condition on the left excludes all others on the right. The number of voters combines with everything. */
-const exclusions: readonly (readonly [readonly Condition[], readonly Condition[]])[] = [
-  // These have their own clients or faults, and know the right answers only without others.
-  [["operator", "sessions", "disturbances", "neighbours", "overload", "changes"], allExcept()],
-  // The limits of a fail-over hold for one failure at a time, ordinary settings and sizes, and fast links.
-  [failOverConditions, allExcept("acl", "tls", "scrubbing", "losses", "shortages")],
-  // No server fails or restarts, and no epoch ends.
-  [["pauses"], ["outages", "minority", "standalone", "credentials", "kerberos", "scrubbing", "losses", "counters", "hangs", "aimed"]],
-  // These allow only their own kinds of faults.
-  [
-    ["outages", "minority"],
-    ["kerberos", "losses", "aimed"],
-  ],
-  // These limit the faults, or have times for a short tick.
-  [["zones"], allExcept("acknowledgements", "acl", "tls", "amounts", "losses", "counters")],
-  // A standalone server begins with the counter 1.
-  [["standalone"], ["counters"]],
-  // Both write the logins of the servers.
-  [["credentials"], ["kerberos"]],
-  // Both are the end of a run.
-  [["shortages"], ["administration"]],
-]
+const isDisturbedBy = (one: Condition, other: Condition): boolean => {
+  const { tolerates, avoids = [] } = conditionNamed(one)
+  return canConflict(one, other) && (tolerates?.includes(other) === false || avoids.includes(other))
+}
 
 /** True if a run cannot have both conditions. */
-export const excludeEachOther = (one: Condition, other: Condition): boolean =>
-  one !== other &&
-  exclusions.some(([left, right]) => (left.includes(one) && right.includes(other)) || (left.includes(other) && right.includes(one)))
+export const excludeEachOther = (one: Condition, other: Condition): boolean => replaces(one, other) || replaces(other, one)
 
-/** Draws the conditions of a run in a campaign, each independently of the others, unless they exclude each other. */
+/** True if one of these conditions limits the faults, and another one breaks this limit. */
+export const areMixed = (names: readonly Condition[]): boolean => names.some((one) => names.some((other) => isDisturbedBy(one, other)))
+
+/** The conditions of a run that names these, in the order in which they change it. */
+export const inEffect = (names: readonly Condition[]): readonly Condition[] =>
+  allConditions.filter((one) => names.includes(one) && !names.some((other) => replaces(other, one)))
+
+export const limitsFaults = (name: Condition): boolean => (conditionNamed(name).tolerates ?? conditionNamed(name).avoids) !== undefined
+
+/** The share of runs that begin with any condition that limits the faults, and then draw without regard to such limits. */
+const mixedShare = 0.12
+
+/** Draws the conditions of a run, each independently of the others, unless they do not fit together. */
 export const conditionsIn = (campaign: CampaignName, seed: number): readonly Condition[] => {
   const random = new Random(seed * 10_000 + 3)
-  const drawn: Condition[] = []
-  for (const one of drawnConditions)
-    if (conditionsOf(campaign).includes(one) && random.chance(shares[one]) && !drawn.some((other) => excludeEachOther(one, other)))
-      drawn.push(one)
+  const mixes = random.chance(mixedShare)
+  const possible = conditionsOf(campaign).filter((one) => mixes || conditionNamed(one).campaigns.includes(campaign))
+  const drawn = mixes ? [pick(random, possible.filter(limitsFaults))] : []
+  // Rare conditions come first, because few runs would be left for those that fit few others.
+  for (const one of possible.toSorted((left, right) => conditionNamed(left).share - conditionNamed(right).share)) {
+    if (!random.chance(conditionNamed(one).share) || drawn.some((other) => one === other || excludeEachOther(one, other))) continue
+    if (mixes || !areMixed([...drawn, one])) drawn.push(one)
+  }
   return drawn
 }
 

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
-import { type ServerOptions, startServer } from "../../src/cli/zk-server/start.ts"
+import { type Observer, type ServerOptions, startServer } from "../../src/cli/zk-server/start.ts"
 import type { System } from "../../src/server/system/system.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
 import { failOverTraceFileIn, traceFileIn } from "./checks/core-steps.ts"
@@ -11,11 +11,14 @@ import { phases } from "./system/event-queue.ts"
 import type { FileTree } from "./system/file-tree.ts"
 import type { LogEntry } from "./checks/judging.ts"
 import { runSimulated } from "./system/layer.ts"
-import type { Endpoint, LateReset, Network, Route } from "./system/network.ts"
+import type { LateReset, Network } from "./system/network.ts"
 import { logFileLine, logFileLines, loginLine, loginLines, logins, usualLimits } from "./settings.ts"
 import type { Shape } from "./shape.ts"
-import { type Troubles, troublesOf } from "./troubles.ts"
+import { lateCause, type Troubles, troublesOf } from "./troubles.ts"
 import type { Machine, SimulatedProcess, World } from "./system/world.ts"
+import { electionPort, firstClientPort, firstLinkPort, folderOf, hostOf, linksPerGroup, logFolderOf, quorumPort } from "./addresses.ts"
+import { type Observed, type ServerEvent, stepObserver } from "./events.ts"
+import type { Violation } from "./checks/properties.ts"
 
 /** The process of a simulated server, with functions that only simulations need. */
 export type SimulatedServer = ServerProcess & {
@@ -33,21 +36,22 @@ export type SimulatedServer = ServerProcess & {
 
 export type SimulatedMember = Member & { readonly machine: Machine; readonly process: SimulatedServer; readonly logFolder: string }
 
-/** Callbacks for the start of a server's process, and for each line of its log. */
+/** Callbacks for the start of a server's process, and for each of its events. */
 export type Listener = {
   readonly started?: (member: SimulatedMember) => void
-  readonly logged: (member: SimulatedMember, line: string) => void
+  readonly happened?: (member: SimulatedMember, event: Observed) => void
 }
 
 export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   readonly members: readonly SimulatedMember[]
   /** The log lines of all servers and the faults, with their simulated times. */
   readonly entries: readonly LogEntry[]
+  readonly events: readonly Observed[]
   readonly listeners: Set<Listener>
   /** The faulty times of servers and links. Faults that do not use the functions of the ensemble must add theirs. */
   readonly troubles: Troubles
   /** The calls of the file system that running members have made in their main threads. */
-  readonly blockingCalls: readonly string[]
+  readonly blockingCalls: readonly Violation[]
   /** Loses all further data of the current connections between two servers. */
   readonly stall: (one: number, other: number) => void
   /** Lets a learner reconnect to its leader before the last data of its former connection has arrived. See `Network`. */
@@ -60,50 +64,6 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
 
 export type Simulation = { readonly world: World; readonly tree: FileTree; readonly network: Network }
 
-/** The ports between servers. */
-export const quorumPort = 2888
-export const electionPort = 3888
-const firstClientPort = 2180
-/** The ports of links between clients and servers: 100 for each group of clients. */
-const firstLinkPort = 10_000
-const linksPerGroup = 100
-
-/** The address of a server. */
-export const hostOf = (id: number): string => `10.0.0.${id}`
-
-/** The folder with the logs, snapshots and epochs of a server. */
-export const folderOf = (host: string): string => `/${host}/data/version-2`
-
-/** The folder with the logs of a server that has a separate dataLogDir. */
-export const logFolderOf = (host: string): string => `/${host}/datalog/version-2`
-
-/** True for the name of a link between two servers. */
-export const isBetweenServers = (link: string): boolean => /^10\.\S+-10\./.test(link)
-
-/** True for both sides of a connection between a leader and a learner. */
-export const isQuorumPort = ({ isCaller, local, remote }: Endpoint): boolean => (isCaller ? remote : local).port === quorumPort
-
-/** True for both sides of a connection that carries notifications of elections. */
-export const isElectionPort = ({ isCaller, local, remote }: Endpoint): boolean => (isCaller ? remote : local).port === electionPort
-
-/** True for the client's side of a connection to the plain client port of a server. */
-export const isClientPort = ({ remote }: Endpoint): boolean => remote.address === loopback && remote.port > firstClientPort
-
-const loopback = "127.0.0.1"
-
-/**
- * Finds the target of an address. Clients connect to ports of their own machine, and each port leads to one server. In an ensemble of
- * processes, proxies do this.
- */
-export const routeIn =
-  (machineAt: (host: string) => Machine) =>
-  (process: SimulatedProcess, host: string, port: number): Route => {
-    const { host: from } = process.machine
-    if (host !== loopback) return { machine: machineAt(host), port, link: `${from}-${host}` }
-    const id = port >= firstLinkPort ? port % linksPerGroup : port - firstClientPort
-    return { machine: machineAt(hostOf(id)), port: firstClientPort + id, link: `${from}-${port}` }
-  }
-
 /** The lines in the zoo.cfg of every server. */
 export const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
 
@@ -115,9 +75,10 @@ const startProgram = (
   options: ServerOptions,
   system: System,
   out: (text: string) => void,
+  observer: Observer,
   ended: (code: number | string) => void,
 ): (() => void) => {
-  const fiber = runSimulated(startServer(options, { out, err: out }, {}), system)
+  const fiber = runSimulated(startServer(options, { out, err: out }, {}, observer), system)
   fiber.addObserver((exit) => ended(Exit.isSuccess(exit) ? exit.value : Cause.hasInterruptsOnly(exit.cause) ? 0 : Cause.pretty(exit.cause)))
   return () => fiber.interruptUnsafe()
 }
@@ -130,6 +91,7 @@ export const serverProcessOf = (
   config: string,
   onStart: () => void,
   onLine: (line: string) => void,
+  onEvent: (event: ServerEvent) => void,
   onUnexpectedEnd: (code: number | string) => void,
   onBlockingCall: (call: string, path: string) => void,
   setTrouble: (cause: "down" | "frozen", isActive: boolean) => void,
@@ -144,6 +106,14 @@ export const serverProcessOf = (
   let startedAtMs = 0
   let tellEnd: (code: number | string) => void = () => undefined
   let gone: Promise<number | string> = Promise.resolve(0)
+
+  const happened = (event: ServerEvent): void => {
+    // Before its first election and after its ports are closed, nobody depends on a member.
+    if (process !== undefined && event._tag === "Started") process.atBlockingCall = onBlockingCall
+    if (process !== undefined && event._tag === "Stopped") process.atBlockingCall = undefined
+    onEvent(event)
+  }
+  const onStep = stepObserver(happened)
 
   const over = (code: number | string): void => {
     const ended = process
@@ -190,10 +160,8 @@ export const serverProcessOf = (
           (text) => {
             isLoaded = true
             for (const line of text.split("\n")) if (line !== "") onLine(line)
-            // Before its first election and after its ports are closed, nobody depends on a member.
-            if (text.includes(" - LOOKING leader=")) own.atBlockingCall = onBlockingCall
-            else if (text.endsWith(" - stopped\n")) own.atBlockingCall = undefined
           },
+          { onStep, onEvent: happened },
           (code) => {
             if (process === own) over(code)
           },
@@ -268,9 +236,10 @@ export const openSimulated = (
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
   const log: string[] = []
   const entries: LogEntry[] = []
+  const events: Observed[] = []
   const listeners = new Set<Listener>()
   const unexpectedEnds: string[] = []
-  const blockingCalls: string[] = []
+  const blockingCalls: Violation[] = []
   const troubles = troublesOf(world.now)
   const lineOf: Ensemble["lineOf"] = (id, role) =>
     `server.${id}=${configuredHost(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
@@ -309,7 +278,11 @@ export const openSimulated = (
       (line) => {
         log.push(`${id}: ${line}`)
         entries.push({ atMs: world.now(), server: id, text: line })
-        for (const { logged } of listeners) logged(member, line)
+      },
+      (event) => {
+        const observed = { ...event, atMs: world.now(), server: id }
+        events.push(observed)
+        for (const { happened } of listeners) happened?.(member, observed)
       },
       (code) => void unexpectedEnds.push(`server ${id} has ended with ${code}`),
       (call, path) => void blockingCalls.push(`MainThreadIsFree: server ${id} waits in its main thread for ${call} of ${path}`),
@@ -354,7 +327,7 @@ export const openSimulated = (
       network.cut(between(other, one))
     },
     resetLate: (learner, leader, times) => {
-      troubles.add([learner, leader], times.lateMs)
+      troubles.add([learner, leader], times.lateMs, lateCause)
       network.resetLate(between(learner, leader), times)
     },
     swallow: (one, other) => {
@@ -377,6 +350,7 @@ export const openSimulated = (
     },
     log,
     entries,
+    events,
     listeners,
     troubles,
     blockingCalls,

@@ -31,6 +31,7 @@ import { type Player, playerOf } from "./player.ts"
 import { propertyNamed, propertyNamesOf } from "./checks/properties.ts"
 import { coveragePage, runPage } from "./pages.ts"
 import { conditionLines, conditionsIn, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
+import { addCoverage, coverageLines, noCoverage } from "../exemptions.ts"
 
 const about: Readonly<Record<CampaignName, string>> = {
   server: "The clients use the library zoocheck/client.",
@@ -153,6 +154,7 @@ const runCampaign = async (options: Options): Promise<number> => {
   const began = performance.now()
   const elapsed = (): number => (performance.now() - began) / 1000
   const tally = counters.empty()
+  const coverage = noCoverage()
   let found: { readonly finding: Finding; readonly outcome: Outcome; readonly causes: readonly string[] } | undefined
   let isOver = false
 
@@ -165,6 +167,7 @@ const runCampaign = async (options: Options): Promise<number> => {
       const plan: Plan = { ...planFor(options), seed: runSeed, conditions: options.with ?? conditionsIn(campaign, runSeed) }
       const outcome = await player.play(plan)
       counters.add(tally, { runs: 1, ...outcome })
+      addCoverage(outcome.coverage, coverage)
       if (outcome.wrong.length > 0 && !isOver) {
         isOver = true
         progress.end()
@@ -194,6 +197,7 @@ const runCampaign = async (options: Options): Promise<number> => {
     `${count(tally.runs)} runs, ${count(tally.faults)} faults, ${count(tally.steps)} events, ${count(tally.simulatedMs / 1000)} s of simulated time`,
     `each processor: ${speedText(tally, processorSeconds())}`,
     `${count(tally.answers)} replies to clients, ${count(tally.acknowledged)} acknowledged writes`,
+    ...coverageLines(coverage),
   ]
   if (json) {
     const result = {
@@ -203,6 +207,7 @@ const runCampaign = async (options: Options): Promise<number> => {
       seconds: elapsed(),
       processorSeconds: processorSeconds(),
       ...tally,
+      coverage,
       missing,
       violations: (found?.outcome.wrong ?? []).map((what) => ({
         property: what.replace(/:.*/s, ""),

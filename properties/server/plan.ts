@@ -4,6 +4,7 @@ import { countHistories } from "../../src/audit/live/clients/population.ts"
 import type { Round } from "../rounds/round.ts"
 import type { PacketEvent } from "./packet-log.ts"
 import type { Condition, CampaignName } from "./campaigns.ts"
+import { type Coverage, type ExemptionName, noCoverage } from "../exemptions.ts"
 
 /** The plan of a run. The seed determines everything that the other fields do not. */
 export type Plan = {
@@ -27,11 +28,14 @@ export type Plan = {
   readonly isRecorded?: boolean
   /** True to start the servers with `--trace-failover`. */
   readonly tracesFailOver?: boolean
+  /** An exemption that does not apply, to show that the run needs it. */
+  readonly without?: ExemptionName
 }
 
 /** The result of a run. */
 export type Outcome = Omit<Round, "counts" | "kept"> & {
   readonly counts: Readonly<Record<string, number>>
+  readonly coverage: Coverage
   /** The number of faults. */
   readonly faults: number
   /** A hash of all events. A repeated run has the same hash. */
@@ -53,6 +57,7 @@ export const failedOutcome = (problem: string): Outcome => ({
   ...countHistories([]),
   epochs: 0,
   counts: {},
+  coverage: noCoverage(),
   wrong: [problem],
   faults: 0,
   fingerprint: "",

@@ -1,6 +1,6 @@
 /** Plays simulated runs in a thread of its own, because a simulation replaces functions of Node.js for the whole thread. */
 import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
-import { type GivenName, named } from "./checks/properties.ts"
+import { type GivenName, violationsOf } from "./checks/properties.ts"
 import type { Runs } from "./runs.ts"
 import { simulationThreads } from "./loading/threads.ts"
 
@@ -38,7 +38,7 @@ export const playerOf = (mutant: string | undefined, property?: GivenName): Play
       })
       try {
         const outcome = await Promise.race([thread.call("play", { plan, signs }), endless])
-        return { ...outcome, wrong: named(outcome.wrong, property) }
+        return property === undefined ? outcome : { ...outcome, wrong: violationsOf(property, outcome.wrong) }
       } catch (error) {
         // The result has only the message. The stack shows the place of an error in the simulation itself.
         console.error(error)

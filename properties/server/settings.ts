@@ -26,7 +26,7 @@ export const leftOut: Readonly<Record<string, RegExp>> = {
     /^(?:dynamicConfigFile|version|clientPort|clientPortAddress)$/,
   "the simulation decides the folders, which do not exist before the first start":
     /^(?:dataDir|dataLogDir|datadir\.autocreate|db\.autocreate)$/,
-  "the checks read the log on the standard output, at the level INFO": /^(?:console\.|(?:audit)?log\.threshold)/,
+  "reports show the log on the standard output, at the level INFO": /^(?:console\.|(?:audit)?log\.threshold)/,
   "the simulation adds it to `audit.enable`": /^(?:root\.logger|log\.(?:dir|file)|auditlog\.file)$/,
   "the condition `credentials` decides the TLS of clients": /^(?:secureClientPort|client\.|X509|ssl\.(?!quorum))/,
   "the condition `tls` decides it": /^(?:sslQuorum|portUnification|ssl\.quorum\.)/,

@@ -3,6 +3,12 @@
 /** `servers` has one id for a server, two for a link, and none for the whole ensemble. `untilMs` is infinite while the trouble lasts. */
 export type Trouble = { readonly servers: readonly number[]; readonly fromMs: number; untilMs: number; readonly cause?: string | undefined }
 
+/** The cause of a trouble that outlasts its fault. */
+export const lateCause = "late data"
+
+/** A fault of a run. `untilMs` is infinite while it lasts. */
+export type FaultTime = { readonly number: number; readonly name: string; readonly fromMs: number; untilMs: number }
+
 export type Troubles = ReturnType<typeof troublesOf>
 
 /** Creates an empty record. `now` returns the simulated time. */

@@ -106,8 +106,10 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     if (address !== null) log("INFO", `binding to port ${address.host}/${formatAddress(address)}`, "Clients")
   log("INFO", `ZooKeeper audit is ${given.config.settings.log.audit === null ? "disabled" : "enabled"}.`, "Clients")
   const unified = settings.clientPort.tlsOnPlainPort ? " with and without TLS" : ""
-  if (port.plain !== null) log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients")
-  if (port.secure !== null) log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients")
+  if (port.plain !== null)
+    log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients", { _tag: "ClientPortOpened" })
+  if (port.secure !== null)
+    log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients", { _tag: "SecurePortOpened" })
   const backups = backupCommandsOf({
     backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, system.sizes.store),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
@@ -126,7 +128,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     intervalMs: scrubIntervalMs,
     isActive: () => isServing(status) && service.status.mode() !== "read-only" && status.ensemble?.state().repair === undefined,
     metrics: given.stats.metrics,
-    log: (level, text) => log(level, text, "Database"),
+    log: (level, text, event) => log(level, text, "Database", event),
   })
   return port
 })

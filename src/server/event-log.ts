@@ -66,11 +66,14 @@ export const eventLogOf = (log: Log, { settings, own }: Pick<ServerConfig, "sett
     quorumPort: (event) => {
       if (event._tag === "Retrying") logRetry(event.why)
       else if (event._tag === "Rejected") quorumPortRejected(event.ending.reason, event.ending.detail, event.remote)
-      else if (event._tag === "Connected") log("INFO", `connected to server ${event.connection.peer}`)
+      else if (event._tag === "Connected")
+        log("INFO", `connected to server ${event.connection.peer}`, "Server", { _tag: "Connected", peer: event.connection.peer })
       else
         log(
           normalEndings.has(event.ending.reason) ? "INFO" : "WARN",
           `the connection with server ${event.connection.peer} has ended: ${event.ending.detail}`,
+          "Server",
+          { _tag: "Disconnected", peer: event.connection.peer, ...event.ending },
         )
     },
     listening: (electionPort, quorumPort) =>

@@ -110,7 +110,7 @@ const openLocked = (
           logSizeLimitBytes,
           snapshotTaken: (name, tookMs) => {
             snapshotTaken(tookMs)
-            log("INFO", `wrote ${name}`, "Database")
+            log("INFO", `wrote ${name}`, "Database", { _tag: "SnapshotWritten" })
           },
           snapshotOmitted: (why) =>
             log(
@@ -131,7 +131,7 @@ const openLocked = (
         })
         opened(clocks.elapsedMs() - beganMs)
         removeInitialize(dataDir, log, system.files)
-        for (const note of database.notes) log("WARN", note, "Database")
+        for (const note of database.notes) log("WARN", note, "Database", note === database.refusal ? { _tag: "FilesRefused" } : undefined)
         return database
       },
       catch: (error) => new DiskError({ message: filesMessage(dataDir, error) }),

@@ -206,7 +206,16 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
   let announced = settings.version
   const announce = (membership: Membership): void => {
     announced = membership.version
-    log("INFO", `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`)
+    log(
+      "INFO",
+      `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`,
+      "Server",
+      {
+        _tag: "MembersCommitted",
+        voters: membership.servers.flatMap(({ id, role }) => (role === "observer" ? [] : id)),
+        version: membership.version,
+      },
+    )
   }
 
   /** The last result of `config.settings`. */

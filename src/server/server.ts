@@ -180,7 +180,7 @@ export const open = Effect.fnUntraced(function* ({
   // The ports. The line "stopped" is logged after they are closed.
   yield* Effect.addFinalizer(() =>
     Effect.sync(() => {
-      if (inbox.hasStarted()) log("INFO", "stopped")
+      if (inbox.hasStarted()) log("INFO", "stopped", "Server", { _tag: "Stopped" })
     }),
   )
   const peerPorts = yield* openPeerPorts({

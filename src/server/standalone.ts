@@ -62,7 +62,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
       answerSync: () => undefined,
     },
   })
-  log("INFO", `standalone server, configured by ${config.file}`)
+  log("INFO", `standalone server, configured by ${config.file}`, "Server", { _tag: "StartedStandalone" })
   service.serve("standalone", 0)
   database.established()
   yield* openEndpoints({ status: { config, replica: database.state, ensemble: null, stats, pool }, service, database, log })

@@ -1,9 +1,9 @@
 /** The names of `npm run campaign`: its two help texts, variants and aliases. */
 import { spawnSync } from "node:child_process"
-import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { readOptions } from "../../properties/protocol/zab/campaign/main.ts"
 import { asFromSources, executable } from "./zk-server/process.ts"
+import { campaigns } from "../../properties/campaigns.ts"
 
 const campaign = (...args: readonly string[]) => {
   const { status, stdout, stderr } = spawnSync(executable, ["campaign", ...args], { encoding: "utf8" })
@@ -20,9 +20,7 @@ it("lists the main campaigns with --help", () => {
 })
 
 it("lists all campaigns except the aliases with --help --all", () => {
-  const source = readFileSync(new URL("../../properties/main.ts", import.meta.url), "utf8")
-  const [beforeAliases = ""] = source.split("// Aliases")
-  const names = Array.from(beforeAliases.matchAll(/^ {2}\["([\w-]+)", /gm), ([, name = ""]) => name)
+  const names = Object.keys(campaigns).filter((name) => campaigns[name]?.about !== undefined)
   expect(listedIn(campaign("--help", "--all").output).toSorted()).toEqual(names.toSorted())
 })
 

@@ -4,16 +4,18 @@
  */
 import { opCode } from "../../../src/store/request/request.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
-import { isClientPort, isQuorumPort, type SimulatedEnsemble } from "../ensemble.ts"
+import { isClientPort, isQuorumPort } from "../addresses.ts"
+import type { SimulatedEnsemble } from "../ensemble.ts"
 import { leaseCheck } from "./leases.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { TimeLimits } from "../settings.ts"
 import { seconds } from "../troubles.ts"
 import type { World } from "../system/world.ts"
+import { propertyOf, type Violation } from "./properties.ts"
+import { becomes, type Observed } from "../events.ts"
+import { countJudged } from "../../exemptions.ts"
 
 export type ClaimsOptions = TimeLimits & {
-  /** The number of participants, which have the ids from 1 on; undefined if the members change. */
-  readonly participants: number | undefined
   /** True if some sessions do not depend on the leader. */
   readonly hasLocalSessions: boolean
   /** False with `keepConnections=false`. */
@@ -23,9 +25,12 @@ export type ClaimsOptions = TimeLimits & {
   readonly ensemble: () => SimulatedEnsemble | undefined
 }
 
-/** A server as its log and its quorum connections show it. All times are simulated ones, in ms. */
+/** A server as its events and its quorum connections show it. All times are simulated ones, in ms. */
 type Server = {
   leader: number
+  /** The voters that it uses, and the time of their last change. */
+  voters: readonly number[]
+  changedAt: number
   /** The end of its last role; undefined while it has a role in an established epoch, or is standalone. */
   endedAt: number | undefined
   /** The end of its last role as leader. The answers to pings of that time can leave in its next role. */
@@ -35,7 +40,7 @@ type Server = {
   readonly heardAt: Map<number, number>
   /** The time at which its leader had last heard from a quorum when this server last heard from that leader. */
   backedAt: number
-  /** The participants with which it has a quorum connection. */
+  /** The servers with which it has a quorum connection. */
   readonly connected: Set<number>
   /** The time since which it leads with too few of these connections; undefined if it has enough, or has named its successor. */
   desertedAt: number | undefined
@@ -79,15 +84,14 @@ const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void
 }
 
 /** Creates the checks of one ensemble. */
-export const claimsOf = (
-  world: World,
-  { tickMs, syncLimitMs, participants, hasLocalSessions, hasLeases, isCalmSince, ensemble }: ClaimsOptions,
-) => {
-  const wrong: string[] = []
+export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, hasLeases, isCalmSince, ensemble }: ClaimsOptions) => {
+  const wrong: Violation[] = []
   const servers = new Map<number, Server>()
   const serverOf = (id: number): Server => {
     const known = servers.get(id) ?? {
       leader: 0,
+      voters: [],
+      changedAt: 0,
       endedAt: 0,
       ledUntil: 0,
       isStandalone: false,
@@ -102,37 +106,31 @@ export const claimsOf = (
   }
 
   /** The number of followers that a leader needs. */
-  const needed = Math.floor((participants ?? 0) / 2)
+  const neededBy = ({ voters }: Server): number => Math.floor(voters.length / 2)
 
-  /** Follows the quorum connections in the log of a server. */
-  const readConnections = (server: Server, atMs: number, text: string): void => {
-    const [, opened, closed] = / - (?:connected to server (\d+)$|the connection with server (\d+) has ended)/.exec(text) ?? []
-    if (text.includes(" - LOOKING leader=")) {
+  const followConnections = (server: Server, event: Observed): void => {
+    if (becomes(event, "LOOKING")) {
       server.connected.clear()
       server.isHandingOver = false
     }
-    if (text.includes(" - hands over to server ")) server.isHandingOver = true
-    if (Number(opened) <= (participants ?? 0)) server.connected.add(Number(opened))
-    server.connected.delete(Number(closed))
-    if (server.connected.size >= needed || server.isHandingOver) server.desertedAt = undefined
-    else server.desertedAt ??= atMs
+    if (event._tag === "HandsOver") server.isHandingOver = true
+    if (event._tag === "Connected") server.connected.add(event.peer)
+    if (event._tag === "Disconnected") server.connected.delete(event.peer)
+    const followers = server.voters.filter((id) => server.connected.has(id))
+    if (followers.length >= neededBy(server) || server.isHandingOver) server.desertedAt = undefined
+    else server.desertedAt ??= event.atMs
   }
 
-  let linesRead = 0
-  const readLog = (): void => {
-    const entries = ensemble()?.entries ?? []
-    for (; linesRead < entries.length; linesRead += 1) {
-      const { atMs, server: id, text } = entries[linesRead]!
-      if (id === undefined) continue
-      const server = serverOf(id)
-      readConnections(server, atMs, text)
-      const [, role, leader] = / - (LEADING|LOOKING|FOLLOWING|OBSERVING) leader=(\w+)/.exec(text) ?? []
-      if (server.leader === id && server.endedAt === undefined) server.ledUntil = atMs
-      if (role !== undefined) Object.assign(server, { leader: Number(leader), isStandalone: false })
-      if (role === "LOOKING" || text.includes("neither serves nor votes")) server.endedAt ??= atMs
-      else if (/ epoch \d+ is established$/.test(text)) server.endedAt = undefined
-      else if (text.includes(" - standalone server")) Object.assign(server, { endedAt: undefined, isStandalone: true })
-    }
+  const happened = (event: Observed): void => {
+    const { atMs, server: id } = event
+    const server = serverOf(id)
+    if (event._tag === "UsesVoters") Object.assign(server, { voters: event.voters }, event.isChange && { changedAt: atMs })
+    followConnections(server, event)
+    if (server.leader === id && server.endedAt === undefined) server.ledUntil = atMs
+    if (event._tag === "NewRole") Object.assign(server, { leader: event.leader, isStandalone: false })
+    if (becomes(event, "LOOKING") || event._tag === "Withdrawn") server.endedAt ??= atMs
+    else if (event._tag === "Established") server.endedAt = undefined
+    else if (event._tag === "StartedStandalone") Object.assign(server, { endedAt: undefined, isStandalone: true })
   }
 
   /** A process that was paused cannot know how old the packets in its sockets are, so its time limits begin again. */
@@ -140,19 +138,22 @@ export const claimsOf = (
 
   /** The last time at which a leader had heard from a quorum. */
   const quorumAt = (id: number): number => {
+    const server = serverOf(id)
+    const needed = neededBy(server)
     if (needed === 0) return world.now()
-    const times = [...serverOf(id).heardAt].flatMap(([other, atMs]) => (other <= (participants ?? 0) ? atMs : []))
-    return Math.max(times.toSorted((one, other) => other - one)[needed - 1] ?? 0, wokeAt(id))
+    const times = server.voters.flatMap((other) => server.heardAt.get(other) ?? [])
+    return Math.max(times.toSorted((one, other) => other - one)[needed - 1] ?? 0, wokeAt(id), server.changedAt)
   }
 
   /** Describes why a server must not answer a request that was sent at this time. */
-  const problemOf = (id: number, { timeoutMs = 0 }: Conversation, sentAt: number): string | undefined => {
+  const problemOf = (id: number, { timeoutMs = 0 }: Conversation, sentAt: number): Violation | undefined => {
     const { leader, endedAt, heardAt, backedAt, desertedAt } = serverOf(id)
+    countJudged("ServesOnlyWithQuorum")
     const answers = `server ${id} answers a request of ${seconds(sentAt)}`
     if (endedAt !== undefined)
       return sentAt > endedAt ? `ServesOnlyInRole: ${answers}, although its role has ended at ${seconds(endedAt)}` : undefined
     if (id === leader && desertedAt !== undefined && sentAt > desertedAt)
-      return `ServesOnlyWithQuorum: ${answers}, although it has logged at ${seconds(desertedAt)} that too few followers are connected`
+      return `ServesOnlyWithQuorum: ${answers}, although it has noticed at ${seconds(desertedAt)} that too few followers are connected`
     const leaderLimitMs = syncLimitMs + 2 * tickMs
     const lastAt = Math.max(id === leader ? quorumAt(id) : backedAt, wokeAt(id))
     if (sentAt - lastAt > leaderLimitMs + (id === leader ? 0 : syncLimitMs))
@@ -168,8 +169,8 @@ export const claimsOf = (
   }
 
   /** Records the first violation of each property. */
-  const found = (what: string | undefined): void => {
-    if (what === undefined || wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
+  const found = (what: Violation | undefined): void => {
+    if (what === undefined || wrong.some((known) => propertyOf(known) === propertyOf(what))) return
     wrong.push(what)
     ensemble()?.note(what)
   }
@@ -197,7 +198,6 @@ export const claimsOf = (
     const { unanswered } = conversation
     const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
-    readLog()
     const { leader, endedAt, ledUntil, isStandalone } = serverOf(id)
     conversation.heardAtMs = Math.max(conversation.heardAtMs, request?.readAt ?? 0)
     const { session, timeoutMs = 0, heardAtMs } = conversation
@@ -233,6 +233,7 @@ export const claimsOf = (
   }
 
   return {
+    happened,
     /** Must be called with all bytes that are sent. */
     sent: (endpoint: Endpoint, bytes: Uint8Array): void => {
       const { isCaller, peer } = endpoint
@@ -252,6 +253,6 @@ export const claimsOf = (
       server.heardAt.set(other, world.now())
       if (endpoint.isCaller) server.backedAt = quorumAt(other)
     },
-    wrong: (): readonly string[] => wrong,
+    wrong: (): readonly Violation[] => wrong,
   }
 }

@@ -9,6 +9,8 @@ import { coreOfServer } from "../../traces/zab/core.ts"
 import type { filesOf } from "../system/files.ts"
 import type { Shape } from "../shape.ts"
 import type { Machine, World } from "../system/world.ts"
+import type { Violation } from "./properties.ts"
+import { countJudged } from "../../exemptions.ts"
 
 const traceDevice = "/dev/zab-trace"
 const failOverDevice = "/dev/failover-trace"
@@ -21,17 +23,18 @@ const devices: ReadonlySet<string | number> = new Set([traceDevice, device, fail
 type Files = ReturnType<typeof filesOf>
 
 /** The comparison for one world. It ends at the first wrong step, because the facts after it may be false. */
-type Comparison = { readonly configurations: Configurations | undefined; wrong?: string }
+type Comparison = {
+  readonly configurations: Configurations | undefined
+  readonly servers: Map<Machine, ReturnType<typeof coreOfServer>>
+  wrong?: Violation
+}
 
 const comparisons = new WeakMap<World, Comparison>()
 
 /** Recording and comparing takes a fifth of the time of a run, so with fixed members it is done for one of this number of seeds. */
 const sampling = 3
 
-/**
- * Begins the comparison if the members can change, if servers lose files, or if this seed is a sample. Returns a function that describes the first
- * wrong step.
- */
+/** Begins the comparison if the members can change, if the shape asks for it, or if this seed is a sample. */
 export const compareWithCore = (
   world: World,
   seed: number,
@@ -39,13 +42,18 @@ export const compareWithCore = (
     reconfigures,
     participants,
     membersAtFirst = participants,
-    hasLosses = false,
-  }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst" | "hasLosses">,
-): (() => readonly string[]) => {
+    comparesSteps = false,
+  }: Pick<Shape, "reconfigures" | "participants" | "membersAtFirst" | "comparesSteps">,
+) => {
   const initial = majority(Array.from({ length: membersAtFirst }, (_, at) => at + 1))
-  const comparison: Comparison = { configurations: reconfigures ? new Configurations(initial) : undefined }
-  if (reconfigures || hasLosses || seed % sampling === 0) comparisons.set(world, comparison)
-  return () => (comparison.wrong === undefined ? [] : [comparison.wrong])
+  const comparison: Comparison = { configurations: reconfigures ? new Configurations(initial) : undefined, servers: new Map() }
+  if (reconfigures || comparesSteps || seed % sampling === 0) comparisons.set(world, comparison)
+  return {
+    /** Forgets the facts about the servers. None of them may be running. */
+    beginAgain: (): void => comparison.servers.clear(),
+    /** The first wrong step. */
+    wrong: (): readonly Violation[] => (comparison.wrong === undefined ? [] : [comparison.wrong]),
+  }
 }
 
 /** The file for `--trace-zab`; null if the steps are not compared. */
@@ -54,7 +62,7 @@ export const traceFileIn = (world: World): string | null => (comparisons.has(wor
 const failOverTraces = new WeakMap<World, Map<Machine, string>>()
 
 /** Keeps the traces of leases and holds, on a second device. Returns a function that returns the text of each process. */
-export const keepFailOverTraces = (world: World): (() => readonly string[]) => {
+export const keepFailOverTraces = (world: World) => {
   const traces = new Map<Machine, string>()
   failOverTraces.set(world, traces)
   return () => [...traces.values()].flatMap((text) => text.split(/^(?=\{"trace")/m))
@@ -66,15 +74,16 @@ export const failOverTraceFileIn = (world: World): string | null => (failOverTra
 /** Adds the devices to the files of a world. They always seem to be empty files. */
 export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync"> & { readonly sync: Readonly<Record<string, unknown>> } => {
   const { sync } = files
-  const servers = new Map<Machine, ReturnType<typeof coreOfServer>>()
   const judge = (bytes: Buffer): number => {
     const comparison = comparisons.get(world)!
     const { machine } = world.current()!
+    const { servers } = comparison
     if (!servers.has(machine)) servers.set(machine, coreOfServer(comparison.configurations))
     for (const line of bytes.toString("latin1").trimEnd().split("\n")) {
       if (comparison.wrong !== undefined) break
       const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
       if ("trace" in event) continue
+      countJudged("ZabCore")
       const rule = servers.get(machine)!(event)
       const time = `${(world.now() / 1000).toFixed(3)} s`
       if (rule !== undefined)

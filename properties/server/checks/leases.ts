@@ -10,6 +10,8 @@ import { errorCode } from "../../../src/store/request/error-code.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { seconds } from "../troubles.ts"
+import type { Violation } from "./properties.ts"
+import { countJudged, isExempt } from "../../exemptions.ts"
 
 /** A frame to the client of a session. All times are simulated ones, in ms. */
 type Claim = {
@@ -22,11 +24,9 @@ type Claim = {
 /** `contacts` has the times at which the leader had last heard each server. */
 type Expiry = { readonly session: bigint; readonly atMs: number; readonly contacts: ReadonlyMap<number, number> }
 
-/** The earliest time at which a leader that has last heard the server at `contactMs` may propose the expiry. */
-const promisedUntil = ({ atMs, timeoutMs, heardAtMs }: Claim, contactMs: number): number => {
-  const believedMs = atMs + (2 * timeoutMs) / 3
-  return contactMs < atMs ? believedMs : Math.min(believedMs, heardAtMs + timeoutMs)
-}
+/** True if a leader that has last heard the server at `contactMs` may propose the expiry at `expiryMs`. */
+const mayExpire = ({ atMs, timeoutMs, heardAtMs }: Claim, contactMs: number, expiryMs: number): boolean =>
+  expiryMs >= atMs + (2 * timeoutMs) / 3 || (contactMs >= atMs && expiryMs >= heardAtMs + timeoutMs && isExempt("UnheardClient"))
 
 /** The offsets in the header of a transaction. */
 const [cxidAt, typeAt] = [8, 28]
@@ -38,7 +38,7 @@ const refusals: readonly number[] = [errorCode.authFailed, errorCode.unimplement
 const toleranceMs = 2
 
 /** Creates the check of one ensemble. */
-export const leaseCheck = (now: () => number, found: (what: string) => void) => {
+export const leaseCheck = (now: () => number, found: (what: Violation) => void) => {
   /** The last frames, by session and server. */
   const claims = new Map<bigint, Map<number, Claim>>()
   /** The expiries that are not committed yet, by zxid. */
@@ -67,8 +67,9 @@ export const leaseCheck = (now: () => number, found: (what: string) => void) => 
       if (expiry === undefined) return
       expiries.delete(zxid)
       judged.add(zxid)
+      countJudged("LeasesHold")
       for (const [server, claim] of claims.get(expiry.session) ?? []) {
-        if (expiry.atMs + toleranceMs >= promisedUntil(claim, expiry.contacts.get(server) ?? 0)) continue
+        if (mayExpire(claim, expiry.contacts.get(server) ?? 0, expiry.atMs + toleranceMs)) continue
         const session = `session 0x${BigInt.asUintN(64, expiry.session).toString(16)}, whose timeout is ${claim.timeoutMs} ms`
         found(
           `LeasesHold: ${zxidText(zxid)} of ${seconds(expiry.atMs)} expires ${session}, although server ${server} has answered its client at ${seconds(claim.atMs)}`,

@@ -14,6 +14,7 @@ import { connectFrame, exchange, openConnection, requestFrame } from "../service
 import type { SimulatedMember } from "../ensemble.ts"
 import type { Limits } from "../shape.ts"
 import type { World } from "../system/world.ts"
+import type { Violation } from "./properties.ts"
 
 /** A request with the error code that its reply must have. `key` is the setting that decides it, if there is one. */
 type Step = { readonly request: Request; readonly err: number; readonly key?: string }
@@ -139,10 +140,10 @@ export const checkLimits = (
   members: readonly SimulatedMember[],
   limits: Limits,
   confirmationMs: number,
-): Promise<readonly string[]> =>
+): Promise<readonly Violation[]> =>
   world.callOn("limits", async () => {
     const checks = members.map(async ({ id, clientPort }) =>
-      (await problemsAt(clientPort, limits, confirmationMs)).map((problem) => `LimitsHold: server ${id} ignores ${problem}`),
+      (await problemsAt(clientPort, limits, confirmationMs)).map((problem): Violation => `LimitsHold: server ${id} ignores ${problem}`),
     )
     return (await Promise.all(checks)).flat()
   })

@@ -1,9 +1,10 @@
 /** `MemoryWithinBudget`: the memory that a server counts stays within its budget, and it disconnects no client for that. */
 import { ask } from "../../../src/audit/live/clients/status.ts"
 import type { SimulatedMember } from "../ensemble.ts"
+import type { Violation } from "./properties.ts"
 
 /** Compares the metrics of a server. A server that does not serve reports none. */
-export const memoryProblem = async ({ id, clientPort }: SimulatedMember): Promise<string | undefined> => {
+export const memoryProblem = async ({ id, clientPort }: SimulatedMember): Promise<Violation | undefined> => {
   const metrics = await ask(clientPort, "mntr")
   const bytesOf = (name: string): number => Number(new RegExp(`^zk_memory_${name}_bytes\\t(\\d+)`, "m").exec(metrics)?.[1])
   const [counted, budget] = [bytesOf("counted"), bytesOf("budget")]

@@ -8,13 +8,15 @@ import type { FileTree } from "../system/file-tree.ts"
 import type { World } from "../system/world.ts"
 import { seconds } from "../troubles.ts"
 import type { Durability } from "./durability.ts"
+import type { Violation } from "./properties.ts"
+import type { Voters } from "../voters.ts"
+import { hasLogged } from "./log.ts"
 
 export type OperatorAnswersOptions = {
   readonly random: Random
   readonly tree: FileTree
   readonly durability: Durability
-  /** The number of voters; undefined if they change during the run. */
-  readonly participants: number | undefined
+  readonly voters: Voters
   readonly isUnderRepair: (id: number) => boolean
   /** True if no fault can have had an effect since this time. */
   readonly isCalmSince: (atMs: number) => boolean
@@ -29,11 +31,8 @@ const reportOf = async ({ clientPort }: SimulatedMember): Promise<LoadReport | u
 }
 
 /** Creates the check. */
-export const operatorAnswers = (
-  world: World,
-  { random, tree, durability, participants, isUnderRepair, isCalmSince }: OperatorAnswersOptions,
-) => {
-  const wrong: string[] = []
+export const operatorAnswers = (world: World, { random, tree, durability, voters, isUnderRepair, isCalmSince }: OperatorAnswersOptions) => {
+  const wrong: Violation[] = []
   /** The newest write whose client has received the answer. */
   let acknowledged = 0
   const filled = new Set<number>()
@@ -43,18 +42,21 @@ export const operatorAnswers = (
     const isAway = ({ id, process }: SimulatedMember): boolean => !process.isRunning() || isUnderRepair(id)
     const away = members.filter(isAway)
     const answer = (await ask(member.clientPort, "okts")).trim()
+    const ids = voters.since(askedAtMs)
     // The limits of a run can refuse the connection.
-    if (participants === undefined || answer === "") return
-    const others = members.slice(0, participants).filter((one) => one !== member)
+    if (ids === undefined || answer === "") return
+    const others = members.filter((one) => one !== member && ids.includes(one.id))
     const wasAway = (one: SimulatedMember): boolean => away.includes(one) && isAway(one) && one.process.startedAtMs() <= askedAtMs
     const hasWrite = ({ folder }: SimulatedMember): boolean =>
       written === 0 || durability.holds(folder, written) || durability.heldBeforeLoss(folder, written)
     const fit = others.filter((one) => !wasAway(one) && hasWrite(one))
     const begin = `server ${member.id} answers the question of ${seconds(askedAtMs)} with "${answer}"`
-    if (answer.startsWith("yes") && 2 * fit.length <= participants)
-      wrong.push(`${begin}, but only ${fit.length} other voters have been running and intact since, and have all acknowledged writes`)
-    if (!answer.startsWith("yes") && 2 * others.length > participants && written > 0 && isCalmSince(askedAtMs))
-      wrong.push(`${begin}, although there is no fault`)
+    if (answer.startsWith("yes") && 2 * fit.length <= ids.length)
+      wrong.push(
+        `OkToStopIsTrue: ${begin}, but only ${fit.length} other voters have been running and intact since, and have all acknowledged writes`,
+      )
+    if (!answer.startsWith("yes") && 2 * others.length > ids.length && written > 0 && isCalmSince(askedAtMs))
+      wrong.push(`OkToStopIsTrue: ${begin}, although there is no fault`)
   }
 
   /** Sessions and paths divide the same requests. Only paths also get the bytes and the time of events. */
@@ -69,23 +71,26 @@ export const operatorAnswers = (
       sum(sessions, "bytes") <= sum(paths, "bytes") &&
       sum(paths, "ms") <= duration + 1 &&
       [...sessions, ...paths].every(({ bytes, ms }) => bytes >= 0 && ms >= 0)
-    if (!isRight) wrong.push(`server ${member.id} answers /load with wrong sums: ${JSON.stringify(report)}`)
+    if (!isRight) wrong.push(`ReportsSucceed: server ${member.id} answers /load with wrong sums: ${JSON.stringify(report)}`)
   }
 
   /** Lets a disk report little space for a while. */
-  const fill = async ({ entries }: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
+  const fill = async (ensemble: SimulatedEnsemble, member: SimulatedMember): Promise<void> => {
     const { id, machine } = member
-    const [disk, fromMs, known] = [tree.diskOf(machine.host), world.now(), entries.length]
+    const [disk, fromMs] = [tree.diskOf(machine.host), world.now()]
     if (filled.has(id)) return
     filled.add(id)
     disk.isNearlyFull = true
     // The second measurement begins after this moment, and lasts longer than the pause between two looks at the disk.
     const reports = [await reportOf(member), await reportOf(member)]
     if (reports[0] !== undefined && (reports[1]?.free_bytes ?? 0) > 2 ** 30)
-      wrong.push(`server ${id} does not warn of the disk that fills since ${seconds(fromMs)}, and still reports its former space`)
+      wrong.push(
+        `FullDiskIsAnnounced: server ${id} does not warn of the disk that fills since ${seconds(fromMs)}, and still reports its former space`,
+      )
     await sleep(warnsWithinMs)
-    const isWarned = entries.slice(known).some(({ server, text }) => server === id && text.includes("the disk fills"))
-    if (!isWarned && isCalmSince(fromMs)) wrong.push(`server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`)
+    const isWarned = hasLogged(ensemble, member, "diskFills", { sinceMs: fromMs })
+    if (!isWarned && isCalmSince(fromMs))
+      wrong.push(`FullDiskIsAnnounced: server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`)
     disk.isNearlyFull = false
   }
 

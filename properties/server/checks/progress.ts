@@ -8,11 +8,14 @@ import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.
 import { pick } from "../../campaign/ensembles.ts"
 import { connectFrame, exchange, requestFrame } from "../service/clients/connection.ts"
 import type { SimulatedEnsemble } from "../ensemble.ts"
-import type { LogEntry } from "./judging.ts"
+import { becomes, type Observed } from "../events.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { TimeLimits } from "../settings.ts"
 import { isTroubled, seconds, type Trouble } from "../troubles.ts"
 import type { World } from "../system/world.ts"
+import type { Violation } from "./properties.ts"
+import type { Voters } from "../voters.ts"
+import { countJudged } from "../../exemptions.ts"
 
 /** All subsets of these servers with this size. */
 const subsetsOf = (ids: readonly number[], size: number): readonly (readonly number[])[] =>
@@ -25,30 +28,34 @@ const subsetsOf = (ids: readonly number[], size: number): readonly (readonly num
 const stallMaxMs = ({ tickMs, syncLimitMs, initLimitMs }: TimeLimits, faulty: number): number =>
   2 * syncLimitMs + 2 * faulty * initLimitMs + 5 * tickMs
 
-/** Creates the check `QuorumCommits` for an ensemble whose participants have the ids from 1 to `participants`. */
-export const writeProbe = (world: World, limits: TimeLimits, participants: number) => {
-  const ids = Array.from({ length: participants }, (_, at) => at + 1)
-  const quorums = subsetsOf(ids, Math.floor(participants / 2) + 1)
+/** Creates the check `QuorumCommits`. The sessions of the probe must not disturb the checks between the phases with faults. */
+export const writeProbe = (world: World, limits: TimeLimits, voters: Voters, hasFaults: () => boolean) => {
   // The deletion fails, but needs a quorum like every write, and leaves the tree as it is.
   const frames = [
     connectFrame(zero, 4 * limits.tickMs, undefined),
     requestFrame(1, { _tag: "delete", path: "/missing", version: -1 }),
     requestFrame(2, { _tag: "closeSession" }),
   ]
-  const wrong: string[] = []
-  let isActive = false
+  const wrong: Violation[] = []
   /** The time of the last acknowledged write, or of the beginning of the faults. */
   let writtenAt = 0
 
   const probe = async ({ members, troubles, note }: SimulatedEnsemble): Promise<void> => {
     const now = world.now()
-    const changedAt = Math.max(writtenAt, ...troubles.all.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs].filter((ms) => ms <= now)))
+    const ids = voters.since(now) ?? []
+    const quorums = subsetsOf(ids, Math.floor(ids.length / 2) + 1)
+    const changedAt = Math.max(
+      writtenAt,
+      voters.changedAtMs(),
+      ...troubles.all.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs].filter((ms) => ms <= now)),
+    )
     const quorum = pick(
       world.random,
       quorums.filter((one) => !isTroubled(troubles.all, one, changedAt + 1, now + 1)),
     )
     if (quorum === undefined) return
-    if (now - changedAt > stallMaxMs(limits, participants - quorum.length) && wrong.length === 0) {
+    countJudged("QuorumCommits")
+    if (now - changedAt > stallMaxMs(limits, ids.length - quorum.length) && wrong.length === 0) {
       wrong.push(
         `QuorumCommits: no write was acknowledged from ${seconds(changedAt)} to ${seconds(now)}, although the servers ${quorum.join(", ")} are healthy and connected`,
       )
@@ -63,16 +70,12 @@ export const writeProbe = (world: World, limits: TimeLimits, participants: numbe
     /** Writes once in each tick while there are faults. Must be called in a process without faults. */
     run: async (ensemble: SimulatedEnsemble): Promise<never> => {
       for (;;) {
-        if (isActive) void probe(ensemble)
+        if (hasFaults()) void probe(ensemble)
         else writtenAt = world.now()
         await sleep(limits.tickMs)
       }
     },
-    /** The sessions of the probe must not disturb the checks between the phases with faults. */
-    setActive: (hasFaults: boolean): void => {
-      isActive = hasFaults
-    },
-    wrong: (): readonly string[] => wrong,
+    wrong: (): readonly Violation[] => wrong,
   }
 }
 
@@ -84,19 +87,20 @@ const lagMs = 700
  * make progress, and may keep it longer.
  */
 export const stopProblems = (
-  log: readonly LogEntry[],
+  events: readonly Observed[],
   troubles: readonly Trouble[],
   { tickMs, syncLimitMs }: TimeLimits,
-): readonly string[] =>
-  log.flatMap(({ atMs, server, text }, at) => {
-    if (!text.includes(" - accepts no more writes")) return []
-    const endMs = log.slice(at).find((one) => one.server === server && / - (?:stops, although|stopped$|LOOKING)/.test(one.text))?.atMs
+): readonly Violation[] =>
+  events.flatMap(({ _tag, atMs, server }, at): readonly Violation[] => {
+    if (_tag !== "Drains") return []
+    const isEnd = (one: Observed): boolean => one._tag === "DrainAbandoned" || one._tag === "Stopped" || becomes(one, "LOOKING")
+    const endMs = events.slice(at).find((one) => one.server === server && isEnd(one))?.atMs
     if (endMs === undefined || endMs - atMs <= Math.max(tickMs, 1000) + tickMs / 2 + lagMs) return []
     const isExcused = troubles.some(({ servers, fromMs, untilMs, cause }) => {
       if (fromMs > endMs || untilMs < atMs - syncLimitMs) return false
       // The leader can be killed and started again meanwhile.
       if (cause === "down") return untilMs >= atMs && untilMs <= endMs
-      return cause !== "frozen" || servers.includes(server ?? 0) || fromMs > atMs || untilMs < endMs
+      return cause !== "frozen" || servers.includes(server) || fromMs > atMs || untilMs < endMs
     })
     return isExcused ? [] : [`StopIsBrief: server ${server} is stopped, and refuses writes from ${seconds(atMs)} to ${seconds(endMs)}`]
   })
@@ -105,7 +109,7 @@ export const stopProblems = (
 export const stalledFollowers = (world: World, { tickMs, syncLimitMs }: TimeLimits) => {
   /** The time of the first proposal after the last ACK, by the leader's side of each connection on which it has sent UPTODATE. */
   const owedSince = new WeakMap<Endpoint, number>()
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   return {
     /** Must be called for all packets between leaders and learners. */
     sent: (endpoint: Endpoint, { _tag }: WirePacket): void => {
@@ -122,6 +126,6 @@ export const stalledFollowers = (world: World, { tickMs, syncLimitMs }: TimeLimi
           `StalledFollowersLeave: server ${idOf(remote.address)} still follows, but has acknowledged nothing since ${seconds(since)}`,
         )
     },
-    wrong: (): readonly string[] => wrong,
+    wrong: (): readonly Violation[] => wrong,
   }
 }

@@ -12,6 +12,8 @@ import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Durability } from "./durability.ts"
 import type { Repairs } from "./repairs.ts"
+import type { Violation } from "./properties.ts"
+import { countJudged } from "../../exemptions.ts"
 
 export type QuorumTrafficOptions = {
   readonly durability: Durability
@@ -19,6 +21,8 @@ export type QuorumTrafficOptions = {
   readonly folderOf: (host: string) => string
   /** The folders of the participants; undefined if they change during the run. The packets then show who they are. */
   readonly participants: () => readonly string[] | undefined
+  /** The folders of the participants that the leader of an epoch uses now. */
+  readonly usedIn: (epoch: number) => readonly string[]
   /** Undefined before the ensemble exists. */
   readonly repairs: () => Pick<Repairs, "isUnderRepair" | "isPossiblyNew" | "isEstablished"> | undefined
   /** Called with each wrong claim as soon as a server makes it. */
@@ -34,14 +38,14 @@ const hostPattern = /^server\.\d+=([^:]+):\d+:\d+:participant/gm
 const counters = 2 ** 32
 
 /** Creates the checks of one ensemble. */
-export const quorumTraffic = ({ durability, folderOf, participants, repairs, found }: QuorumTrafficOptions) => {
+export const quorumTraffic = ({ durability, folderOf, participants, usedIn, repairs, found }: QuorumTrafficOptions) => {
   /** The leaders' endpoints on which UPTODATE was sent. */
   const serving = new WeakSet<Endpoint>()
   /** The epoch that a leader has sent on each of its endpoints. */
   const offered = new WeakMap<Endpoint, number>()
   /** The leaders' endpoints whose learner is a filler. The rule `epoch-quorum` judges these. */
   const filled = new WeakSet<Endpoint>()
-  const wrong = new Map<string, string>()
+  const wrong = new Map<string, Violation>()
   /** The newest transaction that was checked for durability on a majority. Earlier transactions are not checked any more. */
   let committed = 0
   /** The configurations that the leader of an epoch has used or proposed, the oldest first. */
@@ -81,11 +85,12 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
       return count > folders.length / 2
     })
   }
-  const commitProblem = (zxid: number): string | undefined => {
+  const commitProblem = (zxid: number, ...unsent: readonly (readonly string[])[]): string | undefined => {
     if (zxid <= committed) return undefined
     committed = zxid
-    const known = responsible(zxid)
+    const known = [...responsible(zxid), ...unsent]
     const [first = []] = known
+    if (known.length > 0) countJudged("CommittedIsDurable")
     if (known.length === 0 || known.some((folders) => isOnMajority(folders, zxid))) return undefined
     const count = first.filter((folder) => durability.holds(folder, zxid)).length
     return `but this transaction is durable on ${count} of ${first.length} participants`
@@ -148,20 +153,20 @@ export const quorumTraffic = ({ durability, folderOf, participants, repairs, fou
       if (packet._tag === "LEADERINFO" && packet.protocolVersion === fillerVersion) filled.add(endpoint)
       const why = wrong.has(host) ? undefined : problemOf(endpoint, folderOf(host), packet)
       if (why === undefined) return
-      const what = `server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`
+      const what: Violation = `AdvertisedIsDurable: server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`
       wrong.set(host, what)
       found?.(what)
     },
     /** Must be called for each write whose client has received the answer. */
     acknowledged: (zxid: number): void => {
       // If the members change, a leader without learners can have proposed a configuration that no packet contains.
-      const why = wrong.size === 0 && participants() !== undefined ? commitProblem(zxid) : undefined
+      const why = wrong.size === 0 ? commitProblem(zxid, participants() ?? usedIn(Math.floor(zxid / counters))) : undefined
       if (why === undefined) return
-      const what = `a client was told that ${zxidText(zxid)} is done, ${why}`
+      const what: Violation = `CommittedIsDurable: a client was told that ${zxidText(zxid)} is done, ${why}`
       wrong.set("", what)
       found?.(what)
     },
     /** The first wrong claim of each server. */
-    wrong: (): readonly string[] => [...wrong.values()],
+    wrong: (): readonly Violation[] => [...wrong.values()],
   }
 }

@@ -1,23 +1,13 @@
 /**
- * Follows the repairs of servers in their logs, and checks the property `DamagedFilesStay`. Only a server that reports its repair is released from
+ * Follows the repairs of servers, and checks the property `DamagedFilesStay`. Only a server that reports its repair is released from
  * its promises. So a server that overlooks a loss violates the usual properties.
  */
 import { logsIn, snapshotsIn } from "../../../src/store/storage/directory.ts"
 import { bytesOf, type File } from "../system/disk.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import type { FileTree } from "../system/file-tree.ts"
-
-/** The lines of a server's log that concern repairs. */
-export const repairLines = {
-  "repairs begun": / - this server is new or has lost files/,
-  "repairs completed": / - has the leader's data/,
-  "repairs ended without a quorum of intact servers": / - votes, although the intact servers are no quorum/,
-  "starts with damaged files": / files as damaged-N-/,
-  "starts without the newest log": / the newest log is missing/,
-  "trees saved": / its tree is saved in /,
-} as const
-
-const established = / epoch (\d+) is established$/
+import type { Violation } from "./properties.ts"
+import type { Voters } from "../voters.ts"
 
 /** A file of a server, with its folder and its name. */
 export type OwnFile = { readonly folder: string; readonly name: string; readonly file: File }
@@ -34,17 +24,8 @@ export const isSnapshot = ({ name }: OwnFile): boolean => snapshotsIn([name]).le
 
 export type Repairs = ReturnType<typeof repairsOf>
 
-export type RepairsOptions = {
-  /** True if the intact servers are a quorum during the whole run. */
-  readonly keepsQuorum: boolean
-  /** True if an operator removes files without a call of `loses`. */
-  readonly removesFiles: boolean
-  /** True if an operator restores a backup into the running ensemble. A server that has missed this rightly reports the lost writes. */
-  readonly restores: boolean
-}
-
 /** Begins to follow an ensemble. */
-export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQuorum, removesFiles, restores }: RepairsOptions) => {
+export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: Voters) => {
   const underRepair = new Set<number>()
   /** The servers that have led or followed as intact ones, and whose files had no fault since. */
   const intact = new Set<number>()
@@ -53,11 +34,18 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
   /** The servers that have lost files, or have replaced damaged ones. */
   const damaged = new Set<number>()
   const epochs = new Set<number>()
-  const counts = new Map<string, number>()
+  /** The files in which a byte has flipped, and the servers that have lost files. */
+  const [flipped, victims] = [new Set<string>(), new Set<number>()]
   /** The files that each server has promised to keep, with their content. */
   const kept = new Map(ensemble.members.map(({ id }) => [id, new Map<File, { readonly name: string; readonly bytes: Buffer }>()]))
-  const wrong: string[] = []
+  const wrong: Violation[] = []
 
+  /** True from the time at which the intact servers are no quorum, until all servers are intact. */
+  let hasShortage = false
+  const noteShortage = (id: number): void => {
+    const all = voters.usedBy(id)
+    hasShortage ||= 2 * all.filter((one) => intact.has(one)).length <= all.length
+  }
   const setUnderRepair = (id: number, isActive: boolean): void => {
     if (isActive) underRepair.add(id)
     else underRepair.delete(id)
@@ -80,32 +68,31 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
       setUnderRepair(member.id, false)
       checkKept(member)
     },
-    logged: (member, line) => {
+    happened: (member, event) => {
       const { id } = member
-      if (line.includes("; replacing the damaged data ")) damaged.add(id)
-      const [event] = Object.entries(repairLines).find(([, pattern]) => pattern.test(line)) ?? []
-      if (event !== undefined) counts.set(event, (counts.get(event) ?? 0) + 1)
-      if (event === "repairs begun") {
+      if (event._tag === "StartedStandalone") hasShortage = true
+      else if (event._tag === "UsesVoters" && voters.changedAtMs() >= 0) noteShortage(id)
+      else if (event._tag === "DamageFound") {
+        damaged.add(id)
+        if (!flipped.has(event.path) && !victims.has(id) && !event.what.includes("EIO"))
+          wrong.push(`NoFalseAlarm: server ${id} reports damage in intact files: ${event.path}: ${event.what}`)
+      } else if (event._tag === "RepairBegun") {
         setUnderRepair(id, true)
-        if (intact.delete(id) && !removesFiles)
-          wrong.push(`CrashIsNoLoss: server ${id} begins a repair, although no fault has taken its files`)
-      } else if (event === "repairs completed") setUnderRepair(id, false)
-      else if (event === "repairs ended without a quorum of intact servers") {
+        if (intact.delete(id)) wrong.push(`CrashIsNoLoss: server ${id} begins a repair, although no fault has taken its files`)
+      } else if (event._tag === "RepairCompleted") setUnderRepair(id, false)
+      else if (event._tag === "RepairAbandoned") {
         setUnderRepair(id, false)
         possiblyNew.add(id)
-        if (keepsQuorum) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
-      } else if (event === "trees saved") {
-        if (keepsQuorum && !removesFiles && !restores && line.includes(", which was committed;"))
-          wrong.push(`WarnsOfLoss: server ${id} reports lost writes, although a quorum has kept its files: ${line}`)
-      } else if (event === "starts with damaged files")
+        if (!hasShortage) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
+      } else if (event._tag === "FilesRefused")
         for (const { name, file } of filesOf(tree, member).filter((one) => isLog(one) || isSnapshot(one)))
           kept.get(id)!.set(file, { name, bytes: Buffer.from(bytesOf(file)) })
-      const [, epoch] = established.exec(line) ?? []
       if (underRepair.has(id)) return
-      if (epoch !== undefined) epochs.add(Number(epoch))
-      if (epoch === undefined && event !== "repairs completed") return
+      if (event._tag === "Established") epochs.add(event.epoch)
+      else if (event._tag !== "RepairCompleted") return
       intact.add(id)
       possiblyNew.delete(id)
+      if (intact.size === ensemble.members.length) hasShortage = false
     },
   })
 
@@ -120,11 +107,14 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, { keepsQu
     loses: (member: SimulatedMember, files: readonly OwnFile[]): void => {
       intact.delete(member.id)
       damaged.add(member.id)
+      victims.add(member.id)
+      noteShortage(member.id)
       checkKept(member)
       for (const { file } of files) kept.get(member.id)!.delete(file)
     },
-    counts: counts as ReadonlyMap<string, number>,
-    wrong: (): readonly string[] => {
+    /** Must be called when a byte of a file flips. */
+    flips: (path: string): void => void flipped.add(path),
+    wrong: (): readonly Violation[] => {
       for (const member of ensemble.members) checkKept(member)
       return wrong
     },

@@ -5,18 +5,18 @@ import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
+import type { Violation } from "./properties.ts"
 
 export type WireChecksOptions = {
-  /** The number of participants, which have the ids from 1 on. */
+  /** The number of participants at the beginning, which have the ids from 1 on. */
   readonly participants: number
-  /** True if the members change. A member that returns may have lost its files, so packets must only be readable. */
-  readonly reconfigures: boolean
   /** True if disks lose flushed data. Servers then cannot keep what they have acknowledged. */
   readonly skipsFlushes: boolean
   /** True if learners acknowledge proposals before NEWLEADER, as Apache's do. */
   readonly acknowledgesEarly: boolean
   readonly firstCounter: number | undefined
   readonly isUnderRepair: (id: number) => boolean
+  readonly isVoter: (id: number) => boolean
 }
 
 const allRules = Object.keys(wireRules) as readonly WireRule[]
@@ -24,34 +24,24 @@ const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-
 const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
-export const wireChecks = ({
-  participants,
-  reconfigures,
-  skipsFlushes,
-  acknowledgesEarly,
-  firstCounter,
-  isUnderRepair,
-}: WireChecksOptions) => {
-  const wrong: string[] = []
-  const accepted = allRules.filter(
-    (rule) =>
-      (reconfigures && rule !== "packet-readable") ||
-      (skipsFlushes && diskRules.includes(rule)) ||
-      (acknowledgesEarly && rule === "ack-early"),
-  )
+export const wireChecks = ({ participants, skipsFlushes, acknowledgesEarly, firstCounter, isUnderRepair, isVoter }: WireChecksOptions) => {
+  const wrong: Violation[] = []
+  const accepted = allRules.filter((rule) => (skipsFlushes && diskRules.includes(rule)) || (acknowledgesEarly && rule === "ack-early"))
   const accepts = new Set(accepted)
-  const checker = wireChecker({
-    ensemble: majority(Array.from({ length: participants }, (_, index) => index + 1)),
-    isObserved: () => true,
-    accepts,
-    firstCounter,
-    onViolation: ({ from, to, packet, what, rule }) => {
-      const id = Number(from.split(" ").at(-1))
-      // An observer has no vote with which it could announce its loss.
-      if (id > participants && isUnderRepair(id) && lossRules.includes(rule)) return
-      wrong.push(`a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
-    },
-  })
+  const newChecker = () =>
+    wireChecker({
+      ensemble: majority(Array.from({ length: participants }, (_, index) => index + 1)),
+      isObserved: () => true,
+      accepts,
+      firstCounter,
+      onViolation: ({ from, to, packet, what, rule }) => {
+        const id = Number(from.split(" ").at(-1))
+        // An observer has no vote with which it could announce its loss.
+        if (!isVoter(id) && isUnderRepair(id) && lossRules.includes(rule)) return
+        wrong.push(`PacketsAreLegal: a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
+      },
+    })
+  let checker = newChecker()
   /** The connections by the endpoint of their caller. */
   const connections = new WeakMap<Endpoint, ObservedConnection>()
   const connectionOf = (endpoint: Endpoint, port: "quorum" | "election"): ObservedConnection | undefined => {
@@ -71,6 +61,10 @@ export const wireChecks = ({
         return true
       })
     },
+    /** The rules for quorums know only fixed members. From the first change on, quorum-traffic.ts and core-steps.ts judge the quorums. */
+    membersChange: (): void => checker.setEnsemble(undefined),
+    /** Forgets the facts about the servers. None of them may be running. */
+    beginAgain: (): void => void (checker = newChecker()),
     /** Must be called when an operator gives up committed transactions. */
     acceptLostCommits: (): void => void accepts.add("committed-kept"),
     /** The violations, one line each. */

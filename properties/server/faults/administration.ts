@@ -20,6 +20,7 @@ import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import { isTroubled } from "../troubles.ts"
 import type { Endpoint } from "../system/network.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
+import type { Violation } from "../checks/properties.ts"
 
 const [adminPort, metricsPort] = [8080, 7000]
 const configPath = "/zookeeper/config"
@@ -130,7 +131,7 @@ export const restoreProblems = (backup: readonly Znode[], restored: readonly Zno
 
 /** Creates the operator, who also puts `question` to the servers. `begin` must be called in the process of the clients. */
 export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsemble, member: SimulatedMember) => Promise<void>) => {
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   const backups: Backup[] = []
   const now = { isReading: true }
 
@@ -139,7 +140,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     if (answer === undefined || (answer.zxid === undefined && isNotServing(errorIn(answer)))) return undefined
     const backup = answer.zxid === undefined ? `is refused: ${errorIn(answer)}` : backupIn(answer.body, answer.zxid)
     if (typeof backup !== "string") return backup
-    wrong.push(`the backup of server ${member.id} up to ${answer.zxid ?? "now"} ${backup}`)
+    wrong.push(`BackupsAreExact: the backup of server ${member.id} up to ${answer.zxid ?? "now"} ${backup}`)
     return undefined
   }
 
@@ -158,7 +159,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     if (answer?.status === 503 && path.endsWith("/ruok") && isTroubled(troubles.all, [member.id], askedAtMs, performance.now())) return
     if (answer === undefined || (answer.status === 200 && (path === "/metrics" || errorIn(answer)?.startsWith("invalid JSON") !== true)))
       return
-    wrong.push(`server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`)
+    wrong.push(`ReportsSucceed: server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`)
   }
 
   /** Sends the backup to a server. Returns the error, or null after a success. A machine that has lost power does not end the connection. */
@@ -176,7 +177,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     if (local.port === adminPort && Buffer.from(bytes).includes("last_zxid")) awaited.get(local.address)?.()
   }
   /** If the header of a backup fills the server's buffer, the nodes wait. After a pause at this moment, new transactions come first. */
-  const pausedBackup = ofServer("backup with a pause", (victim, { count }) => {
+  const pausedBackup = ofServer("backup with a pause", {}, (victim, { count }) => {
     const { machine, process } = victim
     awaited.set(machine.host, () => {
       awaited.delete(machine.host)
@@ -191,7 +192,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
   })
 
   const closing =
-    (faults: readonly SimulatedFault[]): Stage<SimulatedEnsemble> =>
+    (faults: readonly SimulatedFault[]): Stage<SimulatedEnsemble, Violation> =>
     async ({ ensemble: { members, note }, disturb, count, untilConverged }) => {
       now.isReading = false
       const backup = backups.length === 0 ? undefined : pick(random, backups)
@@ -214,19 +215,19 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
         // Only a leader of Apache ZooKeeper or of an earlier release cannot restore a backup for a learner.
         if (error !== null && (isLate() || /leader cannot restore/.test(error))) {
           await disturbed
-          return [`server ${member.id} does not restore the backup up to ${backup.zxid}: ${error}`]
+          return [`BackupsAreRestored: server ${member.id} does not restore the backup up to ${backup.zxid}: ${error}`]
         }
       }
       await disturbed
       const differing = await untilConverged()
       if (differing !== undefined) return [differing]
-      const problems: string[] = []
+      const problems: Violation[] = []
       for (const member of members) {
         let last = await readBackup(member)
         // An epoch can end at any time, and then no server answers for a moment.
         while (last === undefined && wrong.length === 0 && (await untilConverged()) === undefined) last = await readBackup(member)
         const [first] = restoreProblems(backup.nodes, last?.nodes ?? [])
-        if (first !== undefined) problems.push(`after the restore of ${backup.zxid}, on server ${member.id} ${first}`)
+        if (first !== undefined) problems.push(`BackupsAreRestored: after the restore of ${backup.zxid}, on server ${member.id} ${first}`)
       }
       return problems
     }

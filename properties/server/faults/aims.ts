@@ -7,7 +7,7 @@ import { zero } from "../../../src/base/zxid.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type EndFault, type FaultKind, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
 import { typeAt } from "../checks/quorum-traffic.ts"
 import type { Listener, SimulatedEnsemble } from "../ensemble.ts"
 import { connectFrame, exchange, requestFrame } from "../service/clients/connection.ts"
@@ -16,34 +16,44 @@ import { phases } from "../system/event-queue.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { World } from "../system/world.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
+import type { ServerEvent } from "../events.ts"
+import { handOverName } from "./fail-over.ts"
+import { lossName } from "./losses.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
-/** An event: a packet between a leader and a learner, or a line in the log of a server. */
+type Cause = FaultKind | typeof handOverName | typeof lossName
+
+/** An event: a packet between a leader and a learner, or an event of a server. */
 type Aim = {
   readonly packet?: (packet: WirePacket) => boolean
-  readonly line?: RegExp
+  readonly event?: (event: ServerEvent) => boolean
   /** The names of the faults that usually lead to the event. */
-  readonly causes: RegExp
+  readonly causes: readonly Cause[]
   /** True if only the events of a server under repair count. */
   readonly isOfRepair?: true
 }
 
-const leaderChanges = /^(?:kill|pause|isolate|hand-over of) the leader$/
+const leaderChanges = ["kill the leader", "pause the leader", "isolate the leader", handOverName] as const
+
+const among = (faults: readonly SimulatedFault[], names: readonly Cause[]): readonly SimulatedFault[] =>
+  faults.filter(({ name }) => names.some((one) => one === name))
 
 /** The events, by their names in the report. */
 export const aims = {
   "a promise": { packet: ({ _tag }) => _tag === "ACKEPOCH", causes: leaderChanges },
   NEWLEADER: { packet: ({ _tag }) => _tag === "NEWLEADER", causes: leaderChanges },
-  "a truncation": { packet: ({ _tag }) => _tag === "TRUNC", causes: /^isolate the leader$/ },
-  "a snapshot": { packet: ({ _tag }) => _tag === "SNAP", causes: /^(?:kill another|isolate the leader|lose files)$/ },
-  // Only the end of a role has a reason after the zxid.
-  "a hold": { line: / - LOOKING leader=.* zxid=\w+: /, causes: /^(?:kill|pause|hand-over of) the leader$|^break a connection$/ },
-  "a hand-over": { line: / - hands over to server /, causes: /^hand-over of the leader$/ },
-  "a repair": { line: / synchronizes this server by /, causes: /^lose files$/, isOfRepair: true },
+  "a truncation": { packet: ({ _tag }) => _tag === "TRUNC", causes: ["isolate the leader"] },
+  "a snapshot": { packet: ({ _tag }) => _tag === "SNAP", causes: ["kill another", "isolate the leader", lossName] },
+  "a hold": {
+    event: (event) => event._tag === "NewRole" && event.hasLeft,
+    causes: ["kill the leader", "pause the leader", handOverName, "break a connection"],
+  },
+  "a hand-over": { event: ({ _tag }) => _tag === "HandsOver", causes: [handOverName] },
+  "a repair": { event: ({ _tag }) => _tag === "Synchronizes", causes: [lossName], isOfRepair: true },
   "a change of members": {
     packet: (packet) => packet._tag === "PROPOSAL" && packet.txn.payload[typeAt] === txnType.reconfig,
-    causes: /^change a member$/,
+    causes: ["change a member"],
   },
 } as const satisfies Readonly<Record<string, Aim>>
 
@@ -79,7 +89,7 @@ export const aimsOf = (world: World, { tickTimeMs, isUnderRepair }: AimOptions) 
     }
     const sent = (packet: WirePacket, ids: readonly number[]): void => (aim.packet?.(packet) === true ? end(ids) : undefined)
     const listener: Listener = {
-      logged: ({ id }, line) => (aim.line?.test(line) === true && (aim.isOfRepair !== true || isUnderRepair(id)) ? end([id]) : undefined),
+      happened: ({ id }, event) => (aim.event?.(event) === true && (aim.isOfRepair !== true || isUnderRepair(id)) ? end([id]) : undefined),
     }
     packetListeners.add(sent)
     listeners.add(listener)
@@ -89,16 +99,15 @@ export const aimsOf = (world: World, { tickTimeMs, isUnderRepair }: AimOptions) 
   /** Begins a fault, usually one of this server or of the leader. Returns its end, or undefined if no drawn fault can begin. */
   const hit = async (id: number, usual: readonly SimulatedFault[], options: Options): Promise<EndFault | undefined> => {
     const { random, ensemble } = options
-    const named = (pattern: RegExp): readonly SimulatedFault[] => usual.filter(({ name }) => pattern.test(name))
     const victims = async () => ensemble.members.filter((member) => member.id === id)
     const kinds = [
       faultsAmong(usual.filter(isOfOneServer), victims),
-      faultsAmong(named(/^(?:kill another|power loss of one)$/), victims),
-      named(/^isolate the leader$/).map(({ start }): SimulatedFault => ({
+      faultsAmong(among(usual, ["kill another", "power loss of one"]), victims),
+      among(usual, ["isolate the leader"]).map(({ start }): SimulatedFault => ({
         name: "isolate one",
         start: () => start({ ...options, leader: async () => id }),
       })),
-      named(leaderChanges),
+      among(usual, leaderChanges),
       usual,
     ]
     for (const kind of someOf(random, kinds, kinds.length)) {
@@ -143,10 +152,10 @@ export const aimsOf = (world: World, { tickTimeMs, isUnderRepair }: AimOptions) 
     sent: ({ local, remote }: Endpoint, packet: WirePacket): void => {
       for (const listener of packetListeners) listener(packet, [idOf(local.address), idOf(remote.address)])
     },
-    /** Returns a fault that aims at a random event. The second fault is one of the `usual` ones, and the first can also be a loss. */
-    fault: (usual: readonly SimulatedFault[], losses: readonly SimulatedFault[]): SimulatedFault => {
+    /** Returns a fault that aims at a random event. The second fault is one of the `usual` ones, and the first can also be one that a condition has added. */
+    fault: (usual: readonly SimulatedFault[], added: readonly SimulatedFault[]): SimulatedFault => {
       const possible = Object.entries<Aim>(aims)
-        .map(([event, aim]) => ({ event, aim, causes: [...usual, ...losses].filter(({ name }) => aim.causes.test(name)) }))
+        .map(([event, aim]) => ({ event, aim, causes: among([...usual, ...added], aim.causes) }))
         .filter(({ causes }) => causes.length > 0)
       return {
         name: "two faults in a row",

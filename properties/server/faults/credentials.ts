@@ -16,6 +16,8 @@ import type { SimulatedFault } from "./faults.ts"
 import { loginModule } from "../settings.ts"
 import { isTroubled } from "../troubles.ts"
 import { isAccepted, secureClientPort, type Visit, visitKinds, visitorHost } from "./visits.ts"
+import type { Violation } from "../checks/properties.ts"
+import { becomes } from "../events.ts"
 
 // A real import would end at a moment that the seed does not determine.
 decoder.load = () => Promise.resolve(revocationData)
@@ -103,15 +105,15 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     isBroken: false,
   }
   const histories = new Map<number, Version[]>()
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   const versionsOf = ({ id }: SimulatedMember): Version[] => histories.get(id) ?? []
   const filesOf = (member: SimulatedMember): Files => versionsOf(member).at(-1) ?? initial
   const record = (member: SimulatedMember, files: Files): void => void versionsOf(member).push({ ...files, fromMs: world.now() })
   const pathOf = ({ machine }: SimulatedMember, name: string): string => `/${machine.host}/${name}`
 
   /** The time at which the running process has read all its files; undefined before. */
-  const readyAtMs = ({ entries }: SimulatedEnsemble, { id, process }: SimulatedMember): number | undefined =>
-    entries.find(({ server, atMs, text }) => server === id && atMs >= process.startedAtMs() && text.includes("served with TLS"))?.atMs
+  const readyAtMs = ({ events }: SimulatedEnsemble, { id, process }: SimulatedMember): number | undefined =>
+    events.find(({ server, atMs, _tag }) => server === id && atMs >= process.startedAtMs() && _tag === "SecurePortOpened")?.atMs
 
   /** Draws a visit. Most of its parts are right, so that a single wrong one decides. */
   const visitIn = ({ certificates, passwords }: Files): Visit => {
@@ -148,9 +150,9 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const drawn = visitIn(filesOf(member))
     const fromMs = world.now()
     const visited = await isAccepted(machine.host, drawn)
-    const role = ensemble.entries.findLast(({ server, text }) => server === id && / - [A-Z]+ING leader=/.test(text))
+    const role = ensemble.events.findLast(({ server, _tag }) => server === id && _tag === "NewRole")
     // A leader keeps the connection, so a visitor that has logged in must get its answer.
-    const result = visited ?? (role !== undefined && role.atMs < fromMs && role.text.includes("LEADING") ? false : undefined)
+    const result = visited ?? (role !== undefined && role.atMs < fromMs && becomes(role, "LEADING") ? false : undefined)
     const [untilMs, readyMs] = [world.now(), readyAtMs(ensemble, member)]
     if (result === undefined || readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
     const versions = versionsOf(member)
@@ -297,6 +299,6 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
       )
     },
     /** The first violation. */
-    wrong: wrong as readonly string[],
+    wrong: wrong as readonly Violation[],
   }
 }

@@ -16,6 +16,8 @@ import { type Handle, libraries, type Library } from "../service/clients/handle.
 import { seconds } from "../troubles.ts"
 import { setDirections } from "./hangs.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, stallDisks } from "./scenes.ts"
+import { becomes } from "../events.ts"
+import { isExempt } from "../../exemptions.ts"
 
 type Client = {
   readonly name: string
@@ -75,7 +77,9 @@ const watch = async (scene: Scene, watcher: Client, writer: Client, isActive: ()
   for (; isActive(); await sleep(scene.random.between(1, timeoutMs / 2))) {
     // Each event postpones the ping of node-zookeeper-client, which would lose its session with any server.
     if (now() - (handle.waits.at(-1)?.fromMs ?? 0) > timeoutMs / 2) continue
-    if ((await expectAnswer(scene, writer.handle, change(path, watcher.changes), errorCode.ok)) === undefined) return
+    // In a mixed run, the watcher can lose its session, and with it the node.
+    const found: Scene["found"] = (what) => void sleep(atOnceMs).then(() => (handle.isOpen() ? scene.found(what) : undefined))
+    if ((await expectAnswer({ ...scene, found }, writer.handle, change(path, watcher.changes), errorCode.ok))?.err !== errorCode.ok) return
     watcher.changes += 1
     await sleep(atOnceMs)
     if (handle.events() < watcher.changes) watcher.lateEvents.push(now())
@@ -139,10 +143,10 @@ const cutOff = ({ random, ensemble, leader, victim }: Busy): EndFault => {
 
 /** Kills the leader, and then its successor, before or soon after that one has established its epoch. Returns the dead servers. */
 const killTwoLeaders = async ({ random, ensemble, leader, tickMs }: Scene): Promise<readonly SimulatedMember[]> => {
-  const firstLine = ensemble.entries.length
+  const firstEvent = ensemble.events.length
   await leader.process.kill()
   for (const untilMs = now() + tickMs; now() < untilMs; await sleep(1)) {
-    const { server } = ensemble.entries.slice(firstLine).find(({ text }) => text.includes(" - LEADING leader=")) ?? {}
+    const { server } = ensemble.events.slice(firstEvent).find((event) => becomes(event, "LEADING")) ?? {}
     const next = ensemble.members.find(({ id }) => id === server)
     if (next === undefined) continue
     await sleep(random.skewed(0, 300))
@@ -189,8 +193,7 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     // A session whose renewal was lost expires in this time.
     await sleep(Math.max(shortestMs, ...clients.map(({ member }) => recoveryOf(member))) + tickTimeMs)
     for (const { name, member, handle, timeoutMs, changes, lateEvents } of clients) {
-      // A very distant server needs so long to join a leader that a short session is really at risk.
-      if (!handle.isOpen() && joinHops * latencyOf(member) > timeoutMs / 5) continue
+      if (!handle.isOpen() && joinHops * latencyOf(member) > timeoutMs / 5 && isExempt("DistantServer")) continue
       // A delayed event can postpone the ping of node-zookeeper-client beyond its timeout.
       const sentAtMs = handle.waits.map(({ fromMs }) => fromMs)
       const closedAtMs = handle.isOpen() ? undefined : await handle.ended
@@ -213,13 +216,13 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       const { random, ensemble, victim, shortestMs, clients, count } = scene
       // TCP repeats lost packets up to 0.2 s later.
       const mostMs = Math.floor(shortestMs / 3) - 200
-      const [ms, firstLine] = [random.chance(0.5) ? mostMs : random.between(1, mostMs), ensemble.entries.length]
+      const [ms, firstEvent] = [random.chance(0.5) ? mostMs : random.between(1, mostMs), ensemble.events.length]
       ensemble.note(`a disturbance of ${ms} ms begins at server ${victim.id}`)
       await disturb(scene, ms)
       await checkRecovery(scene, clients)
-      const lines = ensemble.entries.slice(firstLine)
-      if (lines.some(({ text }) => text.includes(" - LEADING leader="))) count("short disturbances with an election")
-      if (lines.some(({ text }) => text.endsWith(" by TRUNC"))) count("short disturbances with a truncation")
+      const events = ensemble.events.slice(firstEvent)
+      if (events.some((event) => becomes(event, "LEADING"))) count("short disturbances with an election")
+      if (events.some((event) => event._tag === "Synchronizes" && event.mode === "TRUNC")) count("short disturbances with a truncation")
     })
 
   /** Checks `ClientsMoveInTime` for a client whose server is cut off from now on. */

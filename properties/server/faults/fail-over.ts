@@ -8,13 +8,16 @@ import { statusOf } from "../../../src/audit/live/clients/status.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { handOverFile } from "../../../src/server/config/data-folders.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type EndFault, type FaultsOptions, frequent, noEnd, stop } from "../../rounds/faults.ts"
 import { connectFrame, openConnection, requestFrame } from "../service/clients/connection.ts"
 import type { Listener, SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
 import { setDirections } from "./hangs.ts"
 import { seconds } from "../troubles.ts"
+import type { Violation } from "../checks/properties.ts"
+import { epochsIn } from "../events.ts"
+import { hasLogged, type Sentence, sentences } from "../checks/log.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
@@ -22,8 +25,8 @@ type Options = FaultsOptions<SimulatedEnsemble>
 export const askToHandOver = ({ id, machine }: SimulatedMember, { ensemble }: Options, to?: number): void => {
   // The request waits if the server loses its role first, or if its disk is slow.
   const listener: Listener = {
-    logged: (member, line) => {
-      if (member.id !== id || !line.includes("asks this server to hand over")) return
+    happened: (member, { _tag }) => {
+      if (member.id !== id || _tag !== "HandOverRequested") return
       ensemble.troubles.add([id])
       ensemble.listeners.delete(listener)
     },
@@ -89,7 +92,7 @@ export type Row = {
   /** True if the victim is the only healthy server. The others may let their clients go. */
   readonly isStar?: true
   /** The line that the victim must log. */
-  readonly line?: RegExp
+  readonly line?: Sentence
   readonly start: (victim: SimulatedMember, leader: SimulatedMember, options: Options) => EndFault | Promise<EndFault>
 }
 
@@ -104,12 +107,12 @@ const losing = (isLost: (from: number, to: number, victim: number, leader: numbe
 }
 
 const silent = { victim: "leader", pauseMs: 1200, elections: 1 } as const
-const planned = { victim: "leader", pauseMs: 200, elections: 1, line: / - hands over to server / } as const
+const planned = { victim: "leader", pauseMs: 200, elections: 1, line: "handsOver" } as const
 const cutOff = { victim: "follower", pauseMs: 200, elections: 0, own: "leaves" } as const
 
 export const failOverRows = {
   kill: { ...silent, pauseMs: 300, start: ({ process }) => process.kill().then(() => process.start) },
-  restart: { ...planned, start: ({ process }) => process.stop().then(() => process.start) },
+  restart: { ...planned, start: (victim) => stop(victim).then(() => victim.process.start) },
   "hand-over": {
     ...planned,
     own: "stays",
@@ -139,9 +142,12 @@ export const failOverRows = {
   "isolated follower": { ...cutOff, start: losing((from, to, victim) => from === victim || to === victim) },
 } satisfies Rows
 
+export const handOverName = "hand-over of the leader"
+
 /** A request to hand over among other faults, to any server or to none. */
 export const handOverFault: SimulatedFault = {
-  name: "hand-over of the leader",
+  name: handOverName,
+  weight: frequent,
   start: async (options) => {
     const { random, ensemble, leader } = options
     const leading = await leader()
@@ -154,12 +160,12 @@ export const handOverFault: SimulatedFault = {
 
 /** Creates the faults of an ensemble whose participants have the ids from 1 to `participants`. */
 export const failOverFaults = ({ world }: Simulation, participants: number, tickMs: number, rows: Rows = failOverRows) => {
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   const timeoutMs = 2 * tickMs
 
   const play = async (name: string, row: Row, options: Options): Promise<EndFault | undefined> => {
     const { random, ensemble } = options
-    const { members, entries } = ensemble
+    const { members, events } = ensemble
     await until(() => serveAll(members))
     await sleep(quietMs)
     const leader = members[((await options.leader()) ?? 0) - 1]
@@ -169,11 +175,10 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     const request = pick(random, requests)
     const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, timeoutMs) }))
     await sleep(random.between(1000, 2000))
-    const [beganAt, firstLine] = [world.now(), entries.length]
+    const [beganAt, known] = [world.now(), epochsIn(events).size]
     const endFault = await row.start(victim, leader, options)
     await sleep(watchedMs)
 
-    const lines = entries.slice(firstLine)
     const problems = writers.flatMap(({ member, end }): readonly string[] => {
       const { pauseMs, endedAt } = end()
       const client = `the client of server ${member.id}`
@@ -184,11 +189,10 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
       const mostMs = row.pauseMs + (member.id > participants ? observerDelayMs : 0)
       return pauseMs > mostMs ? [`${client} waits for ${Math.round(pauseMs)} ms, instead of at most ${mostMs}`] : []
     })
-    const known = new Set(entries.slice(0, firstLine).map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]))
-    const epochs = new Set(lines.map(({ text }) => / epoch (\d+) is established$/.exec(text)?.[1]).filter((epoch) => !known.has(epoch)))
-    if (epochs.size !== row.elections) problems.push(`${epochs.size} epochs begin, instead of ${row.elections}`)
-    if (row.line !== undefined && !lines.some(({ server, text }) => server === victim.id && row.line?.test(text)))
-      problems.push(`server ${victim.id} logs no line like ${row.line}`)
+    const epochs = epochsIn(events).size - known
+    if (epochs !== row.elections) problems.push(`${epochs} epochs begin, instead of ${row.elections}`)
+    if (row.line !== undefined && !hasLogged(ensemble, victim, row.line, { sinceMs: beganAt }))
+      problems.push(`server ${victim.id} logs no line with "${sentences[row.line][0]}"`)
     for (const problem of problems.slice(0, wrong.length === 0 ? 1 : 0)) {
       wrong.push(`FailOverIsBrief: after "${name}" of server ${victim.id} at ${seconds(beganAt)}, ${problem}`)
       ensemble.note(wrong[0]!)
@@ -198,10 +202,10 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
   }
 
   return {
-    faults: Object.entries(rows).flatMap(([name, row]): readonly SimulatedFault[] =>
+    scripts: Object.entries(rows).flatMap(([name, row]): readonly SimulatedFault[] =>
       // Of three servers, the leader and the centre of a star are a quorum.
       row.isStar === true && participants < 4 ? [] : [{ name: `fail-over: ${name}`, start: (options) => play(name, row, options) }],
     ),
-    wrong: (): readonly string[] => wrong,
+    wrong: (): readonly Violation[] => wrong,
   }
 }

@@ -2,14 +2,13 @@
  * Faults that only a simulation can cause: errors of single system calls, a kill in the middle of a callback, clocks that jump, and connections
  * that lose or delay data. Kills, pauses and partitions are in properties/rounds/faults.ts. docs/contributing.md lists the steps to add a fault.
  */
-import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
-import { type EndFault, type Fault, type FaultsOptions, noEnd, restart, threatened } from "../../rounds/faults.ts"
+import { type EndFault, type Fault, type FaultsOptions, frequent, noEnd, restart, threatened, type Traits } from "../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
-import { lateDataName, someOf } from "../shape.ts"
+import { someOf } from "../shape.ts"
 import type { Machine } from "../system/world.ts"
+import { becomes } from "../events.ts"
 
 export type SimulatedFault = Fault<SimulatedEnsemble>
 type Options = FaultsOptions<SimulatedEnsemble>
@@ -37,23 +36,16 @@ export const advanceClocks = (machines: readonly Machine[]): void => {
   for (const machine of machines) machine.wallOffsetMs = offsetMs
 }
 
-/**
- * The relative frequency of a fault. Power losses and faults of the leader are the most frequent ones, and faults of clients the rarest.
- * Only power losses reveal what was not synced.
- */
-const weightOf = (name: string): number => (/power loss|leader/.test(name) ? 4 : /client/.test(name) ? 1 : 2)
-
 /** Draws the faults of a run. Frequent ones can be drawn several times. */
 export const drawFaults = (random: Random, all: readonly SimulatedFault[], count: number): readonly SimulatedFault[] =>
   someOf(
     random,
-    all.flatMap((fault) => Array.from({ length: weightOf(fault.name) }, () => fault)),
+    all.flatMap((fault) => Array.from({ length: fault.weight ?? 2 }, () => fault)),
     count,
   )
 
 /** True for a fault of a single server, whatever its role is. */
-export const isOfOneServer = ({ name }: SimulatedFault): boolean =>
-  /^(?:kill|pause) another$| one$|disk|within a call|clock jump|busy process/.test(name)
+export const isOfOneServer = ({ hits }: SimulatedFault): boolean => hits === "server"
 
 /** Restricts faults of single servers to some victims. */
 export const faultsAmong = (
@@ -87,7 +79,8 @@ const victimIn = ({ random, ensemble: { members } }: Options): SimulatedMember |
   )
 
 /** A fault of a running server. */
-export const ofServer = (name: string, start: (victim: SimulatedMember, options: Options) => EndFault): SimulatedFault => ({
+export const ofServer = (name: string, traits: Traits, start: (victim: SimulatedMember, options: Options) => EndFault): SimulatedFault => ({
+  ...traits,
   name,
   start: (options) => {
     const victim = victimIn(options)
@@ -96,7 +89,7 @@ export const ofServer = (name: string, start: (victim: SimulatedMember, options:
 })
 
 const killWithinCall = (name: string, losesPower: boolean): SimulatedFault =>
-  ofServer(name, (victim, options) => {
+  ofServer(name, { hits: "server", ...(losesPower && { weight: frequent }) }, (victim, options) => {
     const process = victim.process.running()
     if (process === undefined) return noEnd
     const { random, count } = options
@@ -115,54 +108,9 @@ const killWithinCall = (name: string, losesPower: boolean): SimulatedFault =>
     }
   })
 
-/** A fault in which a follower reconnects to its leader before the last data of its former connection has arrived. */
-export const lateData = (tickTimeMs: number): SimulatedFault => ({
-  name: lateDataName,
-  start: async ({ random, leader, ensemble }) => {
-    const leading = await leader()
-    const follower: SimulatedMember | undefined = pick(
-      random,
-      ensemble.members.filter(({ id, process }) => id !== leading && process.isRunning()),
-    )
-    if (leading === undefined || follower === undefined) return undefined
-    const lateMs = random.between(5, 3 * tickTimeMs)
-    ensemble.note(`data from server ${follower.id} to server ${leading} is ${lateMs} ms late`)
-    ensemble.resetLate(follower.id, leading, { lateMs, resetAfterMs: random.between(0, lateMs / 2), isStalled: random.chance(0.5) })
-    return noEnd
-  },
-})
-
-/** The time for an election and some writes of the next leader, in ms. */
-const zoneCutMinMs = 2000
-
-/** A fault that cuts off the leader together with some learners. They still hear their leader, while a quorum of the others replaces it. */
-export const zoneCut = (participants: number): SimulatedFault => ({
-  name: "cut off the leader's zone",
-  start: async ({ random, leader, ensemble: { members, setLink } }) => {
-    const leading = await leader()
-    if (leading === undefined) return undefined
-    const others = members.map(({ id }) => id).filter((id) => id !== leading)
-    const quorum = someOf(
-      random,
-      others.filter((id) => id <= participants),
-      Math.floor(participants / 2) + 1,
-    )
-    const setLinks = (state: LinkState): void => {
-      for (const { id } of members.filter((one) => !quorum.includes(one.id)))
-        for (const other of quorum) {
-          setLink(id, other, state)
-          setLink(other, id, state)
-        }
-    }
-    setLinks({ ...noFaults, forward: false, backward: false })
-    await sleep(zoneCutMinMs)
-    return () => setLinks(noFaults)
-  },
-})
-
-/** Creates the faults that need no condition. Their names matter: `weightOf` and `isOfOneServer` match them against patterns. */
+/** Creates the faults that need no condition. */
 export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number): readonly SimulatedFault[] => [
-  ofServer("disk error", (victim, options) => {
+  ofServer("disk error", { hits: "server" }, (victim, options) => {
     const { random } = options
     const disk = tree.diskOf(victim.machine.host)
     const endThreat = victim.process.expectEnd()
@@ -183,7 +131,7 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
   }),
   killWithinCall("kill within a call", false),
   killWithinCall("power loss within a call", true),
-  ofServer("slow disk", ({ id, machine }, { random, ensemble: { troubles } }) => {
+  ofServer("slow disk", { hits: "server", effect: "delay" }, ({ id, machine }, { random, ensemble: { troubles } }) => {
     const disk = tree.diskOf(machine.host)
     troubles.set([id], "slow disk", true)
     disk.delayMs = random.skewed(5, slowWriteTicks * tickTimeMs)
@@ -204,12 +152,12 @@ export const simulatedFaults = ({ world, tree }: Simulation, tickTimeMs: number)
       return noEnd
     },
   },
-  ofServer("clock jump", ({ machine }, { random }) => {
+  ofServer("clock jump", { hits: "server", effect: "harmless" }, ({ machine }, { random }) => {
     machine.wallOffsetMs += random.between(-hourMs, hourMs)
     machine.wallOffsetMaxMs = Math.max(machine.wallOffsetMaxMs, machine.wallOffsetMs)
     return noEnd
   }),
-  ofServer("busy process", (victim, { random, ensemble }) => {
+  ofServer("busy process", { hits: "server", effect: "delay" }, (victim, { random, ensemble }) => {
     const process = victim.process.running()
     if (process === undefined) return noEnd
     const busyMs = random.skewed(1, 3.75 * tickTimeMs)
@@ -245,17 +193,18 @@ export const longFaults: readonly SimulatedFault[] = [
   },
   {
     name: "isolate each new leader",
+    weight: frequent,
     start: async ({ leader, ensemble }) => {
       const first = await leader()
       if (first === undefined) return undefined
       const state = { isOver: false }
-      let read = ensemble.entries.length
+      let read = ensemble.events.length
       isolate(ensemble, first)
       const watch = async (): Promise<void> => {
         while (!state.isOver) {
-          const next = ensemble.entries.slice(read).find(({ server, text }) => server !== undefined && / - LEADING leader=/.test(text))
-          read = ensemble.entries.length
-          if (next?.server !== undefined) isolate(ensemble, next.server)
+          const next = ensemble.events.slice(read).find((event) => becomes(event, "LEADING"))
+          read = ensemble.events.length
+          if (next !== undefined) isolate(ensemble, next.server)
           await new Promise((resolve) => void setTimeout(resolve, lookMs))
         }
       }

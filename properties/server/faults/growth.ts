@@ -9,8 +9,11 @@ import { pick } from "../../campaign/ensembles.ts"
 import type { Stage, StageSteps } from "../../rounds/round.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
-import { repairLines } from "../checks/repairs.ts"
+import { hasLogged } from "../checks/log.ts"
+import { filesOf, type Repairs } from "../checks/repairs.ts"
 import { someOf } from "../shape.ts"
+import type { Violation } from "../checks/properties.ts"
+import type { ServerEvent } from "../events.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 
@@ -29,13 +32,9 @@ export const until = async (isMet: () => boolean | Promise<boolean>): Promise<bo
   return false
 }
 
-const established = / epoch \d+ is established$/
-const waits = / runs in standalone mode at /
-const begins = / - LOOKING leader=\S+ round=1 /
-
-/** True if the log of a server has such a line since its last start. */
-export const hasLogged = ({ entries }: SimulatedEnsemble, { id, process }: SimulatedMember, line: RegExp): boolean =>
-  entries.some(({ server, atMs, text }) => server === id && atMs >= process.startedAtMs() && line.test(text))
+/** True if a server has had such an event since its last start. */
+export const hasHad = ({ events }: SimulatedEnsemble, { id, process }: SimulatedMember, tag: ServerEvent["_tag"]): boolean =>
+  events.some(({ server, atMs, _tag }) => server === id && atMs >= process.startedAtMs() && _tag === tag)
 
 const zxidOf = async ({ clientPort }: SimulatedMember): Promise<number> => (await statusOf(clientPort))?.zxid ?? 0
 
@@ -51,7 +50,7 @@ const startWithin = async ({ random }: Steps, members: readonly SimulatedMember[
 const shrink = async ({ ensemble, leader, work, count }: Steps): Promise<SimulatedMember | undefined> => {
   const { members } = ensemble
   for (const { process } of members) process.start()
-  if (!(await until(() => members.every((member) => hasLogged(ensemble, member, established))))) return undefined
+  if (!(await until(() => members.every((member) => hasHad(ensemble, member, "Established"))))) return undefined
   await work()
   const leading = await leader()
   const kept = members.find(({ id }) => id === leading)
@@ -66,33 +65,37 @@ export type GrowthOptions = {
   /** True if an ensemble shrinks to the standalone server first. */
   readonly shrinks: boolean
   readonly faults: readonly SimulatedFault[]
+  readonly repairs: () => Repairs
+  /** Called when the former ensemble has ended. */
+  readonly beginAgain: () => void
 }
 
-/** Creates the beginning of a run. `alone` returns the standalone server, until other servers have its data. */
-export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, faults }: GrowthOptions) => {
+/** Creates the beginning of a run. */
+export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, faults, repairs, beginAgain }: GrowthOptions) => {
   let alone: { readonly kept: SimulatedMember; readonly ensemble: SimulatedEnsemble; read: number } | undefined
   const ofServers = faults.filter(isOfOneServer)
-  const ofClients = faults.filter(({ name }) => name.includes("client"))
+  const ofClients = faults.filter(({ hits }) => hits === "clients")
   // New servers forget the standalone one when they restart. So an operator can continue without a server that is lost for good.
-  const withoutRestart = ofServers.filter(({ name }) => /pause|slow|clock|busy/.test(name))
+  const withoutRestart = ofServers.filter(({ effect }) => effect !== undefined)
 
   /** The standalone server, or undefined once an epoch is established. */
   const aloneNow = (): SimulatedMember | undefined => {
-    for (; alone !== undefined && alone.read < alone.ensemble.entries.length; alone.read += 1)
-      if (established.test(alone.ensemble.entries[alone.read]?.text ?? "")) {
+    for (; alone !== undefined && alone.read < alone.ensemble.events.length; alone.read += 1)
+      if (alone.ensemble.events[alone.read]?._tag === "Established") {
         alone = undefined
         break
       }
     return alone?.kept
   }
 
-  const opening: Stage<SimulatedEnsemble> = async (steps) => {
+  const opening: Stage<SimulatedEnsemble, Violation> = async (steps) => {
     const { random, ensemble, work, count } = steps
     const { members, note } = ensemble
     const kept = shrinks ? await shrink(steps) : pick(random, members.slice(0, participants))
     if (kept === undefined) return [`Converges: the servers have no common leader after ${stepMaxMs / 1000} s without faults`]
+    beginAgain()
     const others = members.filter((member) => member !== kept)
-    const wrong: string[] = []
+    const wrong: Violation[] = []
     /** Lets clients work and faults occur, up to `most` times. */
     const disturb = async (most: number, possible: readonly SimulatedFault[], victims: readonly SimulatedMember[]): Promise<void> => {
       for (let left = random.between(0, most); left > 0; left -= 1) {
@@ -105,9 +108,9 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     const lines = asMember.split("\n").filter((line) => !/^(?:server\.|standaloneEnabled|peerType)/.test(line))
     tree.replace(file, [`clientPort=${kept.clientPort}`, ...lines].join("\n"), world.now())
     note(`server ${kept.id} starts in standalone mode`)
-    alone = { kept, ensemble, read: ensemble.entries.length }
+    alone = { kept, ensemble, read: ensemble.events.length }
     kept.process.start()
-    await until(() => hasLogged(ensemble, kept, / clients are served /))
+    await until(() => hasHad(ensemble, kept, "ClientPortOpened"))
     const first = await zxidOf(kept)
     await disturb(2, ofServers, [kept])
     // Each client begins with a transaction, unless its session is local. Without a new transaction, no server has to wait.
@@ -116,7 +119,9 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
 
     // The manual promises that servers with their former data wait as well.
     const emptied = shrinks ? others.filter(() => random.chance(0.6)) : others
-    for (const { folder, machine } of shrinks ? emptied : []) {
+    for (const member of shrinks ? emptied : []) {
+      const { folder, machine } = member
+      repairs().loses(member, filesOf(tree, member))
       tree.rename(folder, `${folder}.old`)
       tree.syncAll(machine.host)
     }
@@ -138,14 +143,15 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     await disturb(1, ofServers, others)
     const voters = others.filter(({ id }) => id <= participants)
     // Emptied servers beside one with its former data are under repair. If they prevent a quorum, they report the standalone server as missing.
-    const missing = new RegExp(`, and server ${kept.id} is missing;`)
     const silent = (): SimulatedMember | undefined => {
-      const intact = voters.filter((member) => !hasLogged(ensemble, member, repairLines["repairs begun"]))
+      const intact = voters.filter((member) => !hasHad(ensemble, member, "RepairBegun"))
       // Half of the voters are enough if an emptied server fills their quorum.
-      const isFilled = voters.some((member) => hasLogged(ensemble, member, / votes for the best intact server/))
+      const isFilled = voters.some((member) => hasHad(ensemble, member, "FillsQuorum"))
       return 2 * intact.length > participants || isFilled
-        ? intact.find((member) => !hasLogged(ensemble, member, waits))
-        : voters.find((member) => !intact.includes(member) && !hasLogged(ensemble, member, missing))
+        ? intact.find((member) => !hasLogged(ensemble, member, "standaloneAwaited"))
+        : voters.find(
+            (member) => !intact.includes(member) && !hasLogged(ensemble, member, "serverMissing", { subject: `server ${kept.id} ` }),
+          )
     }
     if (!(await until(() => aloneNow() === undefined || silent() === undefined)))
       wrong.push(`NewServersWait: server ${silent()?.id} does not report the standalone server ${kept.id} within ${stepMaxMs / 1000} s`)
@@ -159,7 +165,7 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     kept.process.start()
     if (random.chance(0.3)) {
       count("standalone servers killed in their first election")
-      while (!hasLogged(ensemble, kept, begins) && kept.process.isRunning()) await sleep(5)
+      while (!hasHad(ensemble, kept, "Started") && kept.process.isRunning()) await sleep(5)
       await sleep(random.skewed(0, 500))
       note(`server ${kept.id} is killed`)
       await kept.process.kill()
@@ -170,5 +176,5 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     await until(() => aloneNow() === undefined)
     return wrong
   }
-  return { opening, alone: aloneNow }
+  return opening
 }

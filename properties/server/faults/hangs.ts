@@ -87,7 +87,7 @@ export const hangFaults = (
   })
 
   return [
-    hangingDisk("hanging disk", false, true),
+    { ...hangingDisk("hanging disk", false, true), hits: "server" },
     hangingDisk("hang of the leader", true, true),
     hangingDisk("hang of the leader, and a second fault", true),
     hangingDisk("hang of another, and a second fault", false),

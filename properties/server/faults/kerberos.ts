@@ -12,10 +12,12 @@ import { nodeNetwork } from "../../../src/platform/network.ts"
 import { logIn } from "../../../src/server/peer-security/login.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { quorumPort, type SimulatedEnsemble, type SimulatedMember, type Simulation } from "../ensemble.ts"
+import { quorumPort } from "../addresses.ts"
+import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
 import { visitorHost } from "./visits.ts"
+import type { Violation } from "../checks/properties.ts"
 
 /** The time limit for a visit, in ms. */
 const visitMs = 3000
@@ -58,7 +60,7 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
   // A real import would end at a moment that the seed does not determine.
   kerberosCode.load = () => Promise.resolve(visitorsCode)
   const hasShortNames = random.chance(0.5)
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   let hastyVisitors = 0
   const initiatorOf = (principal: string, name: string) =>
     visitorsCode.clientInitiatorOf(loginOf(principal), { pattern: `${name}/_HOST`, realm, canonicalizes: false }, undefined)
@@ -209,6 +211,6 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
       await visitAll(ensemble, [...ensemble.members, ...ensemble.members], true)
     },
     /** The first violation. */
-    wrong: wrong as readonly string[],
+    wrong: wrong as readonly Violation[],
   }
 }

@@ -18,6 +18,7 @@ import type { SimulatedFault } from "./faults.ts"
 import { setDirections } from "./hangs.ts"
 import { filesOf, isLog, isSnapshot, type OwnFile, type Repairs } from "../checks/repairs.ts"
 import { someOf } from "../shape.ts"
+import { becomes, type ServerEvent } from "../events.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
@@ -130,16 +131,23 @@ const end = async (victim: SimulatedMember, { random }: Options): Promise<void> 
   if (random.chance(0.4)) victim.losePower(random)
 }
 
-/** Lines in the log of a server under repair, after which it changes its files. */
-const stages = [/ - (?:FOLLOWING|OBSERVING) leader=/, / synchronizes this server by /, / synchronizes this server by /, / is established$/]
+const isSynchronization = ({ _tag }: ServerEvent): boolean => _tag === "Synchronizes"
 
-/** Starts a server, and kills it at a system call soon after such a line, or after the time limit. */
+/** Events of a server under repair, after which it changes its files. */
+const stages: readonly ((event: ServerEvent) => boolean)[] = [
+  (event) => becomes(event, "FOLLOWING") || becomes(event, "OBSERVING"),
+  isSynchronization,
+  isSynchronization,
+  ({ _tag }) => _tag === "Established",
+]
+
+/** Starts a server, and kills it at a system call soon after such an event, or after the time limit. */
 const interrupt = async ({ id, process }: SimulatedMember, { random, ensemble }: Options, limitMs: number): Promise<void> => {
   const [stage, calls] = [pick(random, stages), random.skewed(1, 150)]
   const listener: Listener = {
-    logged: (member, line) => {
+    happened: (member, event) => {
       const running = process.running()
-      if (member.id === id && running !== undefined && stage.test(line)) running.callsLeft = Math.min(running.callsLeft, calls)
+      if (member.id === id && running !== undefined && stage(event)) running.callsLeft = Math.min(running.callsLeft, calls)
     },
   }
   const endThreat = process.expectEnd()
@@ -173,6 +181,9 @@ const changeOfLast: SimulatedFault = {
     return async () => void (await requestChange(ensemble, { add: ensemble.lineOf(id, "participant") }, true))
   },
 }
+
+/** The name of the loss without a second fault. */
+export const lossName = "lose files"
 
 /** Creates the faults. */
 export const lossFaults = ({ lose, repairs, participants, reconfigures, tickTimeMs, others }: LossOptions): readonly SimulatedFault[] => {
@@ -233,7 +244,7 @@ export const lossFaults = ({ lose, repairs, participants, reconfigures, tickTime
   }
 
   return [
-    ofVictim("lose files", async (victim, options) => {
+    ofVictim(lossName, async (victim, options) => {
       await fail(victim, options)
       return victim.process.start
     }),

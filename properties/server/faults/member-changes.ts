@@ -11,6 +11,7 @@ import { seconds } from "../troubles.ts"
 import { serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import type { Violation } from "../checks/properties.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 type Members = readonly SimulatedMember[]
@@ -31,8 +32,8 @@ const reconfigure = (operator: Client, { lineOf }: SimulatedEnsemble, voters: Me
 
 /** Creates the faults, with the checks `HealthyServersAnswer` and `FailOverIsBrief`. */
 export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: TimeLimits) => {
-  const wrong: string[] = []
-  const found = ({ note }: SimulatedEnsemble, what: string): void => {
+  const wrong: Violation[] = []
+  const found = ({ note }: SimulatedEnsemble, what: Violation): void => {
     if (wrong.length === 0) wrong.push(what)
     note(what)
   }
@@ -99,20 +100,20 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     const changedAt = world.now()
     for (const { process } of removed) await process.kill()
     await sleep(quietMs)
-    const cutOff = ensemble.entries.find(({ atMs, text }) => atMs > changedAt && text.includes("and is cut off"))
+    const cutOff = ensemble.events.find(({ atMs, _tag }) => atMs > changedAt && _tag === "CutOff")
     if (cutOff !== undefined)
       found(ensemble, `HealthyServersAnswer: server ${cutOff.server} takes itself for cut off at ${seconds(cutOff.atMs)}, without a fault`)
-    const [beganAt, firstLine] = [world.now(), ensemble.entries.length]
+    const [beganAt, firstEvent] = [world.now(), ensemble.events.length]
     leader.process.pause()
     // Earlier delays lengthen the limit of silence. Without a quorum that agrees, the followers would wait for syncLimit.
     const replacedMs = syncLimitMs / 2
     await sleep(replacedMs)
-    if (!ensemble.entries.slice(firstLine).some(({ text }) => / epoch \d+ is established$/.test(text)))
+    if (!ensemble.events.slice(firstEvent).some(({ _tag }) => _tag === "Established"))
       found(ensemble, `FailOverIsBrief: after "freeze" of server ${leader.id} at ${seconds(beganAt)}, no epoch begins in ${replacedMs} ms`)
     await sleep(syncLimitMs)
     leader.process.resume()
     for (const { process } of removed) process.start()
   })
 
-  return { faults: [besideFrozen, besideFrozen, frozenLeader], wrong: wrong as readonly string[] }
+  return { scripts: [besideFrozen, besideFrozen, frozenLeader], wrong: (): readonly Violation[] => wrong }
 }

@@ -27,14 +27,9 @@ const drawsMax = 200
 const isMajority = (part: Voters, voters: Voters): boolean => 2 * voters.filter((id) => part.includes(id)).length > voters.length
 
 /** The committed configurations in the order of their versions, starting with the initial one. */
-const configurationsIn = ({ entries }: SimulatedEnsemble, initial: Voters): readonly [Voters, ...Voters[]] => {
+const configurationsIn = ({ events }: SimulatedEnsemble, initial: Voters): readonly [Voters, ...Voters[]] => {
   const found = new Map<number, Voters>()
-  for (const { text } of entries) {
-    const [, ids = "", version] = / the new members are (.*), in version ([0-9a-f]+) of the configuration$/.exec(text) ?? []
-    if (version === undefined) continue
-    const voters = ids.split(", ").filter((id) => !id.endsWith("(observer)"))
-    found.set(Number.parseInt(version, 16), voters.map(Number))
-  }
+  for (const event of events) if (event._tag === "MembersCommitted") found.set(Number(event.version), event.voters)
   return [initial, ...[...found].toSorted(([one], [other]) => one - other).map(([, voters]) => voters)]
 }
 
@@ -155,12 +150,9 @@ export const memberFault = (tree: FileTree, first: number): SimulatedFault => {
         // The members change while the server truncates its log.
         const disk = tree.diskOf(machine.host)
         disk.delayMs = random.between(10, 100)
-        const read = now.entries.length
+        const read = now.events.length
         separate(now, [], true)
-        await until(
-          () => now.entries.slice(read).some(({ server, text }) => server === id && / synchronizes this server by /.test(text)),
-          1500,
-        )
+        await until(() => now.events.slice(read).some(({ server, _tag }) => server === id && _tag === "Synchronizes"), 1500)
         await change(next, after)
         disk.delayMs = 0
       } else {

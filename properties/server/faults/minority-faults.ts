@@ -34,8 +34,7 @@ export const minorityFaults = (usual: readonly SimulatedFault[], participants: n
   })
   return [
     ...faultsAmong(usual.filter(isOfOneServer), victimsIn),
-    // Neither of these faults may end any role.
-    ...usual.filter(({ name }) => /client|slow links|clock jump/.test(name)),
+    ...usual.filter(({ effect }) => effect === "harmless"),
     ofLinks("isolate a learner", async (victim, others, { random, ensemble: { setLink } }) => {
       const set = (toOthers: LinkState, fromOthers: LinkState): void => {
         for (const other of others) {

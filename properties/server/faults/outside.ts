@@ -12,6 +12,7 @@ import { seconds } from "../troubles.ts"
 import { askToHandOver, failOverRows, type Row, type Rows, serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import type { Violation } from "../checks/properties.ts"
 
 /** The time that a silent name service may add to a fail-over, in ms: a server waits for the names of the former leader and of the next one. */
 const lookupsMs = 200
@@ -43,7 +44,7 @@ const learnedMs = 20_000
 
 /** Creates the fault in which a server returns with another address, and the check `NewAddressIsFound`. */
 export const addressChanges = ({ world }: Simulation, { state, move }: SimulatedNames) => {
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   const start: SimulatedFault["start"] = async ({ random, ensemble, leader }) => {
     const { members, troubles } = ensemble
     await until(() => serveAll(members))
@@ -76,7 +77,7 @@ export const addressChanges = ({ world }: Simulation, { state, move }: Simulated
     return noEnd
   }
   const fault = { name: "new address", start }
-  return { faults: [fault, fault], wrong: wrong as readonly string[] }
+  return { faults: [fault, fault], wrong: wrong as readonly Violation[] }
 }
 
 type Obstruct = (successor: SimulatedMember, options: FaultsOptions<SimulatedEnsemble>) => EndFault
@@ -87,7 +88,7 @@ const refused = (obstruct: Obstruct): Row => ({
   pauseMs: 200,
   elections: 0,
   own: "stays",
-  line: / - does not hand over: .*cannot connect or log in/,
+  line: "successorUnreachable",
   start: (leader, _, options) => {
     // Servers 1 to 3 are always participants.
     const successor = pick(

@@ -16,6 +16,7 @@ import { overloadValueBytes } from "../system/constants.ts"
 import { scarceBytesPerMs } from "../system/speeds.ts"
 import { seconds } from "../troubles.ts"
 import { openWithNode, type Scene, sceneFaults } from "./scenes.ts"
+import { becomes } from "../events.ts"
 
 const timeoutMs = 10_000
 
@@ -189,8 +190,8 @@ const untilQuick = async (scene: Scene, member: SimulatedMember): Promise<void> 
 
 const overload = async (scene: Scene, limits: readonly number[]): Promise<void> => {
   const { random, ensemble } = scene
-  const { members, entries } = ensemble
-  const firstLine = entries.length
+  const { members, events } = ensemble
+  const firstEvent = events.length
   const recover = () => Promise.all(members.map((member) => untilQuick(scene, member)))
   for (const member of members) void keepReading(scene, member)
   for (const member of members) void keepCheckingMemory(scene, member)
@@ -203,7 +204,7 @@ const overload = async (scene: Scene, limits: readonly number[]): Promise<void> 
   if (!(await endsWithin(timeoutMs, recover()))) found(scene, "a server stays slow after the last write")
   if (!(await endsWithin(drainMs, writeBesideCrowd(scene, pick(random, scene.learners)))))
     found(scene, `the servers have not finished the writes of a crowd after ${seconds(drainMs)}`)
-  const election = entries.slice(firstLine).find(({ text }) => text.includes(" - LEADING leader="))
+  const election = events.slice(firstEvent).find((event) => becomes(event, "LEADING"))
   if (election !== undefined) found(scene, `server ${election.server} is elected at ${seconds(election.atMs)}, without any failure`)
 }
 

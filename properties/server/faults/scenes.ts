@@ -1,4 +1,4 @@
-/** Faults that happen alone, and have clients of their own. So each request of these clients has only one correct answer. */
+/** Faults that have clients of their own. Each request of these clients has only one correct answer. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../../src/base/random.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
@@ -7,13 +7,16 @@ import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
 import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
-import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import type { Listener, SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Identity } from "../service/clients/connection.ts"
 import { type Answer, type Handle, type Library, openHandle } from "../service/clients/handle.ts"
 import { serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
 import { hang } from "./hangs.ts"
+import { propertyOf, type Violation } from "../checks/properties.ts"
+import { phases } from "../system/event-queue.ts"
+import type { SimulatedProcess } from "../system/world.ts"
 
 /** The surroundings of one fault. */
 export type Scene = {
@@ -28,7 +31,7 @@ export type Scene = {
   readonly newPath: () => string
   readonly isOver: () => boolean
   readonly count: FaultsOptions["count"]
-  readonly found: (what: string) => void
+  readonly found: (what: Violation) => void
 }
 
 export type Scenes = Readonly<Record<string, (scene: Scene) => Promise<void>>>
@@ -78,7 +81,7 @@ type Times = {
 
 /** Creates the faults of one run. */
 export const sceneFaults = (simulation: Simulation, condition: string, scenes: Scenes, { tickMs, quietMs, expiryMs }: Times) => {
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   let paths = 0
 
   const start = async (play: (scene: Scene) => Promise<void>, options: FaultsOptions<SimulatedEnsemble>) => {
@@ -92,6 +95,16 @@ export const sceneFaults = (simulation: Simulation, condition: string, scenes: S
     if (leader === undefined) return undefined
     const handles: Handle[] = []
     let isOver = false
+    const { world } = simulation
+    const opened: { readonly id: number; readonly owner: SimulatedProcess | undefined; readonly unclosed: Set<() => void> }[] = []
+    // A machine that loses power closes no connection, and these clients would wait for ever.
+    const listener: Listener = {
+      started: (member) => {
+        for (const { id, owner, unclosed } of opened)
+          if (id === member.id) for (const close of unclosed) world.schedule(owner, 0, phases.arrival, close)
+      },
+    }
+    ensemble.listeners.add(listener)
     const scene: Scene = {
       random,
       simulation,
@@ -99,8 +112,10 @@ export const sceneFaults = (simulation: Simulation, condition: string, scenes: S
       leader,
       learners: members.filter((one) => one !== leader),
       tickMs,
-      open: async ({ clientPort }, timeoutMs, session, library) => {
-        const handle = await openHandle(clientPort, timeoutMs, session, library)
+      open: async ({ id, clientPort }, timeoutMs, session, library) => {
+        const unclosed = new Set<() => void>()
+        opened.push({ id, owner: world.current(), unclosed })
+        const handle = await openHandle(clientPort, timeoutMs, session, library, unclosed)
         if (typeof handle !== "object") return handle
         if (isOver) handle.close()
         handles.push(handle)
@@ -110,13 +125,14 @@ export const sceneFaults = (simulation: Simulation, condition: string, scenes: S
       isOver: () => isOver,
       count,
       found: (what) => {
-        if (wrong.some((known) => known.split(":", 1)[0] === what.split(":", 1)[0])) return
+        if (wrong.some((known) => propertyOf(known) === propertyOf(what))) return
         wrong.push(what)
         ensemble.note(what)
       },
     }
     await play(scene)
     isOver = true
+    ensemble.listeners.delete(listener)
     for (const handle of handles) handle.close()
     for (const learner of scene.learners) setDelay(scene, leader, learner, 0)
     // The model of the other clients does not know these sessions, so their nodes must be gone at the end of the run.
@@ -125,10 +141,10 @@ export const sceneFaults = (simulation: Simulation, condition: string, scenes: S
   }
 
   return {
-    faults: Object.entries(scenes).map(([name, play]): SimulatedFault => ({
+    scripts: Object.entries(scenes).map(([name, play]): SimulatedFault => ({
       name: `${condition}: ${name}`,
       start: (options) => start(play, options),
     })),
-    wrong: (): readonly string[] => wrong,
+    wrong: (): readonly Violation[] => wrong,
   }
 }

@@ -14,6 +14,8 @@ import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
 import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
+import { becomes } from "../events.ts"
+import { stop } from "../../rounds/faults.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
@@ -123,7 +125,7 @@ const election = async (scene: Scene): Promise<void> => {
         if (handle !== undefined && (await handle.ask({ _tag: "closeSession" })) === undefined) unanswered.add(learners[index]!)
       })
   await sleep(150)
-  await (random.chance(0.7) ? leader.process.kill() : leader.process.stop())
+  await (random.chance(0.7) ? leader.process.kill() : stop(leader))
   await sleep(1000)
   for (const [index, member] of learners.entries()) {
     if ((await idle[index]?.ask({ _tag: "closeSession" })) === undefined) continue
@@ -166,8 +168,6 @@ const lastRequests: readonly ((handle: Handle) => void)[] = [
   (handle) => void handle.ask(failingWrites[0].request),
 ]
 
-const roleChange = / - the connection with server \d+ has ended| epoch \d+ is established$/
-
 /**
  * Clients with ephemeral nodes die. From then on, the links between their server and the leader are reset again and again, refuse connections
  * for a moment, are slow, or stay cut. A delay of the link delays the last report, and two polls with their answers:
@@ -189,14 +189,16 @@ const deadClients = async (scene: Scene): Promise<void> => {
   if (typeof watcher !== "object") return
   await sleep(random.between(0, 4 * tickMs))
   const delayMs = kind === "slow" ? random.between(tickMs / 2, (3 * tickMs) / 4) : random.between(0, tickMs / 20)
-  const [diedAtMs, firstLine] = [performance.now(), ensemble.entries.length]
+  const [diedAtMs, firstEvent] = [performance.now(), ensemble.events.length]
   setDelay(scene, leader, victim, delayMs)
   if (kind === "slow") scene.simulation.network.widenDelayedLinks()
   /** Waits until the victim has had its leader for a whole probe, or has had none for `awayMs`. Returns the beginning of this time. */
   const untilSteady = async (awayMs: number): Promise<number> => {
     for (; ; await sleep(10)) {
-      const changes = ensemble.entries.slice(firstLine).filter(({ server, text }) => server === victim.id && roleChange.test(text))
-      const returnAt = changes.findLastIndex(({ text }) => text.endsWith(" is established"))
+      const changes = ensemble.events
+        .slice(firstEvent)
+        .filter(({ server, _tag }) => server === victim.id && (_tag === "Disconnected" || _tag === "Established"))
+      const returnAt = changes.findLastIndex(({ _tag }) => _tag === "Established")
       const left = changes[returnAt + 1]
       const sinceMs = (left ?? changes[returnAt])?.atMs ?? diedAtMs
       if (performance.now() - sinceMs >= (left === undefined ? 0.7 * tickMs + 3 * delayMs : awayMs)) return sinceMs
@@ -212,7 +214,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
     await sleep(Math.max(0, reportedAtMs + lapseMs - performance.now()))
     await untilSteady(lapseMs)
     const answer = await watcher.ask({ _tag: "exists", path, watch: false })
-    const hasLeaderStayed = !ensemble.entries.slice(firstLine).some(({ text }) => text.includes(" - LEADING leader="))
+    const hasLeaderStayed = !ensemble.events.slice(firstEvent).some((event) => becomes(event, "LEADING"))
     if (answer === undefined || !hasLeaderStayed) return
     scene.count("dead clients")
     if (answer.err === errorCode.ok)

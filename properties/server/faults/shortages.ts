@@ -12,10 +12,12 @@ import type { Stage, StageSteps } from "../../rounds/round.ts"
 import { bytesOf } from "../system/disk.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import { serveAll } from "./fail-over.ts"
-import { hasLogged, until } from "./growth.ts"
+import { until } from "./growth.ts"
 import type { Lose, LossKind } from "./losses.ts"
-import { filesOf, repairLines } from "../checks/repairs.ts"
+import { filesOf } from "../checks/repairs.ts"
 import { someOf } from "../shape.ts"
+import type { Violation } from "../checks/properties.ts"
+import { hasLogged } from "../checks/log.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 
@@ -84,7 +86,7 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     }
   }
 
-  const nobodyIsMissing = async (steps: Steps): Promise<string | undefined> => {
+  const nobodyIsMissing = async (steps: Steps): Promise<Violation | undefined> => {
     const { ensemble, count, untilConverged } = steps
     const path = "/before-the-loss-of-a-majority"
     const written = await writeWithoutSome(steps, path)
@@ -98,7 +100,7 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     return isKept ? undefined : `NewestDataWins: ${path} is lost, although server ${first.id} had it, and no server was missing`
   }
 
-  const leaderIsMissing = async (steps: Steps): Promise<string | undefined> => {
+  const leaderIsMissing = async (steps: Steps): Promise<Violation | undefined> => {
     const { random, ensemble, count, untilConverged } = steps
     const [path, later] = ["/before-the-operator", "/after-the-operator"]
     const written = await writeWithoutSome(steps, path)
@@ -113,7 +115,7 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     for (const { process } of followers) process.start()
     await sleep(random.between(0, waitMaxMs))
     const chosen = pick(random, victims)
-    if (!(await until(() => hasLogged(ensemble, chosen, / too few intact servers exist for a quorum/))))
+    if (!(await until(() => hasLogged(ensemble, chosen, "shortage"))))
       return `ShortagesWait: server ${chosen.id} does not report that too few intact servers exist`
     for (const one of followers) if (await isServing(one)) return `ShortagesWait: server ${one.id} serves without server ${missing.id}`
 
@@ -136,12 +138,12 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     const isSaved = filesOf(tree, missing).some(
       ({ name, file }) => name.startsWith("discarded-") && Buffer.from(bytesOf(file)).includes(path),
     )
-    return isSaved && hasLogged(ensemble, missing, repairLines["trees saved"])
+    return isSaved && hasLogged(ensemble, missing, "treeSaved")
       ? undefined
       : `DiscardedIsSaved: server ${missing.id} has discarded ${path} without saving and reporting it`
   }
 
-  const opening: Stage<SimulatedEnsemble> = async (steps) => {
+  const opening: Stage<SimulatedEnsemble, Violation> = async (steps) => {
     const { random, ensemble, leader, work, count } = steps
     const voters = ensemble.members.slice(0, participants)
     for (const { process } of ensemble.members) process.start()
@@ -155,7 +157,7 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     return (await until(() => serveAll(voters))) ? [] : ["Converges: after the loss of a majority, not all servers serve again"]
   }
 
-  const closing: Stage<SimulatedEnsemble> = async (steps) => {
+  const closing: Stage<SimulatedEnsemble, Violation> = async (steps) => {
     for (const { process } of steps.ensemble.members) process.start()
     const problem = (await steps.untilConverged()) ?? (await nobodyIsMissing(steps)) ?? (await leaderIsMissing(steps))
     return problem === undefined ? [] : [problem]

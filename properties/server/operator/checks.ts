@@ -9,6 +9,7 @@ import { pick } from "../../campaign/ensembles.ts"
 import type { PropertyName } from "../checks/properties.ts"
 import { type Installation, namesOf, type Server, type Site } from "./site.ts"
 import { filesOf, isHistory, nodeOf, nodesIn } from "./volumes.ts"
+import { becomes } from "../events.ts"
 
 export class Violation extends Error {
   constructor(property: PropertyName, what: string) {
@@ -21,8 +22,6 @@ const soonMs = 10_000
 const pollMs = 200
 const clientOptions = { sessionTimeoutMs: 4000, connectTimeoutMs: 1000 }
 
-/** A line with which a server begins an election, or changes its vote. */
-const looking = / - LOOKING leader=/
 const warning = / - (?:WARN|ERROR) /
 
 /** Some of many nodes, for a message. */
@@ -189,9 +188,9 @@ export const checksOf = (site: Site) => {
 
     /** Runs steps during which these servers must keep their roles. */
     withoutElection: async (servers: readonly Server[], steps: () => Promise<void>): Promise<void> => {
-      const lengths = servers.map(({ log }) => log.length)
+      const lengths = servers.map(({ events }) => events.length)
       await steps()
-      const disturbed = servers.filter(({ log }, at) => log.slice(lengths[at]).some((line) => looking.test(line)))
+      const disturbed = servers.filter(({ events }, at) => events.slice(lengths[at]).some((event) => becomes(event, "LOOKING")))
       if (disturbed.length > 0) throw new Violation("LeaderStays", `a mistake on other servers causes an election on ${namesOf(disturbed)}`)
     },
 

@@ -5,10 +5,10 @@
 import { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { notificationCount } from "../checks/judging.ts"
-import { isElectionPort } from "../ensemble.ts"
+import { isElectionPort } from "../addresses.ts"
 import { failedOutcome, type Outcome } from "../plan.ts"
 import { beginRun, lineOf, type PlayedRun } from "../running.ts"
-import { sizeConditions } from "../campaigns.ts"
+import { conditionNamed } from "../campaigns.ts"
 import { drawSettings, linesOf } from "../settings.ts"
 import { serverSizesOf, setSocketBytes } from "../system/constants.ts"
 import { fileTree } from "../system/file-tree.ts"
@@ -49,7 +49,7 @@ export const playOperator = async (
   const random = new Random(seed * 10_000)
   const settings = linesOf(drawSettings(random, choices))
   const site = siteOf({ world, tree, network }, { system, tickTimeMs, settings, hasLogDir: random.chance(0.3), skipsSyncs })
-  const sizes = [3, 4, 5].filter((_, at) => conditions.includes(sizeConditions[at]!))
+  const sizes = [3, 4, 5].filter((voters) => conditions.some((name) => conditionNamed(name).voters === voters))
   const size = pick(random, sizes.length > 0 ? sizes : [3, 3, 3, 3, 4, 5])
   const checks = checksOf(site)
   const counts: Record<string, number> = {}
@@ -87,7 +87,7 @@ export const playOperator = async (
     )
   })
   await runUntil(() => isOver || wrong.length + site.wrong.length > 0 || notifications.isExceeded() || world.now() > endlessMs)
-  wrong.push(...site.wrong, ...notifications.wrong().map((what) => `FallsSilent: ${what}`))
+  wrong.push(...site.wrong, ...notifications.wrong())
   if (!isOver && wrong.length === 0) wrong.push(`EverybodyIsServed: the operator still waits for a server after ${endlessMs / 1000} s`)
   return {
     ...failedOutcome(""),

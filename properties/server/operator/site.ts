@@ -4,10 +4,13 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { LogEntry } from "../checks/judging.ts"
-import { commonSettings, electionPort, quorumPort, serverProcessOf, type SimulatedServer, type Simulation } from "../ensemble.ts"
+import { electionPort, quorumPort } from "../addresses.ts"
+import { commonSettings, serverProcessOf, type SimulatedServer, type Simulation } from "../ensemble.ts"
 import { timeLimitsOf } from "../settings.ts"
 import type { Route } from "../system/network.ts"
 import type { Machine, SimulatedProcess } from "../system/world.ts"
+import type { ServerEvent } from "../events.ts"
+import type { Violation } from "../checks/properties.ts"
 
 export type Server = {
   readonly id: number
@@ -19,6 +22,7 @@ export type Server = {
   readonly home: string
   readonly process: SimulatedServer
   readonly log: readonly string[]
+  readonly events: readonly ServerEvent[]
 }
 
 /** The nodes of a history. Each write of a run creates a node whose name no other one has. */
@@ -77,13 +81,14 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
   const { world, tree } = simulation
   const servers: Server[] = []
   const entries: LogEntry[] = []
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   let installations = 0
   const note = (text: string): void => void entries.push({ atMs: world.now(), server: undefined, text })
 
   const newServer = (name: string, id: number, number: number, machine: Machine): Server => {
     const home = `/${machine.host}/${name}`
     const log: string[] = []
+    const events: ServerEvent[] = []
     mkdirSync(`${home}/data`, { recursive: true })
     tree.replace(`${home}/data/myid`, `${id}\n`, world.now())
     tree.syncAll(machine.host)
@@ -98,11 +103,12 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
         log.push(text)
         entries.push({ atMs: world.now(), server: number, text })
       },
+      (event) => void events.push(event),
       (code) => void wrong.push(`Restartable: server ${number} has ended with ${code}`),
       (call, path) => void wrong.push(`MainThreadIsFree: server ${number} waits in its main thread for ${call} of ${path}`),
       () => undefined,
     )
-    const server = { id, number, machine, clientPort: firstClientPort + number, home, process, log }
+    const server = { id, number, machine, clientPort: firstClientPort + number, home, process, log, events }
     servers.push(server)
     return server
   }
@@ -129,7 +135,7 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
     /** The log lines of all servers, and the operator's actions. */
     entries: entries as readonly LogEntry[],
     /** The violations that the processes of the servers show by themselves. */
-    wrong: wrong as readonly string[],
+    wrong: wrong as readonly Violation[],
     note,
     configure,
     /** Configures a new ensemble with the ids from 1 to `size`. `machines` has the machines of servers that do not get a new one, by id. */

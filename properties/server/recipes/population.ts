@@ -33,8 +33,10 @@ export type ClientProcesses = {
 
 export type RecipePopulationOptions = PopulationOptions & {
   readonly processes: ClientProcesses
-  /** The conditions of the run. `recipes`, `races` and `pauses` select the activities. */
-  readonly conditions?: readonly string[] | undefined
+  /** True for the conditions of the run. `recipes`, `races` and `pauses` select the activities. */
+  readonly has: (condition: string) => boolean
+  /** True if servers fail beside long pauses. `LostInTime` is promised only without that. */
+  readonly isMixed: boolean
 }
 
 /** The average time between two disturbances of a client, in ms. */
@@ -78,14 +80,15 @@ export const recipePopulation = ({
   timeoutsMs = [3000, 8000],
   acknowledged,
   processes,
-  conditions = [],
+  has,
+  isMixed,
   transport = () => nodeTransport(undefined),
 }: RecipePopulationOptions): Population => {
   const common: Common = { newest: 0, acknowledged }
-  const hasRaces = conditions.includes("races")
-  const hasLongPauses = conditions.includes("pauses")
+  const hasRaces = has("races")
+  const hasLongPauses = has("pauses")
   const possible = [
-    ...(conditions.includes("recipes") ? activities : []),
+    ...(has("recipes") ? activities : []),
     ...(hasRaces ? [...transactionActivities, ...parentActivities, ...cacheActivities, ...watchActivities] : []),
     ...(hasLongPauses ? holderActivities : []),
   ]
@@ -201,7 +204,9 @@ export const recipePopulation = ({
         checks += 1
         return work().finally(() => (checks -= 1))
       }
-      const violated: Worker["violated"] = (property, what) => void wrong.push(`${property}: ${what}`)
+      const violated: Worker["violated"] = (property, what) => {
+        if (!isMixed || property !== "LostInTime") wrong.push(`${property}: ${what}`)
+      }
       const worker: Worker = { client, name, random, results, data, recording, undisturbed, violated, trees }
       void run(client, seen, worker)
       void disturb(worker, isSpared, sessionTimeoutMs)
@@ -232,7 +237,8 @@ export const recipePopulation = ({
       }
       now.isQuiet = true
       const unchecked = await untilAll(({ isChecked }) => isChecked, untilMs)
-      if (unchecked !== undefined) return `${unchecked.name} still waits for a connection after ${timeoutMs} ms without faults`
+      if (unchecked !== undefined)
+        return `EverybodyIsServed: ${unchecked.name} still waits for a connection after ${timeoutMs} ms without faults`
       return wrong[0]
     },
     resume: () => {

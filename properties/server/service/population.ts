@@ -13,7 +13,7 @@ import { type Client, clientOf } from "./clients/client.ts"
 import { knownNodes } from "./clients/known-nodes.ts"
 import { identitiesOf, usersOf } from "./clients/users.ts"
 import { type Habits, requestIn } from "./clients/workload.ts"
-import { checkRun, silenceMs } from "./verdict.ts"
+import { checkRun } from "./verdict.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3
@@ -57,6 +57,7 @@ export type ServiceHabits = {
 type ServiceOptions = PopulationOptions &
   ServiceHabits & {
     readonly sizes: ClientSizes
+    readonly silenceMs: number
     /** True if some clients never write. The others notice nothing of a deposed leader, because their first write blocks all later requests. */
     readonly hasZones: boolean
     /** Returns the servers whose files have had no damage. Only their logs can show the whole history. */
@@ -78,6 +79,7 @@ export const servicePopulation = ({
   hasRemovableNodes,
   hasZones,
   undamaged,
+  silenceMs,
 }: ServiceOptions): Population => {
   // The seed itself determines the servers and faults. Other numbers for the clients make all combinations possible.
   const random = new Random(seed * 10_000 + 1)
@@ -216,7 +218,7 @@ export const servicePopulation = ({
       await Promise.all(loops)
     },
     verdict: (_, last) => {
-      const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions, isStrict)
+      const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions, isStrict, silenceMs)
       return { wrong: [...endedSafe, ...wrong], seen }
     },
   }

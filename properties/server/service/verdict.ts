@@ -34,7 +34,7 @@ const hasAll = ({ folder }: { readonly folder: string }): boolean => existsSync(
  * A server reports its active sessions to the leader. If the reports no longer arrive, the server still answers its clients for up to this
  * time, in ms: `syncLimit`, and some time since the last report. So the leader can end a session this long before its timeout.
  */
-export const silenceMs = 2600
+export const silenceMsOf = (tickMs: number): number => 6.5 * tickMs
 
 export type ServiceVerdict = { readonly wrong: readonly string[]; readonly seen: Readonly<Record<string, number>> }
 
@@ -48,6 +48,7 @@ export const checkRun = (
   last: LastTree,
   hasLocalSessions: boolean,
   isStrict: boolean,
+  silenceMs: number,
 ): ServiceVerdict => {
   const complete = members.find(hasAll)
   const records = complete && transactionsIn(complete.logFolder ?? complete.folder)

@@ -2,7 +2,8 @@
 import type { LookupFunction, TcpNetConnectOpts } from "node:net"
 import type { System } from "../../../src/server/system/system.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
-import { hostOf, type Simulation } from "../ensemble.ts"
+import { hostOf } from "../addresses.ts"
+import type { Simulation } from "../ensemble.ts"
 import { idOf } from "./network.ts"
 import { timersOf } from "./timers.ts"
 

@@ -14,6 +14,9 @@ export type Speed = {
 /** The speed of the clients' machines, so that only servers delay a request. */
 export const unlimited: Speed = { bytesPerMs: Number.POSITIVE_INFINITY, workMs: 0 }
 
+/** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
+export const latencyMaxMs = 60
+
 /** Receiving this many bytes takes as much processor time as `workMs`. */
 export const bytesPerWork = 2048
 

@@ -16,6 +16,8 @@ import { nodeSystem, type System } from "../../server/system/system.ts"
 import type { StopPolicy } from "../process.ts"
 import { openLogOutputs } from "./log-output.ts"
 import { configFileOf } from "./script-paths.ts"
+import type { LoggedEvent } from "../../server/log/events.ts"
+import type { Step } from "../../protocol/server/state.ts"
 
 /** `err` gets the reasons why a server cannot run. `console` gets the log, or else `out`. */
 export type Streams = { readonly out: (text: string) => void; readonly err: (text: string) => void; readonly console?: LogWriter }
@@ -50,6 +52,9 @@ export type ServerOptions = {
   readonly traceFailOver?: string | null
 }
 
+/** Callbacks for a program that runs a server in its own process. */
+export type Observer = { readonly onStep?: (step: Step) => void; readonly onEvent?: (event: LoggedEvent) => void }
+
 /** Once the parent process has sent a message, the server ends when the parent ends. */
 const endWithParent = (): void => {
   if (process.connected) process.once("message", () => process.once("disconnect", () => process.kill(process.pid, "SIGTERM")))
@@ -77,6 +82,7 @@ export const startServer = Effect.fnUntraced(function* (
   { config: named, trace, traceZab = null, traceFailOver: failOverTraceFile = null }: ServerOptions,
   { out, err, console = { write: out, flush: async () => undefined } }: Streams,
   environment: Environment,
+  { onStep = () => undefined, onEvent }: Observer = {},
 ): Effect.fn.Return<number, never, Services> {
   const fail = (code: number, lines: readonly string[]): Effect.Effect<number> =>
     Effect.sync(() => {
@@ -93,11 +99,13 @@ export const startServer = Effect.fnUntraced(function* (
         Effect.acquireUseRelease(
           Effect.flatMap(readSystem, (limited) => Effect.promise(() => openLogOutputs(config.settings, console, environment, limited))),
           ({ outputs, audit, warnings, flush }) => {
-            const log = logTo(outputs, config.own?.id ?? null, audit, system.clock)
+            const log = logTo(outputs, config.own?.id ?? null, audit, system.clock, onEvent)
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")
             const stopLogging = logSignals(log, system.machine)
             const server: Effect.Effect<Pick<Server, "defect"> & Partial<Pick<Server, "moved">>, ServerError, Services | Scope.Scope> =
-              config.own === null ? openStandalone({ config, log }) : open({ config, log, traceFile, zabTraceFile, failOverTraceFile })
+              config.own === null
+                ? openStandalone({ config, log })
+                : open({ config, log, traceFile, zabTraceFile, failOverTraceFile, onStep })
             // The reason is the last line, also if the log and the errors go to the same file.
             const failLast = (code: number, line: string) => Effect.andThen(Effect.promise(flush), fail(code, [line]))
             return limitGarbage.pipe(

@@ -47,7 +47,7 @@ export const watchDigests = (
       if (stats.clocks.elapsedMs() < endedAtMs + endsEveryMs) return
       endedAtMs = stats.clocks.elapsedMs()
       log("INFO", "the tree has the leader's digest again; if this server leads now, check the status of the others", "Database")
-    } else log("ERROR", `wrong digest: ${textOf(since, isMember)}`, "Database")
+    } else log("ERROR", `wrong digest: ${textOf(since, isMember)}`, "Database", { _tag: "WrongDigest" })
     isLogged = !isLogged
   }
   // A standalone server gets no later digest that could decide.

@@ -114,6 +114,8 @@ export type Database = {
   readonly loss: string | undefined
   /** A line for each file, or part of a file, that recovery has ignored or corrected. */
   readonly notes: readonly string[]
+  /** The note about damaged files, if the server has started without them. */
+  readonly refusal: string | undefined
   /** The current tree. It is an empty one while a task Truncate or InstallSnapshot reads the next. */
   readonly state: () => ReplayedTree
   /** True if no client has ever changed the server's data. It is also right while the next tree is read. */
@@ -581,6 +583,7 @@ export const openDatabase = async ({
     identity: found.identity,
     loss: repair.found?.why,
     notes: [...first.notes.map(noteText), ...repair.warnings],
+    refusal: repair.hasDamagedFiles() ? repair.warnings[0] : undefined,
     state: () => state,
     hasAlwaysBeenEmpty: () => state !== placeholder && hasAlwaysBeenEmpty(state.tree),
     receive: (label, endingBytes) => {

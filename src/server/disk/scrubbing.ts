@@ -30,6 +30,7 @@ import { readInParts } from "./file-reading.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
 import { readFolders, syncFolder } from "./folders.ts"
+import type { LoggedEvent } from "../log/events.ts"
 
 /** The parts of a database that scrubbing uses. */
 export type ScrubbedFiles = {
@@ -62,7 +63,7 @@ export type ScrubbingOptions = {
   /** True while the tree contains only committed transactions, and the files are not under repair. */
   readonly isActive: () => boolean
   readonly metrics: Metrics
-  readonly log: (level: "INFO" | "WARN", text: string) => void
+  readonly log: (level: "INFO" | "WARN", text: string, event?: LoggedEvent) => void
 }
 
 /** A pass reads at most this many bytes per millisecond, so that it does not delay the flushes of the log. */
@@ -195,11 +196,12 @@ const passOf = ({ files, isActive, metrics, log }: ScrubbingOptions, sleep: (ms:
   }
 
   const repair = async ({ file, offset, what }: Damage, view: View): Promise<void> => {
-    const text = `${file === undefined ? folders.log : pathOf(file)}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`
+    const path = file === undefined ? folders.log : pathOf(file)
+    const text = `${path}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`
     if (known?.text !== text) {
       known = { text, isKept: false }
       metrics.counter("scrub_damaged_files_count").value += 1
-      log("WARN", `${text}; replacing the damaged data by a snapshot from memory; check the disk`)
+      log("WARN", `${text}; replacing the damaged data by a snapshot from memory; check the disk`, { _tag: "DamageFound", path, what })
     }
     // Without new transactions, the new snapshot has the same name.
     if (!known.isKept && file?.name === snapshotName(lastZxid(view.tree))) await keepSnapshot(file.name, view)

@@ -2,11 +2,12 @@
 import type { ServerId } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
 import type { Clock } from "../../platform/clock.ts"
+import type { LoggedEvent } from "./events.ts"
 
 export type LogLevel = "DEBUG" | "INFO" | "WARN" | "ERROR"
 
 /** Logs one line; `text` has no line end. `part` is the part of the server that the line is about, such as "Database". */
-export type Log = (level: LogLevel, text: string, part?: string) => void
+export type Log = (level: LogLevel, text: string, part?: string, event?: LoggedEvent) => void
 
 /** A destination for log lines at or above a level. */
 export type Output = { readonly threshold: LogThreshold; readonly write: (line: string) => void }
@@ -47,8 +48,15 @@ const callerOf = (callee: Log): string => {
 export const auditPart = "audit.Slf4jAuditLogger"
 
 /** Creates a log that writes each line to the outputs that accept its level. The lines of `auditPart` have an output of their own. */
-export const logTo = (outputs: readonly Output[], self: ServerId | null, audit: Output | undefined, clock: Clock): Log => {
-  const log: Log = (level, text, part = "Server") => {
+export const logTo = (
+  outputs: readonly Output[],
+  self: ServerId | null,
+  audit: Output | undefined,
+  clock: Clock,
+  onEvent?: (event: LoggedEvent) => void,
+): Log => {
+  const log: Log = (level, text, part = "Server", event) => {
+    if (event !== undefined) onEvent?.(event)
     if (part === auditPart) {
       const isAccepted = audit !== undefined && logLevels.indexOf(audit.threshold) <= logLevels.indexOf(level)
       if (isAccepted) audit.write(`${timeText(new Date(clock.wallMs()))} ${level} ${part}: ${text}\n`)

@@ -155,10 +155,10 @@ export const channelOver = ({
     socket.destroy()
   }
   /** Ends the connection. Calls `ended` later, because the caller of `send` may not expect a callback during the call. */
-  const end = (reason: EndingReason, detail: string): void => {
+  const end = (reason: EndingReason, detail: string, more?: Pick<Ending, "silentMs">): void => {
     if (closed) return
     stop(reason)
-    clock.setImmediate(() => ended({ reason, detail }))
+    clock.setImmediate(() => ended({ reason, detail, ...more }))
   }
 
   const queue = sendQueue({
@@ -188,7 +188,7 @@ export const channelOver = ({
       // If this process was suspended, data from the other side may still be unread. So the event loop reads the socket once more.
       const before = signs
       clock.setImmediate(() => {
-        if (signs === before && silence !== undefined) end("silent", why())
+        if (signs === before && silence !== undefined) end("silent", why(), { silentMs: limitMs })
       })
     }, limitMs)
   }

@@ -49,8 +49,8 @@ export type EndingReason = PacketViolation | (typeof otherEndings)[number]
 /** All reasons. */
 export const endingReasons: readonly EndingReason[] = [...packetViolations, ...otherEndings]
 
-/** The end of a connection. `detail` is a clause for the log. */
-export type Ending = { readonly reason: EndingReason; readonly detail: string }
+/** The end of a connection. `detail` is a clause for the log. Only the reason `silent` has `silentMs`. */
+export type Ending = { readonly reason: EndingReason; readonly detail: string; readonly silentMs?: number }
 
 /** Traffic counters of a quorum port, for logs, metrics and tests. They only grow. */
 export type ChannelCounters = {

@@ -91,5 +91,7 @@ it("waits for a learner that has applied a transaction and not yet logged it, bu
     return (await playRound(round)).wrong
   }
   expect(await wrongWith(true, 90_000)).toEqual([])
-  expect(await wrongWith(false, 1000)).toEqual([expect.stringMatching(/^the trees of servers 1 and 2 differ: zxid 0x100000001 /)])
+  expect(await wrongWith(false, 1000)).toEqual([
+    expect.stringMatching(/^EqualZxidEqualTree: the trees of servers 1 and 2 differ: zxid 0x100000001 /),
+  ])
 })

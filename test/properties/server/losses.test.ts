@@ -1,7 +1,7 @@
 /** Simulated servers lose files and repair themselves, also when too few of them are intact. */
 import { afterAll, expect, it, onTestFinished } from "vitest"
 import { playerOf } from "../../../properties/server/player.ts"
-import { shapeOf } from "../../../properties/server/shape.ts"
+import { drawRun } from "../../../properties/server/drawing.ts"
 import type { Condition } from "../../../properties/server/campaigns.ts"
 import { nightly } from "../../deep.ts"
 
@@ -22,7 +22,7 @@ const missingWith = async (conditions: readonly Condition[], situations: readonl
 it.each([["three", 3], ...nightly(["four", 4], ["five", 5])] as const)(
   "%s servers repair the losses of a minority",
   async (size, participants) => {
-    expect(shapeOf({ seed: 1, conditions: ["losses", size] })).toMatchObject({ participants, hasLosses: true })
+    expect(drawRun({ seed: 1, conditions: ["losses", size] }).shape).toMatchObject({ participants })
     const situations = [
       "repairs completed",
       "starts with damaged files",

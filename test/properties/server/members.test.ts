@@ -71,17 +71,16 @@ describe("servers that answer each other endlessly", () => {
   }
 
   it("are reported, but many notifications in a long time are not", () => {
-    expect(after(3000, 0.4)).toEqual(["the servers have sent 2500 notifications in one second"])
+    expect(after(3000, 0.4)).toEqual(["FallsSilent: the servers have sent 2500 notifications in one second"])
     expect(after(3000, 1)).toEqual([])
   })
 })
 
 it("a run without an end names the fault that still waits", () => {
-  const entry = (text: string, server?: number) => ({ atMs: 0, server, text })
-  const log = [entry("fault 1: change to TLS"), entry("fault 12: stop one"), entry("end of fault 12"), entry("fault 2: none", 3)]
-  expect(endlessProblem(log, 1200)).toBe('"fault 1: change to TLS" still waits for its servers after 1200 s')
-  expect(endlessProblem([...log, entry("fault 13: kill all")], 1200)).toMatch(/^"fault 1: change to TLS" or "fault 13: kill all" still/)
-  expect(endlessProblem([...log, entry("end of fault 1 (it could not start)")], 1200)).toBe(
-    "a client still waits for its servers after 1200 s",
+  const fault = (number: number, name: string, untilMs = Infinity) => ({ number, name, fromMs: 0, untilMs })
+  const ended = fault(2, "stop one", 5)
+  expect(endlessProblem([fault(1, "change to TLS"), ended, fault(3, "kill all")], 1200)).toBe(
+    'EverybodyIsServed: "fault 1: change to TLS" or "fault 3: kill all" still waits for its servers after 1200 s',
   )
+  expect(endlessProblem([ended], 1200)).toBe("EverybodyIsServed: a client still waits for its servers after 1200 s")
 })

@@ -20,6 +20,7 @@ const problemsAfter = (
     durability: { holds: () => true, epochIn: () => 1, remember: () => undefined, heldBeforeLoss: () => false, ...durable },
     folderOf: (host) => host,
     participants: () => participants ?? undefined,
+    usedIn: () => [],
     repairs: () => repairs,
   })
   const endpoints = new Map(

@@ -1,7 +1,10 @@
 /** Simulated servers repair flipped bytes, and report no other damage. */
 import { expect, it, onTestFinished } from "vitest"
 import { playerOf } from "../../../properties/server/player.ts"
-import { falseAlarms } from "../../../properties/server/faults/scrubbing.ts"
+import { repairsOf } from "../../../properties/server/checks/repairs.ts"
+import type { Listener, SimulatedEnsemble, SimulatedMember } from "../../../properties/server/ensemble.ts"
+import { fileTree } from "../../../properties/server/system/file-tree.ts"
+import { followVoters } from "../../../properties/server/voters.ts"
 
 it("runs with the condition scrubbing reach the repair of a snapshot and of a log", async () => {
   const player = playerOf(undefined)
@@ -23,13 +26,11 @@ it("runs with the condition scrubbing reach the repair of a snapshot and of a lo
 })
 
 it("NoFalseAlarm accepts only the report of a file with a flipped byte", () => {
-  const report = (path: string) => ({
-    atMs: 1,
-    server: 1,
-    text: `12:00 - WARN  [Database] - ${path}, offset 16: wrong; replacing the damaged data by a snapshot from memory`,
-  })
-  const flip = { atMs: 0, server: undefined, text: "a byte of /a/log.1 flips" }
-  expect(falseAlarms([flip, report("/a/log.1"), report("/a/log.2")])).toEqual([
-    "server 1 reports damage in intact files: /a/log.2, offset 16: wrong",
-  ])
+  const listeners = new Set<Listener>()
+  const repairs = repairsOf(fileTree(), { members: [], listeners } as unknown as SimulatedEnsemble, followVoters([1]))
+  repairs.flips("/a/log.1")
+  for (const path of ["/a/log.1", "/a/log.2"])
+    for (const { happened } of listeners)
+      happened?.({ id: 1 } as SimulatedMember, { _tag: "DamageFound", atMs: 1, server: 1, path, what: "wrong" })
+  expect(repairs.wrong()).toEqual(["NoFalseAlarm: server 1 reports damage in intact files: /a/log.2: wrong"])
 })

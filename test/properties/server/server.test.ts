@@ -5,14 +5,12 @@ import { edited } from "../../../properties/mutants/edit.ts"
 import { recipesMutants } from "../../../properties/mutants/recipes.ts"
 import { runtimeMutants } from "../../../properties/mutants/runtime.ts"
 import { serviceMutants } from "../../../properties/mutants/service.ts"
-import { type Condition, conditionsIn, conditionsOf, excludeEachOther, sizeConditions } from "../../../properties/server/campaigns.ts"
-import { shapeOf } from "../../../properties/server/shape.ts"
 import { planOf, replayOf } from "../../../properties/server/finding.ts"
 import { families, familyNames, readKills } from "../../../properties/server/mutant-families.ts"
 import { plansFor, violationsIn } from "../../../properties/server/mutant-search.ts"
 import type { Plan } from "../../../properties/server/plan.ts"
 import { playerOf } from "../../../properties/server/player.ts"
-import { named, propertyNamed } from "../../../properties/server/checks/properties.ts"
+import { propertyNamed, violationsOf } from "../../../properties/server/checks/properties.ts"
 
 const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: false }
 
@@ -139,32 +137,11 @@ describe("the seeded faults of the server", () => {
   })
 })
 
-describe("the conditions of a campaign", () => {
-  it.each(["server", "service", "soak", "members"] as const)("%s occur in all pairs that do not exclude each other", (campaign) => {
-    const pairsOf = (some: readonly Condition[]) => some.flatMap((one) => some.map((other) => [one, other] as const))
-    const drawn = new Set(Array.from({ length: 20_000 }, (_, seed) => pairsOf(conditionsIn(campaign, seed)).map(String)).flat())
-    const possible = pairsOf(conditionsOf(campaign).filter((one) => !sizeConditions.some((size) => size === one)))
-    expect(drawn).toEqual(new Set(possible.filter((pair) => !excludeEachOther(...pair)).map(String)))
-  })
-
-  it("service combine a fail-over with losses, shortages and scrubbing", () => {
-    const shape = shapeOf({ seed: 1, subject: "service", conditions: ["failover", "losses", "shortages", "scrubbing"] })
-    expect(shape).toMatchObject({ serviceClients: {}, hasFailOvers: true, hasLosses: true, hasShortages: true })
-    expect(shape.settings).toContainEqual(expect.stringMatching(/^scrub\./))
-  })
-})
-
 describe("the properties", () => {
-  it("have names, also in messages of general checks", () => {
-    const lines = ["ReadsInOrder: client 1 got nothing", "server 1 has another tree than its leader", "something else"]
-    expect(named(lines)).toEqual([lines[0], `EqualZxidEqualTree: ${lines[1]}`, lines[2]])
-    expect(named(lines, "ReadsInOrder")).toEqual([lines[0]])
-  })
-
   it("keep their former names, and are printed with the given name", () => {
     const lines = ["SessionsEndInTime: c1: too early", "ReadsInOrder: client 1 got nothing"]
-    expect(named(lines, propertyNamed("service", "SessionsEndByOrder"))).toEqual(["SessionsEndByOrder: c1: too early"])
-    expect(named(["WatchesInOrder: c2: too late"], propertyNamed("service", "EventsInTime"))).toEqual(["EventsInTime: c2: too late"])
+    expect(violationsOf(propertyNamed("service", "SessionsEndByOrder"), lines)).toEqual(["SessionsEndByOrder: c1: too early"])
+    expect(violationsOf(propertyNamed("service", "EventsInTime"), ["WatchesInOrder: c2: too late"])).toEqual(["EventsInTime: c2: too late"])
     expect(() => propertyNamed("service", "Nothing")).toThrow(/unknown --property "Nothing"; choose from /)
     expect(() => propertyNamed("members", "TransactionsAreRight")).toThrow(/unknown --property/)
   })

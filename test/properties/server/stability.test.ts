@@ -1,26 +1,50 @@
-/** The properties LeaderStays and LinksStay, on logs that were written by hand. */
+/** The properties LeaderStays, LinksStay and OneLeaderPerEpoch, on invented events. */
 import { describe, expect, it } from "vitest"
-import { type LogEntry, silenceProblems } from "../../../properties/server/checks/judging.ts"
+import { leaderProblems, silenceProblems } from "../../../properties/server/checks/judging.ts"
 import { stabilityProblems, synchronizationProblems } from "../../../properties/server/checks/stability.ts"
 import type { Trouble } from "../../../properties/server/troubles.ts"
+import type { Observed } from "../../../properties/server/events.ts"
 
-const line = (atMs: number, server: number, text: string): LogEntry => ({ atMs, server, text: `INFO [main] - ${text}` })
-const looks = (atMs: number, server: number, rest = "zxid=0x100000005: lost"): LogEntry =>
-  line(atMs, server, `LOOKING leader=${server} round=2 ${rest}`)
+const role = (
+  atMs: number,
+  server: number,
+  name: "LOOKING" | "LEADING" | "FOLLOWING" | "OBSERVING",
+  leader: number,
+  counter = 5,
+): Observed => ({ _tag: "NewRole", atMs, server, role: name, leader, zxid: { epoch: 1, counter }, hasLeft: false })
+const looks = (atMs: number, server: number, counter?: number): Observed => role(atMs, server, "LOOKING", server, counter)
+const silence = (atMs: number, server: number, peer: number): Observed => ({
+  _tag: "Disconnected",
+  atMs,
+  server,
+  peer,
+  reason: "silent",
+  detail: "",
+  silentMs: 4000,
+})
+const uses = (atMs: number, server: number, voters: readonly number[]): Observed => ({
+  _tag: "UsesVoters",
+  atMs,
+  server,
+  voters,
+  isMember: true,
+  isChange: atMs > 0,
+})
 
 /** Server 3 leads epoch 1. */
-const start = [1, 2, 3].flatMap((server) => [
-  line(0, server, `${server === 3 ? "LEADING" : "FOLLOWING"} leader=3 round=1`),
-  line(1, server, "epoch 1 is established"),
+const start = [1, 2, 3].flatMap((server): readonly Observed[] => [
+  uses(0, server, [1, 2, 3]),
+  role(0, server, server === 3 ? "LEADING" : "FOLLOWING", 3),
+  { _tag: "Established", atMs: 1, server, epoch: 1 },
 ])
 
 const at = (fromMs: number, ...servers: readonly number[]): Trouble => ({ servers, fromMs, untilMs: fromMs })
 
-const problems = (log: readonly LogEntry[], ...troubles: readonly Trouble[]): readonly string[] =>
-  stabilityProblems([...start, ...log], troubles, { servers: [1, 2, 3], participants: 3, effectMs: 1000 })
+const problems = (log: readonly Observed[], ...troubles: readonly Trouble[]): readonly string[] =>
+  stabilityProblems([...start, ...log], troubles, { servers: [1, 2, 3], effectMs: 1000 })
 
 describe("a leader", () => {
-  const resigns = (rest?: string): readonly LogEntry[] => [looks(5000, 3, rest), looks(5001, 1), looks(5001, 2)]
+  const resigns = (counter?: number): readonly Observed[] => [looks(5000, 3, counter), looks(5001, 1), looks(5001, 2)]
   const needless = [expect.stringMatching(/^LeaderStays: server 3 stops leading epoch 1 at 5.000 s/)]
 
   it("may resign after its own trouble, or after troubles of too many followers or their links", () => {
@@ -34,6 +58,18 @@ describe("a leader", () => {
     expect(problems(resigns(), at(3000, 3))).toEqual(needless)
   })
 
+  it("may resign during a change of the members, and needs a quorum of the new voters afterwards", () => {
+    expect(problems([uses(4500, 3, [2, 3]), ...resigns()])).toEqual([])
+    expect(problems([uses(2000, 3, [2, 3]), ...resigns()], at(4500, 2))).toEqual([])
+    expect(problems([uses(2000, 3, [2, 3]), ...resigns()], at(4500, 1))).toEqual(needless)
+  })
+
+  it("is the only one of its epoch", () => {
+    const second = (epoch: number) =>
+      leaderProblems([...start, role(9, 1, "LEADING", 1), { _tag: "Established", atMs: 9, server: 1, epoch }])
+    expect([second(1), second(2)]).toEqual([["OneLeaderPerEpoch: servers 3 and 1 have both led epoch 1"], []])
+  })
+
   it("is not excused by followers that leave it without a reason", () => {
     expect(problems([looks(4990, 1), looks(4990, 2), looks(5000, 3)])).toEqual(needless)
   })
@@ -43,9 +79,10 @@ describe("a leader", () => {
   })
 
   it("may resign after its last zxid, and for a later epoch only", () => {
-    expect(problems(resigns("zxid=0x1ffffffff: no zxid left"))).toEqual([])
-    expect(problems(resigns("zxid=0x100000005: server 1 has promised epoch 2"))).toEqual([])
-    expect(problems(resigns("zxid=0x100000005: server 1 has promised epoch 1"))).toEqual(needless)
+    const hears = (promised: number): Observed => ({ _tag: "RoleEnds", atMs: 5000, server: 3, why: "", promised })
+    expect(problems(resigns(2 ** 32 - 1))).toEqual([])
+    expect(problems([hears(2), ...resigns()])).toEqual([])
+    expect(problems([hears(1), ...resigns()])).toEqual(needless)
   })
 })
 
@@ -65,22 +102,18 @@ describe("a learner", () => {
 
 describe("an observer that receives nothing", () => {
   const waitsFor = (peer: number): readonly string[] =>
-    silenceProblems([
-      ...start,
-      line(1000, 4, `OBSERVING leader=${peer} round=1`),
-      line(5000, 4, `the connection with server ${peer} has ended: received nothing for 4000 ms`),
-    ])
+    silenceProblems([...start, role(1000, 4, "OBSERVING", peer), silence(5000, 4, peer)], [], [])
 
   it("is reported if it waits for the leader", () => expect(waitsFor(3)).toEqual([expect.stringContaining("nothing from server 3")]))
   it("is not reported if it has taken a follower for the leader", () => expect(waitsFor(2)).toEqual([]))
 })
 
 it("a synchronization may end by a timeout only after a trouble that has lasted into it", () => {
-  const log = [
+  const log: readonly Observed[] = [
     ...start,
-    line(5000, 1, "FOLLOWING leader=3 round=2"),
-    line(5010, 1, "the leader synchronizes this server by TRUNC"),
-    line(9010, 3, "the connection with server 1 has ended: received nothing for 4000 ms"),
+    role(5000, 1, "FOLLOWING", 3),
+    { _tag: "Synchronizes", atMs: 5010, server: 1, mode: "TRUNC" },
+    silence(9010, 3, 1),
   ]
   expect(synchronizationProblems(log, [at(6000, 1, 3)])).toEqual([])
   expect(synchronizationProblems(log, [at(4999, 1), at(6000, 2)])).toEqual([expect.stringMatching(/^LinksStay: server 1 follows server 3/)])

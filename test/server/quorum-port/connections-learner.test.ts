@@ -103,11 +103,19 @@ describe("the quorum port of a learner", () => {
     stopClock()
     const starting = await learnerWithLeader({ initLimitMs: 30 })
     vi.advanceTimersByTime(30)
-    expect((await starting.learner.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 30 ms" })
+    expect((await starting.learner.event("Disconnected")).ending).toEqual({
+      reason: "silent",
+      detail: "received nothing for 30 ms",
+      silentMs: 30,
+    })
     const synced = await learnerWithLeader({ syncLimitMs: 20 })
     synced.connection.synchronized()
     vi.advanceTimersByTime(20)
-    expect((await synced.learner.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 20 ms" })
+    expect((await synced.learner.event("Disconnected")).ending).toEqual({
+      reason: "silent",
+      detail: "received nothing for 20 ms",
+      silentMs: 20,
+    })
   })
 
   it("does not count the time in which the connection was paused before the synchronization", async () => {
@@ -136,7 +144,11 @@ describe("the quorum port of a learner", () => {
     const ended = learner.event("Disconnected")
     // Data that arrives before the socket is paused restarts the time.
     await vi.waitUntil(() => (vi.advanceTimersByTime(15), learner.all("Disconnected").length > 0), { timeout: 60_000 })
-    expect((await ended).ending).toEqual({ reason: "silent", detail: "received nothing for 15 ms, because the disk is behind" })
+    expect((await ended).ending).toEqual({
+      reason: "silent",
+      detail: "received nothing for 15 ms, because the disk is behind",
+      silentMs: 15,
+    })
     expect(learner.all("PacketReceived")).toEqual([])
   })
 

@@ -297,7 +297,11 @@ describe("a peer that does not read", () => {
     }
     expect(leader.ended()).toEqual({})
     vi.advanceTimersByTime(1001)
-    expect((await leader.event("Disconnected")).ending).toEqual({ reason: "silent", detail: "received nothing for 1000 ms" })
+    expect((await leader.event("Disconnected")).ending).toEqual({
+      reason: "silent",
+      detail: "received nothing for 1000 ms",
+      silentMs: 1000,
+    })
   })
 
   it("is disconnected during its synchronization if it sends nothing, although the leader sends new transactions", async () => {

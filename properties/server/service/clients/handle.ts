@@ -50,13 +50,14 @@ export type Handle = {
 /**
  * Asks a server for a new session, or for this one. Resolves to undefined if the connection ends first. The handle sends a ping in each third
  * of the timeout, and gives up a server that is silent for two thirds. With `library`, it pings in that library's rhythm, and waits for
- * ever, so that only the server ends the connection.
+ * ever, so that only the server ends the connection. Until the end, `unclosed` has the function that closes it.
  */
 export const openHandle = (
   port: number,
   timeoutMs: number,
   session?: Identity,
   library?: Library,
+  unclosed?: Set<() => void>,
 ): Promise<Handle | "expired" | undefined> =>
   new Promise((resolve) => {
     const waiting = new Map<
@@ -94,12 +95,14 @@ export const openHandle = (
     }
     const close = (): void => {
       phase = "closed"
+      unclosed?.delete(close)
       clearInterval(timer)
       connection.close()
       for (const { done } of waiting.values()) done(undefined)
       resolve(undefined)
       tellEnd(performance.now())
     }
+    unclosed?.add(close)
     const ask: Handle["ask"] = (request) =>
       new Promise((done) => {
         if (phase === "closed") return done(undefined)

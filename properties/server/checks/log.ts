@@ -1,0 +1,45 @@
+/** The checks of what the log tells an operator. A test finds each sentence in its source, so a new wording cannot switch a check off. */
+import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import type { LogEntry } from "./judging.ts"
+import type { Violation } from "./properties.ts"
+
+/** Words of each sentence, and the file in `src` that has them. */
+export const sentences = {
+  anotherHistory: ["the leader has another history", "server/fingerprints.ts"],
+  committedLost: [", which was committed", "store/storage/lost-changes.ts"],
+  diskFills: ["the disk fills", "server/disk/disk-space.ts"],
+  handsOver: ["hands over to server ", "protocol/server/step-text.ts"],
+  newestLogMissing: ["the newest log is missing", "store/storage/log-record.ts"],
+  serverMissing: ["is missing", "protocol/extensions/repair/texts.ts"],
+  shortage: ["too few intact servers exist for a quorum", "protocol/extensions/repair/texts.ts"],
+  standaloneAwaited: [" runs in standalone mode at ", "server/standalone-members.ts"],
+  successorUnreachable: ["cannot connect or log in", "protocol/extensions/hand-over/trial.ts"],
+  treeSaved: ["its tree is saved in ", "server/disk/setting-aside.ts"],
+} as const
+
+export type Sentence = keyof typeof sentences
+
+const says = ({ server, text }: LogEntry, sentence: Sentence, subject = ""): boolean =>
+  server !== undefined && text.includes(`${subject}${sentences[sentence][0]}`)
+
+/** True if a server has logged a sentence, by default since its last start. `subject` stands directly before the words. */
+export const hasLogged = (
+  { entries }: SimulatedEnsemble,
+  { id, process }: SimulatedMember,
+  sentence: Sentence,
+  { sinceMs = process.startedAtMs(), subject = "" } = {},
+): boolean => entries.some((entry) => entry.server === id && entry.atMs >= sinceMs && says(entry, sentence, subject))
+
+/** Finds false warnings. These runs have one history, and lose no committed write before an operator gives up data at `givenUpAtMs`. */
+export const logProblems = (log: readonly LogEntry[], givenUpAtMs: number): readonly Violation[] =>
+  log.flatMap((entry): readonly Violation[] => {
+    const { server, atMs, text } = entry
+    if (says(entry, "anotherHistory")) return [`PacketsAreLegal: server ${server} refuses the fingerprint of its leader: ${text}`]
+    return atMs < givenUpAtMs && says(entry, "committedLost")
+      ? [`WarnsOfLoss: server ${server} reports lost writes, although nobody has given up data: ${text}`]
+      : []
+  })
+
+/** The name under which the report counts a warning, if it does. */
+export const warningCounterOf = (entry: LogEntry): string | undefined =>
+  says(entry, "treeSaved") ? "trees saved" : says(entry, "newestLogMissing") ? "starts without the newest log" : undefined
