@@ -112,6 +112,8 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
       checkKept(member)
       for (const { file } of files) kept.get(member.id)!.delete(file)
     },
+    /** Must be called before an operator continues without an intact server. */
+    continues: (): void => void (hasShortage = true),
     /** Must be called when a byte of a file flips. */
     flips: (path: string): void => void flipped.add(path),
     wrong: (): readonly Violation[] => {

@@ -20,6 +20,7 @@ import { quorumTraffic } from "./quorum-traffic.ts"
 import { type Repairs, repairsOf } from "./repairs.ts"
 import { stabilityProblems, synchronizationProblems } from "./stability.ts"
 import { wireChecks } from "./wire-checks.ts"
+import { nameOf } from "../system/names.ts"
 
 /**
  * The time after the end of a fault in which it can still have effects, in ticks. Late data arrives for up to three ticks, and a server needs up to
@@ -68,7 +69,8 @@ export const standardChecks = (
   const durability = durabilityOf(tree, (path) => ensemble?.members.find(({ folder }) => folder === path)?.logFolder ?? path)
   const traffic = quorumTraffic({
     durability,
-    folderOf,
+    // The members in a packet can have names instead of addresses.
+    folderOf: (host) => foldersOf(servers.filter((id) => nameOf(id) === host))[0] ?? folderOf(host),
     participants: () => (shape.reconfigures ? undefined : foldersOf(standalone === undefined ? firstVoters : [standalone])),
     usedIn: (epoch) => foldersOf(voters.ofEpoch(epoch)),
     repairs: () => repairs,

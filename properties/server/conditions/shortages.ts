@@ -15,6 +15,7 @@ export const shortages = {
   open: ({ simulation, shape, durability, repairs, givesUpData, acceptLostCommits }) => {
     const continues = (): void => {
       givesUpData()
+      repairs().continues()
       if (isExempt("OperatorContinues")) acceptLostCommits()
     }
     const { opening, closing } = shortagesOf(simulation, { ...shape, lose: loseOf(simulation, durability, repairs), continues })
