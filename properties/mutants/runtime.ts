@@ -88,7 +88,7 @@ server/client-port/secure-arrivals.ts
 +    if (waiting.size > 1) nextTurn(beginNext)`,
   SilenceIgnored: mutant("a server does not close a quorum connection on which it receives nothing")`
 server/quorum-port/channel.ts
--if (signs === before && silence !== undefined) end("silent", why())
+-if (signs === before && silence !== undefined) end("silent", why(), { silentMs: limitMs })
 +if (signs === before && silence !== undefined) startSilenceTimer()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended", withoutHeartbeats())`
 protocol/zookeeper/peer/peer.ts

@@ -1,19 +1,21 @@
 /** The campaigns that simulate complete servers, and the conditions that some of their runs have. */
 import { Random } from "../../src/base/random.ts"
-import { known } from "../options.ts"
 import { pick } from "../campaign/ensembles.ts"
+import { known } from "../options.ts"
+import type { CampaignName } from "./campaign-name.ts"
 import type { ConditionDefinition } from "./condition.ts"
 import * as definitions from "./conditions/all.ts"
 
-/** The campaigns. They differ in clients, faults and duration. */
-export type CampaignName = "server" | "service" | "soak" | "members"
+export type { CampaignName }
 
 /** The usual value of `Plan.seconds`. Short runs find more errors per second of real time. */
 export const runSecondsOf = (campaign: CampaignName): number => ({ server: 40, service: 8, soak: 120, members: 8 })[campaign]
 
 export type Condition = keyof typeof definitions
 
-export const conditionNamed = (name: Condition): ConditionDefinition => definitions[name]
+const table: Readonly<Record<Condition, ConditionDefinition>> = { ...definitions }
+
+export const conditionNamed = (name: Condition): ConditionDefinition => table[name]
 
 /** These conditions change a run in this order, on which the seeds of stored runs depend. All others follow. */
 const ordered: readonly Condition[] = [
@@ -53,7 +55,7 @@ const ordered: readonly Condition[] = [
   "five",
 ]
 
-export const allConditions: readonly Condition[] = [...new Set([...ordered, ...(Object.keys(definitions) as Condition[]).toSorted()])]
+export const allConditions: readonly Condition[] = [...new Set([...ordered, ...(Object.keys(table) as Condition[]).toSorted()])]
 
 /** The conditions that a campaign can use. */
 export const conditionsOf = (campaign: CampaignName): readonly Condition[] =>

@@ -5,6 +5,9 @@
 import type { CampaignResult } from "../campaign/all.ts"
 import { commonOptions } from "../campaign/campaign.ts"
 import { countersOf } from "../campaign/counters.ts"
+import { replayCommandOf } from "../campaign/replay.ts"
+import { runSeedOf } from "../campaign/run-seed.ts"
+import { addCoverage, coverageLines, noCoverage } from "../exemptions.ts"
 import {
   exclude,
   flag,
@@ -20,18 +23,15 @@ import {
 } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count, rate, table } from "../report/table.ts"
-import { sometimes, type SometimesName, sometimesNames } from "./service/sometimes.ts"
-import { replayCommandOf } from "../campaign/replay.ts"
-import { runSeedOf } from "../campaign/run-seed.ts"
+import { conditionLines, conditionsIn, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
 import { causesOf } from "./causes.ts"
+import { propertyNamed, propertyNamesOf } from "./checks/properties.ts"
 import { type Finding, keep, planOf, replayOf, shorten } from "./finding.ts"
 import { mutantNamesOf } from "./mutant-families.ts"
+import { coveragePage, runPage } from "./pages.ts"
 import type { Outcome, Plan } from "./plan.ts"
 import { type Player, playerOf } from "./player.ts"
-import { propertyNamed, propertyNamesOf } from "./checks/properties.ts"
-import { coveragePage, runPage } from "./pages.ts"
-import { conditionLines, conditionsIn, readConditions, runSecondsOf, type CampaignName } from "./campaigns.ts"
-import { addCoverage, coverageLines, noCoverage } from "../exemptions.ts"
+import { sometimes, type SometimesName, sometimesNames } from "./service/sometimes.ts"
 
 const about: Readonly<Record<CampaignName, string>> = {
   server: "The clients use the library zoocheck/client.",

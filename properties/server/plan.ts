@@ -1,10 +1,10 @@
 /** The plan and the result of a simulated run. The plan determines everything that happens in the run. */
 import type { History } from "../../src/audit/live/clients/history.ts"
 import { countHistories } from "../../src/audit/live/clients/population.ts"
-import type { Round } from "../rounds/round.ts"
-import type { PacketEvent } from "./packet-log.ts"
-import type { Condition, CampaignName } from "./campaigns.ts"
 import { type Coverage, type ExemptionName, noCoverage } from "../exemptions.ts"
+import type { Round } from "../rounds/round.ts"
+import type { Condition, CampaignName } from "./campaigns.ts"
+import type { PacketEvent } from "./packet-log.ts"
 
 /** The plan of a run. The seed determines everything that the other fields do not. */
 export type Plan = {

@@ -1,8 +1,8 @@
 /** Plays simulated runs in a thread of its own, because a simulation replaces functions of Node.js for the whole thread. */
-import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
 import { type GivenName, violationsOf } from "./checks/properties.ts"
-import type { Runs } from "./runs.ts"
 import { simulationThreads } from "./loading/threads.ts"
+import { failedOutcome, type Outcome, type Plan } from "./plan.ts"
+import type { Runs } from "./runs.ts"
 
 /** The real time without a sign of life after which a run counts as endless, in ms. */
 const endlessMs = 120_000

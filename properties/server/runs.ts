@@ -21,6 +21,8 @@ import { packetLog } from "./packet-log.ts"
 import { failedOutcome, type Outcome } from "./plan.ts"
 import { beginRun, lineOf, type PlayedRun } from "./running.ts"
 import { servicePopulation } from "./service/population.ts"
+import { silenceMsOf } from "./service/verdict.ts"
+import { shortTickMs } from "./shape.ts"
 import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
 import { drawDisk } from "./system/disk-sizes.ts"
 import { fileTree } from "./system/file-tree.ts"
@@ -29,8 +31,6 @@ import { idOf, networkOf } from "./system/network.ts"
 import { simulatedSystem } from "./system/services.ts"
 import { latencyMaxMs, speedOf } from "./system/speeds.ts"
 import type { FaultTime } from "./troubles.ts"
-import { silenceMsOf } from "./service/verdict.ts"
-import { shortTickMs } from "./shape.ts"
 
 export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 

@@ -2,11 +2,10 @@
 import type { Random } from "../../src/base/random.ts"
 import { pick } from "../campaign/ensembles.ts"
 import type { RoundOptions } from "../rounds/round.ts"
+import type { CampaignName } from "./campaign-name.ts"
 import type { ServiceHabits } from "./service/population.ts"
-import type { Constants } from "./system/constants.ts"
 import { drawSettings, linesOf, usualChoices } from "./settings.ts"
-import type { CampaignName } from "./campaigns.ts"
-import type { Drawing } from "./condition.ts"
+import type { Constants } from "./system/constants.ts"
 
 /** The servers, clients and faults of a run. */
 export type Shape = Required<
@@ -162,7 +161,7 @@ export const removalTicks = 15
 export const scriptPauseMs = 200
 
 /** An ordinary zoo.cfg and fast links, for which the time limits of scripts hold. */
-export const ordinary = ({ tickTimeMs, serviceClients }: Shape, { isMixed }: Drawing): Partial<Shape> =>
+export const ordinary = ({ tickTimeMs, serviceClients }: Shape, { isMixed }: { readonly isMixed: boolean }): Partial<Shape> =>
   isMixed
     ? {}
     : {

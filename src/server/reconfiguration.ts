@@ -4,10 +4,6 @@
  */
 import type { Zxid } from "../base/zxid.ts"
 import type { Files } from "../platform/files.ts"
-import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
-import { isStep } from "../store/prepare/reconfiguring.ts"
-import { errorCode } from "../store/request/error-code.ts"
-import { nextMembers, observersAmong, turnOf } from "../protocol/zookeeper/reconfiguration/plan.ts"
 import {
   type ConfigurationReader,
   isInitial,
@@ -16,14 +12,18 @@ import {
   newest,
   type VersionedConfiguration,
 } from "../protocol/zookeeper/reconfiguration/membership.ts"
-import { setConfiguration, type Tree } from "../store/tree/tree.ts"
-import { isWildcard } from "../store/wire/address.ts"
+import { nextMembers, observersAmong, turnOf } from "../protocol/zookeeper/reconfiguration/plan.ts"
 import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
 import type { State as ZabState } from "../protocol/zookeeper/zab/state.ts"
-import { configurationText, lengthProblem, type Membership } from "./config/membership.ts"
-import { writeMembers } from "./config/member-files.ts"
-import { membersAfter, membersBetween } from "./config/reconfiguring.ts"
+import type { ReconfigRequest, Reconfigure } from "../store/prepare/draft.ts"
+import { isStep } from "../store/prepare/reconfiguring.ts"
+import { errorCode } from "../store/request/error-code.ts"
+import { setConfiguration, type Tree } from "../store/tree/tree.ts"
+import { isWildcard } from "../store/wire/address.ts"
 import type { ServerConfig } from "./config/load.ts"
+import { writeMembers } from "./config/member-files.ts"
+import { configurationText, lengthProblem, type Membership } from "./config/membership.ts"
+import { membersAfter, membersBetween } from "./config/reconfiguring.ts"
 import type { Address, ServerLine } from "./config/server-line.ts"
 import type { Log } from "./log/log.ts"
 import {

@@ -4,16 +4,16 @@
  */
 import { opCode } from "../../../src/store/request/request.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { countJudged } from "../../exemptions.ts"
 import { isClientPort, isQuorumPort } from "../addresses.ts"
 import type { SimulatedEnsemble } from "../ensemble.ts"
-import { leaseCheck } from "./leases.ts"
-import { type Endpoint, idOf } from "../system/network.ts"
-import type { TimeLimits } from "../settings.ts"
-import { seconds } from "../troubles.ts"
-import type { World } from "../system/world.ts"
-import { propertyOf, type Violation } from "./properties.ts"
 import { becomes, type Observed } from "../events.ts"
-import { countJudged } from "../../exemptions.ts"
+import type { TimeLimits } from "../settings.ts"
+import { type Endpoint, idOf } from "../system/network.ts"
+import type { World } from "../system/world.ts"
+import { seconds } from "../troubles.ts"
+import { leaseCheck } from "./leases.ts"
+import { propertyOf, type Violation } from "./properties.ts"
 
 export type ClaimsOptions = TimeLimits & {
   /** True if some sessions do not depend on the leader. */

@@ -4,13 +4,13 @@
  */
 import { majority } from "../../../src/base/ensemble.ts"
 import type { ZabEvent, ZabTraceHeader } from "../../../src/protocol/trace/event.ts"
+import { countJudged } from "../../exemptions.ts"
 import { Configurations, moduleOf } from "../../traces/zab/changes.ts"
 import { coreOfServer } from "../../traces/zab/core.ts"
-import type { filesOf } from "../system/files.ts"
 import type { Shape } from "../shape.ts"
+import type { filesOf } from "../system/files.ts"
 import type { Machine, World } from "../system/world.ts"
 import type { Violation } from "./properties.ts"
-import { countJudged } from "../../exemptions.ts"
 
 const traceDevice = "/dev/zab-trace"
 const failOverDevice = "/dev/failover-trace"

@@ -1,8 +1,8 @@
 /** Checks of the servers' events that only a simulation can make, because it knows when nothing was faulty. */
-import type { Violation } from "./properties.ts"
+import type { EndingReason } from "../../../src/server/quorum-port/connection.ts"
 import type { Observed } from "../events.ts"
 import { type FaultTime, lateCause, type Trouble } from "../troubles.ts"
-import type { EndingReason } from "../../../src/server/quorum-port/connection.ts"
+import type { Violation } from "./properties.ts"
 
 /** A line of a server's log, or of a fault, with its simulated time. `server` is undefined for faults. */
 export type LogEntry = { readonly atMs: number; readonly server: number | undefined; readonly text: string }

@@ -9,9 +9,9 @@ import { zxidText, numberOf } from "../../../src/audit/live/clients/history.ts"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { countJudged, isExempt } from "../../exemptions.ts"
 import { seconds } from "../troubles.ts"
 import type { Violation } from "./properties.ts"
-import { countJudged, isExempt } from "../../exemptions.ts"
 
 /** A frame to the client of a session. All times are simulated ones, in ms. */
 type Claim = {

@@ -7,10 +7,10 @@ import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import type { FileTree } from "../system/file-tree.ts"
 import type { World } from "../system/world.ts"
 import { seconds } from "../troubles.ts"
-import type { Durability } from "./durability.ts"
-import type { Violation } from "./properties.ts"
 import type { Voters } from "../voters.ts"
+import type { Durability } from "./durability.ts"
 import { hasLogged } from "./log.ts"
+import type { Violation } from "./properties.ts"
 
 export type OperatorAnswersOptions = {
   readonly random: Random

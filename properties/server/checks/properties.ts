@@ -1,10 +1,10 @@
 /** The names of the properties that simulated runs check. */
 import { type Guarantee, guarantees } from "../../../src/audit/live/judging/violation.ts"
-import { properties as ofRecipes } from "../recipes/judging.ts"
+import { known } from "../../options.ts"
 import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "../../protocol/zab/checks/core.ts"
 import { type ChangeRule, changeRules, isChangeRule } from "../../traces/zab/changes.ts"
-import { known } from "../../options.ts"
-import type { CampaignName } from "../campaigns.ts"
+import type { CampaignName } from "../campaign-name.ts"
+import { properties as ofRecipes } from "../recipes/judging.ts"
 
 /** The properties of the complete server. */
 const general = [

@@ -6,14 +6,14 @@ import { numberOf, zxidText } from "../../../src/audit/live/clients/history.ts"
 import { packetText } from "../../../src/audit/wire/observed-connection.ts"
 import { fillerVersion } from "../../../src/protocol/extensions/messages.ts"
 import type { EpochFile } from "../../../src/store/storage/number-file.ts"
-import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
+import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { countJudged } from "../../exemptions.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Durability } from "./durability.ts"
-import type { Repairs } from "./repairs.ts"
 import type { Violation } from "./properties.ts"
-import { countJudged } from "../../exemptions.ts"
+import type { Repairs } from "./repairs.ts"
 
 export type QuorumTrafficOptions = {
   readonly durability: Durability

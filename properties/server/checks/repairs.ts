@@ -3,11 +3,11 @@
  * its promises. So a server that overlooks a loss violates the usual properties.
  */
 import { logsIn, snapshotsIn } from "../../../src/store/storage/directory.ts"
-import { bytesOf, type File } from "../system/disk.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import { bytesOf, type File } from "../system/disk.ts"
 import type { FileTree } from "../system/file-tree.ts"
-import type { Violation } from "./properties.ts"
 import type { Voters } from "../voters.ts"
+import type { Violation } from "./properties.ts"
 
 /** A file of a server, with its folder and its name. */
 export type OwnFile = { readonly folder: string; readonly name: string; readonly file: File }

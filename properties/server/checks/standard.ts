@@ -3,7 +3,6 @@ import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.
 import { folderOf, hostOf, isElectionPort } from "../addresses.ts"
 import type { SimulatedEnsemble, Simulation } from "../ensemble.ts"
 import type { Observed } from "../events.ts"
-import type { Plan } from "../plan.ts"
 import { timeLimitsOf } from "../settings.ts"
 import type { Shape } from "../shape.ts"
 import type { Endpoint } from "../system/network.ts"
@@ -38,7 +37,7 @@ export type Facts = ReturnType<typeof standardChecks>["facts"]
 /** `faults` gets the faults of the run as they begin. */
 export const standardChecks = (
   { world, tree }: Omit<Simulation, "network">,
-  { seed, skipsSyncs }: Plan,
+  { seed, skipsSyncs }: { readonly seed: number; readonly skipsSyncs: boolean },
   shape: Shape,
   faults: readonly FaultTime[],
 ) => {

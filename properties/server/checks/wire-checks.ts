@@ -1,6 +1,6 @@
 /** Reads the packets between leaders and learners, and checks them with the rules of `zoocheck audit wire`. */
-import type { ObservedConnection } from "../../../src/audit/wire/observed-connection.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
+import type { ObservedConnection } from "../../../src/audit/wire/observed-connection.ts"
 import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"

@@ -6,18 +6,18 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
-import * as revocationData from "../../../src/server/tls/revocation-data.ts"
 import { decoder } from "../../../src/server/tls/revocation.ts"
+import * as revocationData from "../../../src/server/tls/revocation-data.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
-import { type Authority, authorityCertificate, keyStoreOf, revocationList } from "./certificates.ts"
+import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
-import type { SimulatedFault } from "./faults.ts"
+import { becomes } from "../events.ts"
 import { loginModule } from "../settings.ts"
 import { isTroubled } from "../troubles.ts"
+import { type Authority, authorityCertificate, keyStoreOf, revocationList } from "./certificates.ts"
+import type { SimulatedFault } from "./faults.ts"
 import { isAccepted, secureClientPort, type Visit, visitKinds, visitorHost } from "./visits.ts"
-import type { Violation } from "../checks/properties.ts"
-import { becomes } from "../events.ts"
 
 // A real import would end at a moment that the seed does not determine.
 decoder.load = () => Promise.resolve(revocationData)

@@ -10,14 +10,14 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import type { Request } from "../../../src/store/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
+import { isExempt } from "../../exemptions.ts"
 import type { EndFault } from "../../rounds/faults.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
+import { becomes } from "../events.ts"
 import { type Handle, libraries, type Library } from "../service/clients/handle.ts"
 import { seconds } from "../troubles.ts"
 import { setDirections } from "./hangs.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, stallDisks } from "./scenes.ts"
-import { becomes } from "../events.ts"
-import { isExempt } from "../../exemptions.ts"
 
 type Client = {
   readonly name: string

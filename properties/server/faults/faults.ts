@@ -6,9 +6,9 @@ import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type EndFault, type Fault, type FaultsOptions, frequent, noEnd, restart, threatened, type Traits } from "../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import { becomes } from "../events.ts"
 import { someOf } from "../shape.ts"
 import type { Machine } from "../system/world.ts"
-import { becomes } from "../events.ts"
 
 export type SimulatedFault = Fault<SimulatedEnsemble>
 type Options = FaultsOptions<SimulatedEnsemble>

@@ -7,13 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../src/audit/live/clients/status.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import type { Stage, StageSteps } from "../../rounds/round.ts"
-import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
-import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 import { hasLogged } from "../checks/log.ts"
-import { filesOf, type Repairs } from "../checks/repairs.ts"
-import { someOf } from "../shape.ts"
 import type { Violation } from "../checks/properties.ts"
+import { filesOf, type Repairs } from "../checks/repairs.ts"
+import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { ServerEvent } from "../events.ts"
+import { someOf } from "../shape.ts"
+import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 

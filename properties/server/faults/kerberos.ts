@@ -13,11 +13,11 @@ import { logIn } from "../../../src/server/peer-security/login.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { quorumPort } from "../addresses.ts"
-import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
-import type { SimulatedFault } from "./faults.ts"
-import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
-import { visitorHost } from "./visits.ts"
 import type { Violation } from "../checks/properties.ts"
+import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
+import type { SimulatedFault } from "./faults.ts"
+import { visitorHost } from "./visits.ts"
 
 /** The time limit for a visit, in ms. */
 const visitMs = 3000

@@ -11,14 +11,14 @@ import { lastUsed } from "../../../src/store/storage/torn-tail.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type EndFault, type FaultsOptions, noEnd, stop } from "../../rounds/faults.ts"
 import { requestChange } from "../../rounds/members.ts"
-import { bytesOf } from "../system/disk.ts"
 import type { Durability } from "../checks/durability.ts"
+import { filesOf, isLog, isSnapshot, type OwnFile, type Repairs } from "../checks/repairs.ts"
 import type { Listener, SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
+import { becomes, type ServerEvent } from "../events.ts"
+import { someOf } from "../shape.ts"
+import { bytesOf } from "../system/disk.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { setDirections } from "./hangs.ts"
-import { filesOf, isLog, isSnapshot, type OwnFile, type Repairs } from "../checks/repairs.ts"
-import { someOf } from "../shape.ts"
-import { becomes, type ServerEvent } from "../events.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 

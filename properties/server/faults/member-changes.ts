@@ -4,6 +4,7 @@ import { statusOf } from "../../../src/audit/live/clients/status.ts"
 import { type Client, connect } from "../../../src/client/index.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { TimeLimits } from "../settings.ts"
 import { someOf } from "../shape.ts"
@@ -11,7 +12,6 @@ import { seconds } from "../troubles.ts"
 import { serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
-import type { Violation } from "../checks/properties.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 type Members = readonly SimulatedMember[]

@@ -4,13 +4,13 @@
  * commit transactions.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { type Client, connect } from "../../../src/client/index.ts"
 import type { Random } from "../../../src/base/random.ts"
-import type { SimulatedFault } from "./faults.ts"
+import { type Client, connect } from "../../../src/client/index.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
-import type { FileTree } from "../system/file-tree.ts"
 import { someOf } from "../shape.ts"
+import type { FileTree } from "../system/file-tree.ts"
+import type { SimulatedFault } from "./faults.ts"
 
 /** The ids of the participants in a configuration. */
 type Voters = readonly number[]

@@ -6,13 +6,13 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../campaign/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
 import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedNames } from "../system/names.ts"
 import { seconds } from "../troubles.ts"
 import { askToHandOver, failOverRows, type Row, type Rows, serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
-import type { Violation } from "../checks/properties.ts"
 
 /** The time that a silent name service may add to a fail-over, in ms: a server waits for the names of the former leader and of the next one. */
 const lookupsMs = 200

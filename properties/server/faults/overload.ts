@@ -10,13 +10,13 @@ import type { Request } from "../../../src/store/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { memoryProblem } from "../checks/memory.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
+import { becomes } from "../events.ts"
 import { paceMs } from "../service/clients/connection.ts"
 import { someOf } from "../shape.ts"
 import { overloadValueBytes } from "../system/constants.ts"
 import { scarceBytesPerMs } from "../system/speeds.ts"
 import { seconds } from "../troubles.ts"
 import { openWithNode, type Scene, sceneFaults } from "./scenes.ts"
-import { becomes } from "../events.ts"
 
 const timeoutMs = 10_000
 

@@ -7,15 +7,15 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { errorCode } from "../../../src/store/request/error-code.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
+import { stop } from "../../rounds/faults.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
+import { becomes } from "../events.ts"
 import type { Identity } from "../service/clients/connection.ts"
 import type { Handle } from "../service/clients/handle.ts"
 import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
 import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
-import { becomes } from "../events.ts"
-import { stop } from "../../rounds/faults.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12

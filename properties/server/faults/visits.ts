@@ -4,8 +4,8 @@ import { connect } from "../../../src/client/index.ts"
 import { askWord } from "../../../src/server/administration/word-client.ts"
 import { logIn } from "../../../src/server/peer-security/login.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
-import { type Authority, authorityCertificate, keyStoreOf } from "./certificates.ts"
 import { electionPort, quorumPort } from "../addresses.ts"
+import { type Authority, authorityCertificate, keyStoreOf } from "./certificates.ts"
 
 /** The machine of all visitors. Its links have no faults. */
 export const visitorHost = "192.0.2.9"

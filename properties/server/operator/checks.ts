@@ -7,9 +7,9 @@ import { isClientError } from "../../../src/client/failure.ts"
 import { type Client, connect } from "../../../src/client/index.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import type { PropertyName } from "../checks/properties.ts"
+import { becomes } from "../events.ts"
 import { type Installation, namesOf, type Server, type Site } from "./site.ts"
 import { filesOf, isHistory, nodeOf, nodesIn } from "./volumes.ts"
-import { becomes } from "../events.ts"
 
 export class Violation extends Error {
   constructor(property: PropertyName, what: string) {

@@ -4,11 +4,11 @@
  */
 import { Random } from "../../../src/base/random.ts"
 import { pick } from "../../campaign/ensembles.ts"
-import { notificationCount } from "../checks/judging.ts"
 import { isElectionPort } from "../addresses.ts"
+import { conditionNamed } from "../campaigns.ts"
+import { notificationCount } from "../checks/judging.ts"
 import { failedOutcome, type Outcome } from "../plan.ts"
 import { beginRun, lineOf, type PlayedRun } from "../running.ts"
-import { conditionNamed } from "../campaigns.ts"
 import { drawSettings, linesOf } from "../settings.ts"
 import { serverSizesOf, setSocketBytes } from "../system/constants.ts"
 import { fileTree } from "../system/file-tree.ts"

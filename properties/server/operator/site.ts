@@ -3,14 +3,14 @@ import { mkdirSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../src/base/random.ts"
 import type { System } from "../../../src/server/system/system.ts"
-import type { LogEntry } from "../checks/judging.ts"
 import { electionPort, quorumPort } from "../addresses.ts"
+import type { LogEntry } from "../checks/judging.ts"
+import type { Violation } from "../checks/properties.ts"
 import { commonSettings, serverProcessOf, type SimulatedServer, type Simulation } from "../ensemble.ts"
+import type { ServerEvent } from "../events.ts"
 import { timeLimitsOf } from "../settings.ts"
 import type { Route } from "../system/network.ts"
 import type { Machine, SimulatedProcess } from "../system/world.ts"
-import type { ServerEvent } from "../events.ts"
-import type { Violation } from "../checks/properties.ts"
 
 export type Server = {
   readonly id: number

@@ -24,13 +24,13 @@ import { checksumDefect } from "../../store/storage/snapshot-file.ts"
 import { RecentTxns } from "../../store/storage/window.ts"
 import { lastZxid } from "../../store/tree/apply.ts"
 import type { Tree } from "../../store/tree/tree.ts"
+import type { LoggedEvent } from "../log/events.ts"
 import type { Metrics } from "../log/metrics.ts"
 import type { System } from "../system/system.ts"
 import { readInParts } from "./file-reading.ts"
 import type { Folders } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
 import { readFolders, syncFolder } from "./folders.ts"
-import type { LoggedEvent } from "../log/events.ts"
 
 /** The parts of a database that scrubbing uses. */
 export type ScrubbedFiles = {

@@ -3,13 +3,13 @@
  * src/protocol/zookeeper/zab checks the order of the packets. (Apache: LearnerHandler, Learner.readPacket, writePacket.)
  */
 import type { Socket } from "node:net"
+import { assert } from "../../base/assert.ts"
+import * as Zxid from "../../base/zxid.ts"
 import { writerOf } from "../../store/wire/jute-writer.ts"
 import { type Arrival, packetStream } from "../../store/wire/packet-stream.ts"
 import { isSentBy, type PacketLimits, type PacketSender } from "../../store/wire/quorum-packet.ts"
 import { encodePacket, type WirePacket } from "../../store/wire/quorum-packet-contents.ts"
 import { plain } from "../../store/wire/quorum-packet-reading.ts"
-import { assert } from "../../base/assert.ts"
-import * as Zxid from "../../base/zxid.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { System } from "../system/system.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"

@@ -46,13 +46,13 @@ describe("a packet between servers", () => {
 
   it("may not acknowledge a transaction that a power loss can remove", () => {
     expect(problemsAfter([{ from: learner, packet: { _tag: "ACK", zxid } }], { holds: () => false })).toEqual([
-      "server 2 sends ACK 0x100000005 to server 1, but a power loss can remove this transaction from its disk",
+      "AdvertisedIsDurable: server 2 sends ACK 0x100000005 to server 1, but a power loss can remove this transaction from its disk",
     ])
   })
 
   it("may not name an epoch that is not durable", () => {
     expect(problemsAfter([{ from: leader, packet: { _tag: "LEADERINFO", epoch: 2, protocolVersion: 1 } }], {})).toEqual([
-      "server 1 sends LEADERINFO epoch 2 to server 2, but after a power loss its acceptedEpoch can be 1",
+      "AdvertisedIsDurable: server 1 sends LEADERINFO epoch 2 to server 2, but after a power loss its acceptedEpoch can be 1",
     ])
   })
 
@@ -60,7 +60,7 @@ describe("a packet between servers", () => {
     const holds = (folder: string): boolean => folder === leader
     expect(problemsAfter([commit], { holds })).toEqual([])
     expect(problemsAfter([upToDate, commit], { holds })).toEqual([
-      "server 1 sends COMMIT 0x100000005 to server 2, but this transaction is durable on 1 of 3 participants",
+      "AdvertisedIsDurable: server 1 sends COMMIT 0x100000005 to server 2, but this transaction is durable on 1 of 3 participants",
     ])
   })
 
@@ -87,7 +87,9 @@ describe("a packet between servers", () => {
     })
 
     it("may not acknowledge a proposal", () => {
-      expect(problemsOf(1, { _tag: "ACK", zxid })).toEqual(["server 2 sends ACK 0x100000005 to server 1, but it is under repair"])
+      expect(problemsOf(1, { _tag: "ACK", zxid })).toEqual([
+        "AdvertisedIsDurable: server 2 sends ACK 0x100000005 to server 1, but it is under repair",
+      ])
     })
   })
 
@@ -106,7 +108,7 @@ describe("a packet between servers", () => {
     const holds = (folder: string): boolean => folder === leader
     expect(problemsAfter([newLeader, upToDate, commit], { holds }, null)).toEqual([])
     expect(problemsAfter([newLeader, upToDate, proposal, commit], { holds }, null)).toEqual([
-      "server 1 sends COMMIT 0x100000005 to server 2, but this transaction is durable on 1 of 2 participants",
+      "AdvertisedIsDurable: server 1 sends COMMIT 0x100000005 to server 2, but this transaction is durable on 1 of 2 participants",
     ])
   })
 })
