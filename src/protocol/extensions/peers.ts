@@ -68,6 +68,13 @@ export const withPeer = (peers: Peers, id: ServerId, change: Partial<Peer>): Pee
 export const isRemembered = (state: State, id: ServerId): boolean =>
   (state.next ?? state.zab.settings).ensemble.positions.has(id)
 
+/**
+ * True for a present or former member. The latter can be added again, so the record of its
+ * connection must stay true.
+ */
+export const isKnown = (state: State & { readonly peers: Peers }, id: ServerId): boolean =>
+  isRemembered(state, id) || id in state.peers
+
 /** The voters except this server. */
 export const otherVoters = ({ settings: { ensemble, self } }: Election): readonly ServerId[] =>
   ensemble.members.filter(({ id, role }) => role === "participant" && id !== self).map(({ id }) => id)

@@ -19,6 +19,7 @@ import * as Leases from "../extensions/leases/leases.ts"
 import { type Extension, extensionOf } from "../extensions/messages.ts"
 import {
   earlyVoters,
+  isKnown,
   isRemembered,
   peerOf,
   unreadVotes,
@@ -78,12 +79,12 @@ export const take = (step: Draft, input: Input): void => {
     case "HalfTick":
       return halfTick(step, input.unloggedBytes ?? 0)
     case "PeerConnected":
-      step.remember(input.peer, { connection: "open" })
+      if (isKnown(state, input.peer)) step.note(input.peer, { connection: "open" })
       return Heartbeats.connectionOpened(step, input.peer)
     case "PeerDisconnected":
-      if (!isRemembered(state, input.peer)) return
+      if (!isKnown(state, input.peer)) return
       step.note(input.peer, { connection: "lost", hasSentHeartbeat: undefined })
-      Calls.disconnected(step, input.peer)
+      if (isRemembered(state, input.peer)) Calls.disconnected(step, input.peer)
       return Heartbeats.connectionEnded(step, input.peer)
     case "PeerUnreachable":
       if (!isRemembered(state, input.peer)) return
@@ -359,6 +360,7 @@ const concernsHeartbeats = (before: State, after: State): boolean =>
 /** Completes a step that has begun in the state `before`. */
 export const complete = (step: Draft, before: State): void => {
   if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Identity.spreadId(step)
+  if (step.state.members !== before.members || step.action === "HearUptodate") Identity.followVoters(step)
   if (step.state.zab.settings !== before.zab.settings) Leases.recount(step)
   HandOver.proceed(step)
   Peer.complete(step)

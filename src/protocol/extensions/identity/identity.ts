@@ -23,10 +23,11 @@
  */
 import { type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { taskFinished, taskGiven } from "../../zookeeper/peer/draft.ts"
-import { awaitsDisk, leads } from "../../zookeeper/peer/roles.ts"
+import { awaitsDisk, leads, servesInRole } from "../../zookeeper/peer/roles.ts"
 import { type ReceivedVote, sendPacket } from "../../zookeeper/peer/state.ts"
 import { leaveWhenDiskIsIdle } from "../../zookeeper/peer/steps.ts"
 import { isFollowing } from "../../zookeeper/zab/learner.ts"
+import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import type { Packet } from "../../zookeeper/zab/packet.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { extendedPing, type Heartbeat, noId, type Origin } from "../messages.ts"
@@ -178,6 +179,16 @@ export const spreadId = (step: Step): void => {
     change(step, { learners: { ...step.state.identity.learners, [to]: id } })
     step.peer.outputs.push(sendPacket(to, extendedPing("EnsembleId", id)))
   }
+}
+
+/**
+ * Lets a server in an established epoch store the voters of a reconfiguration. Otherwise it would
+ * not recognize copied files on a new voter, and could elect it.
+ */
+export const followVoters = (step: Step): void => {
+  const { members, zab } = step.state
+  if (members === undefined || isInitial(members.last) || !servesInRole(step.state)) return
+  store(step, { voters: votersOf((zab.role === "LEADING" ? zab.settings : members.last).ensemble) })
 }
 
 /** Handles the end of the task `StoreIdentity`. (Spec: Store.) */
