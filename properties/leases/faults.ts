@@ -1,5 +1,5 @@
 /** Carries out the faults of a scenario. */
-import { writeFileSync } from "node:fs"
+import { existsSync, readdirSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { handOverFile } from "../../src/server/config/data-folders.ts"
 import { type LinkState, noFaults } from "../rounds/ensemble.ts"
@@ -15,6 +15,9 @@ export type Surroundings = Simulation & {
   readonly quorumEndpoints: ReadonlySet<Endpoint>
 }
 
+/** An emptied server has no epoch files until its repair ends. */
+export const isIntact = ({ folder }: { readonly folder: string }): boolean => existsSync(`${folder}/currentEpoch`)
+
 /** Enough time for a write to reach the logs of all servers. */
 const proposingMs = 60
 
@@ -22,7 +25,7 @@ const proposingMs = 60
 export const inject = async (surroundings: Surroundings, { kind, direction, ms }: Fault, server: number, leader: number): Promise<void> => {
   const { world, tree, ensemble, voters, quorumEndpoints } = surroundings
   const { members } = ensemble
-  const { process, machine } = members[server - 1]!
+  const { process, machine, folder } = members[server - 1]!
   const [blocksIn, blocksOut] = [direction !== "out", direction !== "in"]
   const outside = (side: readonly number[]): readonly number[] => members.map(({ id }) => id).filter((id) => !side.includes(id))
   const setLinks = (side: readonly number[], state: LinkState): void => {
@@ -81,6 +84,17 @@ export const inject = async (surroundings: Surroundings, { kind, direction, ms }
       tree.losePower(machine.host, world.random)
       await sleep(ms / 4)
       return process.start()
+    // The server starts with an empty folder, if a majority is intact without it.
+    case "lose files": {
+      await process.kill()
+      const intact = members.filter((one) => one.id !== server && one.id <= voters && isIntact(one))
+      // The replies are judged by a complete log, so another server must have one.
+      const keepsLog = intact.some((one) => existsSync(`${one.folder}/snapshot.0`))
+      if (2 * intact.length > voters && keepsLog) for (const name of readdirSync(folder)) tree.remove(`${folder}/${name}`, "unlink")
+      tree.syncAll(machine.host)
+      await sleep(ms / 4)
+      return process.start()
+    }
     case "hand over":
       return writeFileSync(`/${hostOf(leader)}/data/${handOverFile}`, "\n")
   }

@@ -28,8 +28,8 @@ import type { Recording, Runs } from "./run.ts"
 
 const command = {
   usage: "npm run campaign -- leases [options]",
-  about: `Lets fast-check draw short runs of complete servers with two or three clients, late packets, partitions and deposed leaders. The
-specification judges each step of leases and holds, and the replies to the clients.`,
+  about: `Lets fast-check draw short runs of complete servers with two or three clients, late packets, partitions, deposed leaders and lost
+files. The specification judges each step of leases and holds, and the replies to the clients.`,
   options: {
     ...duration,
     seed: seedOption,

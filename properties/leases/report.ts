@@ -4,6 +4,7 @@ import type { Conversation } from "./client.ts"
 import { nameOf } from "./observation.ts"
 import type { Failure } from "./property.ts"
 import type { Recording } from "./run.ts"
+import { samplingMs } from "./scenarios.ts"
 
 const inTraces =
   (pattern: RegExp) =>
@@ -17,6 +18,10 @@ export const situations: Readonly<Record<string, (recording: Recording) => boole
   "a held write is repeated": inTraces(/"EndHold".*\n(?:.*"SendPacket".*\n)*.*"Forward"/),
   "a hold waits for the same leader": inTraces(/"Synced".*\n.*"EndHold"/),
   "a session expires after a poll": inTraces(/"HearEcho".*\n.*"ProposeEnd"/),
+  "a client syncs while a server is under repair": ({ repairs, conversations }) =>
+    conversations.some(({ exchanges }) =>
+      exchanges.some(({ operation, sentAt }) => operation === "sync" && repairs.some((at) => Math.abs(at - sentAt) < samplingMs)),
+    ),
   "a session moves": inTraces(/"kind":"move"/),
   "a session is refused": ({ conversations }) => conversations.some(({ ending }) => ending?.by === "refusal"),
   "the lock changes its holder": ({ history = [] }) => history.filter(({ txn }) => txn._tag === "create").length > 1,

@@ -19,9 +19,9 @@ import { type Endpoint, networkOf } from "../server/system/network.ts"
 import { beganMs } from "../server/system/scene.ts"
 import { simulatedSystem } from "../server/system/services.ts"
 import { type Conversation, startClient } from "./client.ts"
-import { inject, type Surroundings } from "./faults.ts"
-import { type Act, type Scenario, tickMs } from "./scenarios.ts"
 import { becomes } from "../server/events.ts"
+import { inject, isIntact, type Surroundings } from "./faults.ts"
+import { type Act, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
 
 /** A transaction, with the simulated time of its proposal. */
 export type Logged = TxnRecord & { readonly at: number }
@@ -35,6 +35,8 @@ export type Recording = {
   readonly history: readonly Logged[] | undefined
   /** The times at which faults have begun or ended, and epochs were established. */
   readonly changes: readonly number[]
+  /** The times at which a server under repair has followed a leader. */
+  readonly repairs: readonly number[]
   readonly ids: readonly StoredIds[]
   /** True if all servers have served after the last fault, and all clients had their replies. */
   readonly hasSettled: boolean
@@ -53,7 +55,7 @@ const settlingMs = 60 * tickMs
 const routinesPerTimeout = 6
 
 const until = async (holds: () => boolean): Promise<boolean> => {
-  for (let leftMs = settlingMs; leftMs > 0 && !holds(); leftMs -= 20) await sleep(20)
+  for (let leftMs = settlingMs; leftMs > 0 && !holds(); leftMs -= samplingMs) await sleep(samplingMs)
   return holds()
 }
 
@@ -142,6 +144,10 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
     client.keepSilent(act.ms)
     return sleep(act.ms + timeoutMs / routinesPerTimeout)
   }
+  const repairs: number[] = []
+  setInterval(() => {
+    if (members.some((one) => epochs.has(one.id) && one.process.running() !== undefined && !isIntact(one))) repairs.push(world.now())
+  }, samplingMs)
   const running: Promise<void>[] = []
   for (const { afterMs, act } of scenario.steps) {
     await sleep(afterMs)
@@ -153,7 +159,7 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   const hasSettled = await until(() => serveAll() && areIdle())
   const history = historyOf(serving())
   noteIds(members)
-  return { conversations, history, changes, ids, hasSettled, unexpectedEnds: ensemble.unexpectedEnds, log: ensemble.entries }
+  return { conversations, history, changes, repairs, ids, hasSettled, unexpectedEnds: ensemble.unexpectedEnds, log: ensemble.entries }
 }
 
 const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recording> => {

@@ -3,6 +3,9 @@ import * as fc from "fast-check"
 
 export const tickMs = 500
 
+/** The interval at which a run looks at its servers. */
+export const samplingMs = 20
+
 /** `set` changes the data of the root, which each connection watches. `lock` creates the same ephemeral node for all clients. */
 export type Operation = "set" | "read" | "sync" | "lock" | "close"
 
@@ -20,6 +23,7 @@ export const faultKinds = [
   "hang",
   "restart",
   "hand over",
+  "lose files",
 ] as const
 
 /** faults.ts describes the kinds, and the fields that they use. */
@@ -123,6 +127,13 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
         fc.constant(timeoutMs - tickMs / 2),
         faultOf("hang").map((one) => ({ ...one, ms: 4 * tickMs })),
       ),
+    ),
+    // A server stays under repair, because its leader cannot commit. Meanwhile, the leader loses other servers, and clients sync.
+    fc.tuple(
+      step(brief, ofServer("lose files", 0)),
+      step(fc.nat(tickMs), faultOf("hang", "late", "slow")),
+      step(fc.nat(tickMs), faultOf("depose", "isolate", "pause", "lose files")),
+      ...[0, 1].flatMap(() => [step(soon, othersWrite), step(soon, readsCurrent)]),
     ),
     // A new session moves between the two sides.
     fc.tuple(step(brief, depose), step(soon, crash), step(fc.nat(tickMs), move), step(soon, move)),
