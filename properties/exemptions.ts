@@ -14,6 +14,74 @@ export type Exemption = {
 
 export const exemptions = {
   // State machines
+  DataGivenUp: {
+    reason: "Too few intact servers have continued, so the history can lack commits. It begins again when all servers serve",
+    limit: ["acknowledged-writes-can-be-lost", "A majority loses its files"],
+    run: "timed/exempt-DataGivenUp.json",
+  },
+  BackupRestored: {
+    reason: "The servers give up their history for a backup. It begins again when all servers serve",
+    limit: ["acknowledged-writes-can-be-lost", "You restore a backup"],
+    run: "timed/exempt-BackupRestored.json",
+  },
+  EmptiedSeemsNew: {
+    reason: "An emptied server that hears only the first votes of its ensemble skips its repair. The history begins again as above",
+    limit: ["acknowledged-writes-can-be-lost", "before all others have joined the first leader"],
+    run: "timed/exempt-EmptiedSeemsNew.json",
+  },
+  TooFewIntact: {
+    reason: "No leader is due while each quorum needs a server under repair, and a write is at risk",
+    limit: ["the-service-can-pause", "One server of three is under repair, and another is down"],
+    run: "timed/exempt-TooFewIntact.json",
+  },
+  PartialPartition: {
+    reason: "No leader is due while each server that reaches a quorum needs a newer history than its own for it",
+    limit: ["the-service-can-pause", "needs a server with a newer history"],
+    run: "timed/exempt-PartialPartition.json",
+  },
+  ChangeInProgress: {
+    reason:
+      "While running servers have different members in their logs, no leader is due during a fault, and it can take 66 s longer afterwards",
+    limit: ["the-service-can-pause", "A fault during a change of members"],
+    run: "timed/exempt-ChangeInProgress.json",
+  },
+  ChangeNeedsFailed: {
+    reason: "A change with several steps need not complete if one of them counts on a follower that has just failed",
+    limit: ["the-service-can-pause", "can stop halfway"],
+    run: "timed/exempt-ChangeNeedsFailed.json",
+  },
+  FarLaterEpoch: {
+    reason: "A server need not follow if its epoch is far ahead of the leader's",
+    limit: ["the-service-can-pause", "stays outside"],
+    run: "timed/exempt-FarLaterEpoch.json",
+  },
+  RepeatedRound: {
+    reason: "LeaderIsMaximal does not hold for a server that wins with the votes from its first time in the same round",
+    limit: ["the-service-can-pause", "An outdated vote can elect"],
+    run: "elections/protocol-LeaderIsMaximal-0bb8f547.json",
+  },
+  RemovedWithId: {
+    reason: "Runs omit a change of members after which only removed servers would know the id",
+    limit: ["the-service-can-pause", "can keep an id of its own"],
+    run: "timed/exempt-RemovedWithId.json",
+  },
+  FirstWritesSeemBackup: {
+    reason:
+      "The uncommitted first writes on a server under repair look like a backup. It may refuse an empty leader, and the others may start anew",
+    limit: ["the-service-can-pause", "takes them for a backup"],
+    run: "timed/exempt-FirstWritesSeemBackup.json",
+  },
+  BesideApache: {
+    reason:
+      "Apache's servers send no heartbeats, so only the limit of Progress applies, and only to a quorum whose servers all reach each other",
+    limit: ["beside-apache-zookeeper", "Fail-over is slower"],
+    run: "timed/exempt-BesideApache.json",
+  },
+  NoIdBesideApache: {
+    reason: "An ensemble with one of Apache's servers need not have an id",
+    limit: ["beside-apache-zookeeper", "Wrong volumes are not detected"],
+    run: "timed/exempt-NoIdBesideApache.json",
+  },
   // Complete servers
   OperatorContinues: {
     reason: "after `zkServer.sh continue` at the end of a run, a leader may lack committed transactions",

@@ -10,23 +10,27 @@
  */
 import * as fc from "fast-check"
 import { Violated } from "./campaign/falsify.ts"
-import { type AnyScenario, type Ensemble, fitsFormulas, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
+import { countJudged } from "./exemptions.ts"
+import { type AnyScenario, type Ensemble, type EnsembleRun, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
 import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
 
 /**
- * Formulas of spec/zab/SyncProperties.tla hold after every step of every run. packages/tla evaluates them. A run costs more than its checks, so all
- * promises of the ensemble judge it, unless `--property` names one.
+ * Formulas of spec/zab/SyncProperties.tla hold after every step of every run, apart from exemptions.ts. packages/tla evaluates them. A run costs
+ * more than its checks, so all promises of the ensemble judge it, unless `--property` names one.
  */
+const judgedRun = async (ensemble: Ensemble, scenario: AnyScenario, formulas: readonly string[] = []): Promise<EnsembleRun> => {
+  const run = await ensemble.run(scenario)
+  for (const name of new Set([...formulas, ...ensemble.sharedFormulas])) {
+    const holds = await formulaIn(run.first, name)
+    const broken = run.steps.find(({ after }) => !holds(after))
+    if (broken !== undefined) throw violatedAt(name, run, broken)
+    countJudged(name, run.steps.length)
+  }
+  return run
+}
+
 const inAllRuns = (drawn: fc.Arbitrary<AnyScenario>, formulas: readonly string[]) => (ensemble: Ensemble) =>
-  fc.asyncProperty(drawn, async (scenario) => {
-    const run = await ensemble.run(scenario)
-    if (!fitsFormulas(run)) return
-    for (const name of new Set([...formulas, ...ensemble.sharedFormulas])) {
-      const holds = await formulaIn(run.first, name)
-      const broken = run.steps.find(({ after }) => !holds(after))
-      if (broken !== undefined) throw violatedAt(name, run, broken)
-    }
-  })
+  fc.asyncProperty(drawn, async (scenario) => void (await judgedRun(ensemble, scenario, formulas)))
 
 const always = (name: string) => inAllRuns(scenarios.any, [name])
 
@@ -45,7 +49,7 @@ const prefixAgreement = always("PrefixAgreement")
  */
 const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
   fc.asyncProperty(scenarios.intact, diskPlans, async (scenario, plan) => {
-    const run = await ensemble.run(scenario)
+    const run = await judgedRun(ensemble, scenario)
     const operations = operationsOf(run, plan)
     const failure = await storage.crashEverywhere(operations, plan.seed)
     if (failure !== undefined) throw new Violated(failure.property, { ...run, plan }, run.events.length)

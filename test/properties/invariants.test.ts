@@ -6,6 +6,7 @@ import type { InvariantName } from "../../properties/invariants.ts"
 import { violationOf } from "../../properties/protocol/invariants/main.ts"
 import { optionsIn } from "../../properties/protocol/invariants/options.ts"
 import { counters, openInvariants, situationsOf } from "../../properties/protocol/invariants/search.ts"
+import { siblings } from "../../properties/protocol/invariants/siblings.ts"
 import { judged } from "../../properties/protocol/invariants/storage.ts"
 
 /** Checks a property. `report` has the seed and the path of a violation, its shortened run, and its diagram. */
@@ -22,7 +23,7 @@ const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost 
 describe("the code", () => {
   it.each<[InvariantName, number, readonly string[], number?]>([
     ["OneLeaderPerEpoch", 30, ofEnsembles],
-    ["PrefixAgreement", 60, ofEnsembles],
+    ["PrefixAgreement", 30, ofEnsembles],
     [
       "Progress",
       40,
@@ -77,6 +78,12 @@ describe("a mutant", () => {
     const { replay, path, of, mutant, only } = optionsIn(args.split(" "))
     expect((await check(of!, { seed: Number(replay), path, runs: 1 }, mutant, only)).finding).toEqual(finding)
   })
+})
+
+it("a violation in a short run has the command of that run's own campaign", async () => {
+  const { finding } = await siblings.zab.play({ seed: 1, runs: 500 }, "LeaderEpochLate")
+  expect(finding?.property).toBe("EpochFilesSane")
+  expect((await siblings.zab.violationOf(finding!)).again).toContain(`campaign -- zab --replay ${finding?.seed} --path ${finding?.path}`)
 })
 
 it.each([

@@ -1,10 +1,11 @@
 /** The threads of random walks: they simulate runs until the time is over or a property is violated. */
 import { setFlagsFromString } from "node:v8"
 import * as fc from "fast-check"
+import { countJudged } from "../../exemptions.ts"
 import { withCommand } from "../../host/subject-error.ts"
 import { shellWord } from "../../options.ts"
 import type { CampaignOptions } from "../campaign.ts"
-import { isCompared, notNext } from "../conformance.ts"
+import { anySafety, isCompared, notNext } from "../conformance.ts"
 import { writeTrace } from "../corpus.ts"
 import { type Batch, falsify, type Origin, usualEffort, Violated } from "../falsify.ts"
 import { replayCommandOf } from "../replay.ts"
@@ -88,6 +89,8 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
         const run = await runScenario(walk, options, scenario, isShrinking ? undefined : (step) => walk.count(tally, step))
         tally.runs += 1
         tally.steps += run.events.length
+        for (const name of walk.promises ?? [])
+          if ([undefined, anySafety, name].includes(options.only)) countJudged(name, run.events.length)
         tally.slowest = Math.max(tally.slowest, run.slowest)
         const isReviewed = walk.review !== undefined && !isShrinking
         const reviewed = isReviewed ? await walk.review?.(run, options, scenario.seed) : run.violated

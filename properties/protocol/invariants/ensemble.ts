@@ -12,12 +12,12 @@ import type { Bound } from "../machine/bounds.ts"
 import { machineWalk, untimedScenarios } from "../machine/campaign/walk.ts"
 import type { World } from "../machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../machine/zab-checks.ts"
-import { leavesProofs } from "../timed/course.ts"
 import { allScenarios, briefScenarios, denseScenarios, extremeScenarios, operatorScenarios, timedScenarios } from "../timed/scenarios.ts"
+import { isGivenUp } from "../timed/situation.ts"
 import { timedWalk, walkWithoutProbes } from "../timed/walk.ts"
-import { type Moment, specifiedCounterMax, type World as TimedWorld } from "../timed/world.ts"
+import { type Moment, type World as TimedWorld } from "../timed/world.ts"
 import { specificationFor } from "../zab/checks/specification.ts"
-import { abstraction, variables } from "../zab/world/abstraction.ts"
+import { abstractionFor } from "../zab/world/abstraction.ts"
 
 /** An event of a run with or without a clock. */
 export type Event = { readonly _tag: string }
@@ -42,23 +42,20 @@ const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbit
  */
 export const scenarios = {
   any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
-  timed: mixed([30, allScenarios], [15, denseScenarios], [1, extremeScenarios]),
+  timed: mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios]),
   /** Short runs in which no server loses files. */
   intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
 }
 
 export type EnsembleRun = Run<Event, Bound> & {
   readonly first: World
-  /** The steps of the servers, as long as the proofs cover the run. Each has the number of the events until then. */
+  /** The steps of the servers, except those between a loss of data and the next history. Each has the number of the events until then. */
   readonly steps: readonly (Pick<Step<World, Event>, "before" | "after"> & { readonly events: number })[]
   /** The number of steps in which a server takes an action of the specification. */
   readonly actions: number
   /** All steps of a run with a clock, for each of its events. */
   readonly moments: readonly (readonly Moment[])[]
 }
-
-/** False for a run with longer epochs than the specification's zxids allow. The twins of the formulas in TypeScript judge it. */
-export const fitsFormulas = ({ constants }: EnsembleRun): boolean => constants.lastCounter === specifiedCounterMax
 
 export type Ensemble = {
   /** The formulas that judge the runs of all properties. */
@@ -93,12 +90,12 @@ const actionsIn = (taken: readonly Step<World, Event>[]): number => {
   return count
 }
 
-const provedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"] => {
+const judgedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"] => {
   const steps: EnsembleRun["steps"][number][] = []
   for (const [at, step] of taken.entries()) {
     const { through } = step.after as TimedWorld
     for (const one of through ?? [step]) {
-      if (through !== undefined && leavesProofs(one as Moment)) return steps
+      if (through !== undefined && isGivenUp((one as Moment).after)) continue
       steps.push({ before: one.before, after: one.after, events: at + 1 })
     }
   }
@@ -125,7 +122,7 @@ export const ensembleWith = (
     const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
     const first = taken[0]?.before ?? walk.beginning(played.constants, options)
     const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
-    const run = { ...played, first, steps: provedSteps(taken), actions: actionsIn(taken), moments }
+    const run = { ...played, first, steps: judgedSteps(taken), actions: actionsIn(taken), moments }
     const isCompared =
       played.violated === undefined &&
       only === undefined &&
@@ -143,6 +140,7 @@ export const ensembleWith = (
 export const formulaIn = async (first: World, name: string): Promise<(world: World) => boolean> => {
   let [before, zab, holds] = [first, asZabWorld(first), true]
   const { inspector } = await specificationFor(zab.stage, name)
+  const { variables } = abstractionFor(zab.stage)
   return (world) => {
     const next = zabWorldAfter(before, zab, world)
     before = world
@@ -156,4 +154,4 @@ export const formulaIn = async (first: World, name: string): Promise<(world: Wor
 
 /** The part of such an invariant that is false after a step. */
 export const causeOfFormula = async (name: string, _before: World, after: World): Promise<Cause | null> =>
-  causeIn(await specificationFor(after.stage.zab, name), name, [abstraction(asZabWorld(after))])
+  causeIn(await specificationFor(after.stage.zab, name), name, [abstractionFor(after.stage.zab).abstraction(asZabWorld(after))])

@@ -10,7 +10,7 @@ export const risksIn = (
   const counts = { elections: 0, truncations: 0, repairs: 0 }
   for (const { before, after } of steps) {
     const { layout, count } = after.stage
-    counts.elections += partOf(after, layout.ghosts).initial.length - partOf(before, layout.ghosts).initial.length
+    if (partOf(after, layout.ghosts).initial.length > partOf(before, layout.ghosts).initial.length) counts.elections += 1
     for (let at = 0; at < count; at++) {
       const was = partOf(before, layout.server(at))
       const is = partOf(after, layout.server(at))

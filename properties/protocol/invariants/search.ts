@@ -8,16 +8,19 @@ import type { Share } from "../../campaign/search.ts"
 import { played, shorten } from "../../campaign/shrinking.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../campaign/walk/finding.ts"
 import { type Judge, stepsFrom } from "../../campaign/walk/walk.ts"
+import { countJudged } from "../../exemptions.ts"
 import { type InvariantName, invariants } from "../../invariants.ts"
 import { operationText } from "../../store/disk/script.ts"
 import type { Bound } from "../machine/bounds.ts"
 import type { World } from "../machine/world.ts"
 import { loadContract } from "../timed/contract.ts"
 import { momentJudge, propertyNames } from "../timed/judge.ts"
+import { isGivenUp } from "../timed/situation.ts"
 import { endingAtViolation, type MomentJudge, throughEvents } from "../timed/walk.ts"
 import type { World as TimedWorld } from "../timed/world.ts"
-import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, fitsFormulas, formulaIn, hasClock, walkOf } from "./ensemble.ts"
+import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, formulaIn, hasClock, walkOf } from "./ensemble.ts"
 import { riskNames, risksIn } from "./risks.ts"
+import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { ofEnsembles, ofLongRuns, ofStorage } from "./situations.ts"
 import { type DiskPlan, operationsOf, storageWith } from "./storage.ts"
 
@@ -31,6 +34,7 @@ export const situationsOf = (names: readonly InvariantName[]): readonly string[]
 
 export const counters = countersOf(["runs", "steps", "actions", "validatedSteps", "images", "cpuMs"], [], {
   properties: invariantNames,
+  siblings: siblingNames,
   judged: riskNames,
   sometimes: situationsOf(invariantNames),
 })
@@ -63,7 +67,7 @@ const shortenedByEnsemble = async (found: Counterexample<EnsembleRun>, mutant: s
   if (!hasClock(run.constants)) return findingsOf(holds ? { ...walk, judges: () => () => ofState } : walk).findingOf(found, { mutant })
   const contract = await loadContract()
   const judgeOf = (): MomentJudge =>
-    holds ? ({ after }) => ofState(after) : momentJudge(contract, run.first as TimedWorld, property).judge
+    holds ? ({ after }) => (isGivenUp(after) ? undefined : ofState(after)) : momentJudge(contract, run.first as TimedWorld, property).judge
   const judges = () => () => throughEvents(judgeOf()) as Judge<World>
   const finding = await findingsOf({ ...walk, judges }).findingOf(found, { mutant })
   const { judge, course } = momentJudge(contract, run.first as TimedWorld, property)
@@ -88,7 +92,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     tally.runs += 1
     tally.properties[counted] += 1
     tally.steps += run.steps.length
-    if (counted !== recovery && fitsFormulas(run)) {
+    if (counted !== recovery || (only ?? mutant) === undefined) {
       const risks = risksIn(run.steps)
       for (const name of riskNames) tally.judged[name] += risks[name]
     }
@@ -103,6 +107,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     storageMs = storage.processorMs()
     if (counted === undefined) return
     tally.images += images
+    countJudged(recovery, images)
     for (const [name, tag] of Object.entries(ofStorage)) if (operations.some(({ _tag }) => _tag === tag)) tally.sometimes[name]! += 1
   })
 
@@ -138,7 +143,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
       }
       const isRecovery = invariant === recovery
       // A promise with a formula is judged by the formula alone.
-      const judged = isRecovery || (only !== undefined && invariant !== "Progress") ? "none" : only
+      const judged = (isRecovery && mutant !== undefined) || (only !== undefined && invariant !== "Progress") ? "none" : only
       const ensemble = ensembleWith({ mutant: isRecovery ? undefined : mutant, only: judged }, countRun)
       const property = invariants[invariant](ensemble, storage) as fc.IAsyncProperty<[AnyScenario]>
       const effortFor = (name: string) => (isRecovery ? storageEffort : name === notNext ? { others: 0, attempts: 0 } : ensembleEffort)
@@ -159,22 +164,47 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
 const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 70 }
 const usualRuns = 16
 
-/** Checks the properties `names` in turns, until the time is over or one is violated. */
+/** Plays one turn of the short runs. Their seeds follow each other, because `machine` chooses the kind of its runs by the seed. */
+const searchSiblings = async (batch: Omit<Batch, "runs">, tallyOf: () => Tally): Promise<SiblingFinding | undefined> => {
+  for (const sibling of siblingNames) {
+    const { seeds, runs, play } = siblings[sibling]
+    for (let at = 0; at < seeds; at++) {
+      const { finding, tally: own } = await play({ ...batch, seed: batch.seed + at, runs })
+      const tally = tallyOf()
+      for (const name of ["runs", "steps", "validatedSteps"] as const) tally[name] += own[name]
+      tally.actions += own.steps
+      tally.siblings[sibling] += own.runs
+      if (finding !== undefined) return { ...finding, sibling }
+    }
+  }
+  return undefined
+}
+
+/** True if a search also has the short runs. Their campaigns have properties and mutants of their own. */
+export const hasSiblings = ({ mutant, only }: Tested): boolean => mutant === undefined && only === undefined
+
+/** Checks the properties `names` and the short runs in turns, until the time is over or a property is violated. */
 export const searchInvariants = async ({
   options,
   numbers,
   tally,
   isOver,
   violated,
-}: Share<Tested & { readonly seed: number; readonly names: readonly InvariantName[] }, Tally>): Promise<Finding | undefined> => {
+}: Share<Tested & { readonly seed: number; readonly names: readonly InvariantName[] }, Tally>): Promise<
+  Finding | SiblingFinding | undefined
+> => {
   const { check, close } = openInvariants(options, tally)
+  const batchOf = (index: number) => ({ seed: runSeedOf(options.seed, index), isOver, onViolation: violated })
   try {
-    for (const number of numbers)
+    for (const number of numbers) {
+      const first = number * options.names.length
       for (const [at, name] of options.names.entries()) {
-        const seed = runSeedOf(options.seed, number * options.names.length + at)
-        const finding = await check(name, { seed, runs: runsOfSeed[name] ?? usualRuns, isOver, onViolation: violated })
+        const finding = await check(name, { ...batchOf(first + at), runs: runsOfSeed[name] ?? usualRuns })
         if (finding !== undefined) return finding
       }
+      const finding = hasSiblings(options) ? await searchSiblings(batchOf(first), tally) : undefined
+      if (finding !== undefined) return finding
+    }
     return undefined
   } finally {
     await close()

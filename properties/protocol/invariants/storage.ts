@@ -69,9 +69,12 @@ export const operationsOf = (
   { server, maintenance }: DiskPlan,
 ): readonly Operation[] => {
   const { count, layout } = first.stage
+  // A run lacks the steps in which its servers start anew, so only its first history is repeated.
+  const gap = steps.findIndex(({ before }, at) => at > 0 && before.parts !== steps[at - 1]!.after.parts)
+  const repeated = gap < 0 ? steps : steps.slice(0, gap)
   const all = Array.from({ length: count }, (_, at) => {
     const diskIn = (world: World): Disk => partOf(world, layout.server(at)).disk
-    const changes = steps.flatMap(({ before, after }) =>
+    const changes = repeated.flatMap(({ before, after }) =>
       diskIn(before) === diskIn(after) ? [] : changesBetween(diskIn(before), diskIn(after)),
     )
     return withRisingEpochs([...changesBetween(emptyDisk, diskIn(first)), ...changes])

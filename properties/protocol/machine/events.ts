@@ -6,7 +6,7 @@ import { awaitsDisk, isWithdrawn } from "../../../src/protocol/zookeeper/peer/ro
 import { isSynchronized } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { type Reader, whole } from "../../explorer/cached.ts"
 import { pairBit } from "../zab/world/world.ts"
-import { hasIntactQuorum, isBeyondProof, losses } from "./loss.ts"
+import { hasIntactQuorum, limitOfRepair, losses } from "./loss.ts"
 import { atOnceBit, otherTimers, type Position, type Rest, type Server, type Stage, timerBits } from "./world.ts"
 
 /** The kinds of events. In the comments, `server` and `other` are the fields of the event. */
@@ -337,7 +337,7 @@ export const clockOf = ({ peer }: Server): number => peer?.election.clock ?? 0
 /** True if a server has begun a round beyond the bound, or a step beyond the proof. Such a state is checked, and has no events. */
 export const isBeyondBound = (reader: Reader, stage: Stage): boolean =>
   (stage.maxRound < anyRound && positionsOf(stage).some((at) => reader.read(stage.layout.server(at), clockOf) > stage.maxRound)) ||
-  (stage.losses !== undefined && isBeyondProof(reader, stage))
+  (stage.losses !== undefined && limitOfRepair(reader, stage) !== undefined)
 
 /** The `maxRound` of runs without a bound. */
 export const anyRound = 2 ** 20

@@ -34,7 +34,8 @@ export const losses: readonly { readonly text: string; readonly of: (disk: Disk)
 
 /** The files after the end of a process. Without epoch files, a start takes the epoch of the last transaction, and no identity. */
 export const filesOf = ({ disk, loss, isLost, forgotten, identity }: Files): Files => {
-  if (loss === undefined) return { disk, ...(forgotten === undefined ? {} : { forgotten }), ...(identity && { identity }) }
+  if (loss === undefined)
+    return { disk, ...(isLost && { isLost }), ...(forgotten === undefined ? {} : { forgotten }), ...(identity && { identity }) }
   const { epoch } = lastZxidOf(historyOf(disk))
   return {
     disk: { ...disk, accepted: epoch, current: epoch, ...loss.epochs },
@@ -44,12 +45,14 @@ export const filesOf = ({ disk, loss, isLost, forgotten, identity }: Files): Fil
   }
 }
 
-/** The files after a loss of this kind. */
-export const afterLoss = (server: Server, kind: number): Files => ({
-  ...losses[kind]!.of(filesOf(server).disk),
+/** The facts by which the properties know that a server has lost its files. */
+export const lossOf = ({ forgotten = 0, disk }: Server): Pick<Files, "isLost" | "forgotten"> => ({
   isLost: true,
-  forgotten: Math.max(server.forgotten ?? 0, server.disk.accepted),
+  forgotten: Math.max(forgotten, disk.accepted),
 })
+
+/** The files after a loss of this kind. */
+export const afterLoss = (server: Server, kind: number): Files => ({ ...losses[kind]!.of(filesOf(server).disk), ...lossOf(server) })
 
 export const isIntact = ({ loss }: Server): boolean => loss === undefined
 export const isLost = (server: Server): boolean => server.isLost === true
@@ -77,7 +80,7 @@ const reasonToCount = ({ isLost: hasLost, peer }: Server): "seemsNew" | "stopped
 }
 
 /**
- * True if a lost server takes part in an epoch in a situation that the proof does not cover. A run ends in such a state.
+ * The known limit by which a lost server takes part in an epoch; undefined within the proof. A run without a clock ends in such a state.
  *
  * - The server seems to found an ensemble: it promises an epoch before it has heard of any history. The servers without a history must be a
  *   quorum, or the run must have begun with a new ensemble, whose first votes can still arrive.
@@ -85,11 +88,15 @@ const reasonToCount = ({ isLost: hasLost, peer }: Server): "seemsNew" | "stopped
  *
  * The operator's command is no event of a run.
  */
-export const isBeyondProof = (reader: Reader, stage: Stage): boolean => {
-  const { ensemble, layout, initialEpoch } = stage
-  return ensemble.members.some((_, at) => {
+export const limitOfRepair = (reader: Reader, stage: Stage): "DataGivenUp" | "EmptiedSeemsNew" | undefined => {
+  const { ensemble, layout, initialEpoch, count } = stage
+  let seemsNew = false
+  for (let at = 0; at < count; at++) {
     const reason = reader.read(layout.server(at), reasonToCount)
-    if (reason === "seemsNew") return initialEpoch === 0 || isQuorum(ensemble, (one) => !reader.read(layout.server(one), isIntact))
-    return reason === "stoppedWaiting" && !hasIntactQuorum(reader, stage)
-  })
+    if (reason === "stoppedWaiting" && !hasIntactQuorum(reader, stage)) return "DataGivenUp"
+    seemsNew ||= reason === "seemsNew"
+  }
+  if (!seemsNew) return undefined
+  if (isQuorum(ensemble, (one) => !reader.read(layout.server(one), isIntact))) return "DataGivenUp"
+  return initialEpoch === 0 ? "EmptiedSeemsNew" : undefined
 }

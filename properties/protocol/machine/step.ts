@@ -162,7 +162,9 @@ export class Turn implements Host {
     this.server = { ...this.server, peer: state }
     this.before = before
     for (const output of outputs) if (!this.#isForeign(output)) execute(this, output)
-    this.#witness(before, state.zab)
+    // A role can end in the step that establishes its epoch. Only the output then shows this epoch.
+    const isOver = before?.zab.role === "LEADING" && state.zab.phase !== "BROADCAST" && outputs.some(({ _tag }) => _tag === "Established")
+    this.#witness(before, isOver ? { ...before.zab, phase: "BROADCAST" } : state.zab)
   }
 
   #witness(before: State | undefined, zab: State["zab"]): void {

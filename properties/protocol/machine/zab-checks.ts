@@ -1,7 +1,7 @@
 /** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
 import type { Inspector } from "../../../packages/tla/src/index.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { type State, withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { RowChecks } from "../../explorer/state-space.ts"
 import { Memo } from "../../explorer/memo.ts"
 import { Packing as ZabPacking } from "../zab/explorer/packing.ts"
@@ -13,6 +13,12 @@ import { partOf, type Position, type Server, type Stage, type World } from "./wo
 /** The tasks that the simulation of Zab also has. */
 export const tasksOfZab = (todo: Server["todo"]): Zab.Server["todo"] =>
   todo.filter((task) => task._tag !== "ClearLoss" && task._tag !== "StoreIdentity")
+
+/** A server lists its learners by their positions among its present members, and the properties by those among all servers. */
+const withAllLearners = ({ ensemble }: Zab.Stage, state: State): State => ({
+  ...state,
+  learners: ensemble.members.map(({ id }) => state.learners[state.settings.ensemble.positions.get(id) ?? -1]),
+})
 
 /**
  * Converts a server to a server of the simulation of Zab. A server that is down, or that waits for its connection to a leader, is LOOKING
@@ -26,7 +32,7 @@ export const asZabServer = ({ zab }: Stage, position: Position, server: Server):
     return { ...Zab.started(zab, position, { ...disk, log: disk.log.slice(0, disk.flushed) }), todo: unflushed, ...losses }
   }
   const inZab = unsent === undefined ? peer.zab : { ...peer.zab, ...withoutRole(peer.zab.settings) }
-  return { disk, peer: inZab, tree, todo: tasksOfZab(todo), ...losses }
+  return { disk, peer: zab.membersAfter === undefined ? inZab : withAllLearners(zab, inZab), tree, todo: tasksOfZab(todo), ...losses }
 }
 
 /** The packets of a connection that the specification has. */
@@ -56,6 +62,7 @@ export const asZabWorld = (world: World): Zab.World => {
 const isSameInZab = (was: Server, is: Server): boolean =>
   was.disk === is.disk &&
   was.tree === is.tree &&
+  was.isLost === is.isLost &&
   was.todo === is.todo &&
   was.peer?.zab === is.peer?.zab &&
   (was.unsent === undefined) === (is.unsent === undefined)

@@ -3,9 +3,7 @@ import { type Ensemble, ensembleOf, type Member, type ServerId } from "../../../
 import type { Zxid } from "../../../src/base/zxid.ts"
 import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
-
-/** The payload of any other transaction is the id of its leader, which is below this number. */
-const idLimit = 8
+import { idLimit } from "../zab/world/world.ts"
 
 export const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
 
@@ -57,6 +55,8 @@ export class Configurations {
     const txn = history.findLast(changesMembers)
     return txn && this.inTxn(txn)
   }
+
+  readonly membersAfter = (history: readonly Txn[]): Ensemble => this.lastIn(history)?.ensemble ?? this.first
 
   readerOf(self: ServerId): ConfigurationReader {
     return {

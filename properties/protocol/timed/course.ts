@@ -3,14 +3,12 @@ import type { Zxid } from "../../../src/base/zxid.ts"
 import type { Input } from "../../../src/protocol/server/state.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastKnown } from "../../../src/protocol/zookeeper/zab/state.ts"
-import { isBeyondProof } from "../machine/loss.ts"
-import { readerOf } from "../machine/running.ts"
 import { historyOf } from "../zab/world/world.ts"
 import type { Contract } from "./contract.ts"
 import { Agenda } from "./due.ts"
 import { type Disturbance, isDisturbance } from "./events.ts"
-import { isComplete, isHealthy, isSettled, needsNoOperator, workingLeader } from "./situation.ts"
-import { backup, standalone } from "./step.ts"
+import { isComplete, isHealthy, isSettled, workingLeader } from "./situation.ts"
+import { backup, standalone } from "./replacements.ts"
 import {
   alarms,
   bitsOf,
@@ -73,13 +71,6 @@ const isIdleLeader = (world: World, at: Position): boolean => {
   return hasZxids && workingLeader(world) === at && isHealthy(world, at) && new Agenda(world).steps.every(({ _tag }) => _tag === "Alarm")
 }
 
-/** True for a step with which data is given up or replaced. The proofs do not cover the rest of the run. */
-export const leavesProofs = ({ event: { _tag }, after: { stage, parts }, taken }: Moment): boolean =>
-  _tag === "Replace" ||
-  taken.some(({ outputs }) => outputs.some((output) => output._tag === "StartAnew")) ||
-  (_tag === "Continue" && taken.some(({ outputs }) => outputs.length > 0)) ||
-  (stage.losses !== undefined && taken.length > 0 && isBeyondProof(readerOf(parts), stage))
-
 /** True while a server still tries to reach a successor, also after its leader has refused the hand-over. */
 const hasTrial = (world: World): boolean =>
   positionsOf(world.stage).some((at) => Number.isFinite(processAt(world, at).deadlines[alarms.indexOf("trial")]))
@@ -96,8 +87,6 @@ export class Course {
   failure: Failure | undefined
   /** The most time that earlier delays can add to the limit of silence. */
   addedMs = 0
-  /** False after a step for which `leavesProofs` is true. */
-  isProved = true
   /** The transactions that the ensemble must serve. */
   required: readonly Txn[] = []
   /** For each leader with an open confirmation, the latest established epoch at the time of the request. */
@@ -118,6 +107,8 @@ export class Course {
   joinedMs = 0
   /** The request for other members that a working leader without open proposals has got, if nothing has disturbed it since. */
   change: { readonly event: Extract<Disturbance, { _tag: "Reconfigure" }>; readonly before: World; readonly leader: Position } | undefined
+  /** The last time at which a change of members has excused an ensemble that does not work. */
+  changingMs = 0
   hasContinued = false
   /** A fact about a violation that the steps of the run do not show. */
   remark: string | undefined
@@ -187,8 +178,9 @@ export class Course {
       this.replacement = event.other
       if (event.other === backup || event.other === standalone) this.required = historyOf(serverAt(after, event.server).disk)
     }
-    this.isProved &&= !leavesProofs(moment)
-    if (event._tag === "LoseDisk" && !needsNoOperator(after)) this.required = []
+    const { givenUp } = surroundingsOf(after)
+    if (givenUp !== undefined) this.ensembleId = undefined
+    if (givenUp !== undefined && givenUp !== "BackupRestored") this.required = []
   }
 
   /** Notes the results of a step, after it was judged. */

@@ -24,7 +24,7 @@ import { type Aim } from "./aims.ts"
 import type { Event } from "./events.ts"
 import { progressMs } from "./checks/fail-over.ts"
 import { canCommunicate, membersOf } from "./situation.ts"
-import { backup, copy, foreignBackup, foreignVolume, standalone } from "./step.ts"
+import { backup, copy, foreignBackup, foreignVolume, standalone } from "./replacements.ts"
 import { type Position, unloggedMax, type World } from "./world.ts"
 
 /** An operator gives one server other files, in an ensemble that works. */
@@ -38,6 +38,20 @@ export function* mixUp(present: () => World, seed: number): Generator<Event> {
   yield* run(scene, { ms: 3200 })
   // The foreign history would win this election.
   yield* acts.restart(scene, victimOf(scene, "leader"))
+  yield* run(scene, { ms: 1000 })
+}
+
+/** An operator adds a voter, and then gives it other files while the leader is down. Only the followers can recognize them. */
+export function* mixUpAtNewVoter(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* rest(scene)
+  const { members } = present().stage.ensemble
+  const [leader, server] = [victimOf(scene, "leader"), members.length - 1]
+  yield { _tag: "Reconfigure", server: leader, other: 0, members, moves: false }
+  yield* run(scene, { ms: 10 })
+  yield { _tag: "Replace", server, other: pick(scene.random, [foreignVolume, copy, copy, foreignBackup]) }
+  yield* acts.kill(scene, leader)
+  yield { _tag: "Start", server, other: 0 }
   yield* run(scene, { ms: 1000 })
 }
 

@@ -1,7 +1,8 @@
 /** Judges each step of a run with a clock: by the invariants of the specification, by the rules of its proofs, and by the properties in `checks`. */
+import { isExempt } from "../../exemptions.ts"
 import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../machine/campaign/walk.ts"
 import { ofServers } from "../machine/invariants.ts"
-import type { InvariantName } from "../zab/checks/invariants.ts"
+import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { ofBeginnings } from "./checks/beginnings.ts"
 import { ofDecisions } from "./checks/decisions.ts"
 import { ofFailOver } from "./checks/fail-over.ts"
@@ -16,8 +17,9 @@ import { ofRoles } from "./checks/roles.ts"
 import type { Contract } from "./contract.ts"
 import { Course } from "./course.ts"
 import { workingLeader } from "./situation.ts"
+import { standalone } from "./replacements.ts"
 import { stepsAtOnceMax } from "./step.ts"
-import { type Moment, type World } from "./world.ts"
+import { ghostsOf, type Moment, surroundingsOf, type World } from "./world.ts"
 
 export const probes = { ...ofProbes, ...ofRareInputs }
 
@@ -39,21 +41,6 @@ const fallsSilent = "FallsSilent"
 
 export const propertyNames: readonly string[] = [...untimedNames, ...Object.keys(timedProperties), fallsSilent]
 
-/** The invariants that speak of no quorums and of no proposers, and so also hold while members change. */
-const withAnyMembers: readonly InvariantName[] = [
-  "OneLeaderPerEpoch",
-  "PrefixAgreement",
-  "GlobalPrimaryOrder",
-  "PrimaryIntegrity",
-  "InitialHistoriesAgree",
-  "LeaderIsComplete",
-  "HistoriesAgree",
-  "RecoveryIsPrefixInMemory",
-  "NoGaps",
-  "EqualZxidEqualTree",
-  "EpochsNeverRegress",
-]
-
 const ofEachServer = Object.keys(ofServers)
 
 /** True for the steps that concern only the clock and the heartbeats, which are most of them. */
@@ -70,13 +57,14 @@ type OutputCheck = (emitted: object, moment: Moment, course: Course) => boolean
 export const momentJudge = (contract: Contract, first: World, only: string | undefined, hasProbes = true) => {
   const { stage } = first
   const chosen = (names: readonly string[]): readonly string[] => names.filter((name) => (only ?? name) === name)
-  // A leader extends its window with transactions from its log.
-  const judged = { ...first, stage: { ...stage, zab: { ...stage.zab, windowSize: Number.POSITIVE_INFINITY } } }
-  const proved = untimedJudge(
-    judged,
-    stage.constants.spares === undefined ? chosen(untimedNames) : chosen([...ofEachServer, ...withAnyMembers]),
-  )
-  let unproved: typeof proved | undefined
+  const judgeOfHistory = (world: World, initialHistory: readonly Txn[]) =>
+    // A leader extends its window with transactions from its log.
+    untimedJudge(
+      { ...world, stage: { ...stage, zab: { ...stage.zab, initialHistory, windowSize: Number.POSITIVE_INFINITY } } },
+      chosen(untimedNames),
+    )
+  let ofHistory = judgeOfHistory(first, stage.zab.initialHistory)
+  let withoutHistory: typeof ofHistory | undefined
   const properties = Object.entries(timedProperties).filter(([name]) => (only ?? name) === name && (hasProbes || !(name in probes)))
   const course = new Course(contract)
   let atOnce = 0
@@ -109,8 +97,14 @@ export const momentJudge = (contract: Contract, first: World, only: string | und
 
   const judge = (moment: Moment): string | undefined => {
     course.begin(moment)
-    const ofStates = course.isProved ? proved : (unproved ??= untimedJudge(moment.before, chosen(ofEachServer)))
-    const violated = (isRoutine(moment) ? undefined : ofStates(moment.after)) ?? inTime(moment)
+    const { event, before, after } = moment
+    const { givenUp } = surroundingsOf(after)
+    if (givenUp !== undefined && isExempt(givenUp)) withoutHistory ??= untimedJudge(before, chosen(ofEachServer))
+    else if (withoutHistory !== undefined || (event._tag === "Replace" && event.other === standalone)) {
+      ofHistory = judgeOfHistory(after, withoutHistory === undefined ? course.required : ghostsOf(after).committed)
+      withoutHistory = undefined
+    }
+    const violated = (isRoutine(moment) ? undefined : (withoutHistory ?? ofHistory)(after)) ?? inTime(moment)
     course.end(moment)
     return violated
   }

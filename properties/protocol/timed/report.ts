@@ -7,7 +7,8 @@ import { membersText } from "../../report/members.ts"
 import type { Event as UntimedEvent } from "../machine/events.ts"
 import { losses } from "../machine/loss.ts"
 import { type Event, isDisturbance } from "./events.ts"
-import { isGoal, replacements } from "./step.ts"
+import { replacements } from "./replacements.ts"
+import { isGoal } from "./step.ts"
 import { alarms, type Constants, type Moment, surroundingsOf, type World } from "./world.ts"
 
 export const aboutText = (constants: Constants): string => {

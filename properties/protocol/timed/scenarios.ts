@@ -184,7 +184,8 @@ const scenariosWith = (
       bits,
     )
     .map(([drawn, changed, episodes, seed]) => {
-      const constants = { ...drawn, ...changed }
+      // `reconfigEnabled` alone must change no promise.
+      const constants = { ...drawn, ...(seed % 7 === 0 && { spares: 0 }), ...changed }
       const count = constants.voters + constants.observers
       const scripts: readonly Script<World, Event>[] = [
         (present) => opening?.(present, seed) ?? [],
@@ -222,7 +223,7 @@ const ofSizes = (changed: Partial<Constants>, ...sizes: readonly number[]) =>
 
 const frequent = (count: number, act: Act): readonly Act[] => times(count, act)
 
-/** Runs whose states the specification can have. */
+/** Runs with random episodes, and short epochs. */
 export const timedScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.oneof(
   { weight: 18, arbitrary: scenariosWith(fc.constant({}), ["hand-over", "stop"], 5) },
   { weight: 8, arbitrary: scenariosWith(withLosses, [...frequent(10, "lost files"), "continue"], 4) },
@@ -312,10 +313,11 @@ export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = f
 /** The smallest and the largest ensemble. Each report expects them, and `usual` draws them too seldom for a minute. */
 export const extremeScenarios = drill(ofSizes({}, 1, 7), Drills.secondFailure)
 
-/** The same for the work of operators, with epochs that the specification can have. */
+/** Short runs with the work of operators. */
 export const operatorScenarios = fc.oneof(
   drill(ofSizes({ spares: 0 }, 3, 4), Drills.changes),
   drill(ofSizes({ spares: 0 }, 4), Drills.interruptedChange),
   drill(ofSizes({}, 3), Drills.handOvers),
   drill(ofSizes({}, 3), Drills.mixUp),
+  drill(ofSizes({ spares: 1 }, 3), Drills.mixUpAtNewVoter),
 )

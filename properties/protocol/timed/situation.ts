@@ -3,6 +3,7 @@ import { type Ensemble, isQuorumOf, isVoter, meetsEveryQuorum, type Member, weig
 import * as Zxid from "../../../src/base/zxid.ts"
 import { isRetiring } from "../../../src/protocol/extensions/hand-over/state.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
+import type { ExemptionName } from "../../exemptions.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { isConnected } from "./due.ts"
 import { ghostsOf, has, isApache, isLinked, type Position, positionsOf, processAt, serverAt, surroundingsOf, type World } from "./world.ts"
@@ -17,10 +18,7 @@ const remembered = <T>(factOf: (world: World) => T): ((world: World) => T) => {
 }
 
 /** The committed members. */
-export const membersOf = remembered((world): Ensemble => {
-  const { configurations } = world.stage
-  return configurations.lastIn(ghostsOf(world).committed)?.ensemble ?? configurations.first
-})
+export const membersOf = remembered((world): Ensemble => world.stage.configurations.membersAfter(ghostsOf(world).committed))
 
 export const isQuorumIn = (ensemble: Ensemble, servers: readonly Position[]): boolean =>
   isQuorumOf(ensemble, (id) => servers.includes(id - 1))
@@ -64,15 +62,19 @@ export const workingLeader = remembered((world): Position | undefined =>
 
 export const isAvailable = (world: World): boolean => workingLeader(world) !== undefined
 
-/** True if a leader's quorum lacks only hung disks, and no write waits for them. Clients cannot notice that before their next write. */
-export const seemsAvailable = (world: World): boolean => {
-  const surroundings = surroundingsOf(world)
-  const leader = workingLeader({
-    ...world,
-    parts: world.parts.map((part) => (part === surroundings ? { ...surroundings, hung: 0 } : part)),
-  })
-  return leader !== undefined && serverAt(world, leader).peer?.zab.pending.length === 0
-}
+/** True from a step that gives up data until the next history begins. */
+export const isGivenUp = (world: World): boolean => surroundingsOf(world).givenUp !== undefined
+
+/** True while the log of a running server has other members than the committed ones. */
+export const isChanging = remembered(
+  (world): boolean =>
+    world.stage.constants.spares !== undefined &&
+    positionsOf(world.stage).some((at) => {
+      const { peer, disk, todo } = serverAt(world, at)
+      const log = [...historyOf(disk), ...todo.flatMap((task) => (task._tag === "Append" ? task.txn : []))]
+      return peer !== undefined && world.stage.configurations.membersAfter(log) !== membersOf(world)
+    }),
+)
 
 /**
  * True if a server has promised a later epoch than its leader's, and may have to wait for the next election: it has a newer history, or an epoch
@@ -91,6 +93,12 @@ export const isSettled = remembered((world): boolean => {
   const learners = learnersOf(world, leader)
   return membersOf(world).members.every(({ id }) => id - 1 === leader || learners.includes(id - 1) || isAhead(world, id - 1, leader))
 })
+
+/** True if all members serve with this leader. */
+export const serveAll = (world: World, leader: Position): boolean => {
+  const learners = learnersOf(world, leader)
+  return membersOf(world).members.every(({ id }) => id - 1 === leader || learners.includes(id - 1))
+}
 
 /** True if all members serve, and those with heartbeats have opened the connections of their election ports again. */
 export const isComplete = (world: World): boolean => {
@@ -124,8 +132,8 @@ export const hasCertainLoss = (world: World): boolean =>
   positionsOf(world.stage).some((at) => serverAt(world, at).loss?.verdict === "certain")
 
 /** True if the intact servers have every committed write, and can continue without an operator. */
-export const needsNoOperator = (world: World): boolean => {
-  const intact = positionsOf(world.stage).filter((at) => isIntact(world, at) && !isForeign(world, at))
+export const needsNoOperator = (world: World, among = positionsOf(world.stage)): boolean => {
+  const intact = among.filter((at) => isIntact(world, at) && !isForeign(world, at))
   const canFill = haveAllHeartbeats(world) && world.stage.constants.spares === undefined
   return canFill ? meetsEveryQuorum(membersOf(world), (id) => intact.includes(id - 1)) : isQuorumIn(membersOf(world), intact)
 }
@@ -145,20 +153,30 @@ export const isolatedQuorum = (world: World): readonly Position[] | undefined =>
 }
 
 /**
- * True if a quorum can communicate. With heartbeats, it is enough that one server reaches a quorum whose histories are not newer than its own.
- * (Spec: CanLead in module Partitions.) While members change, the quorum of a configuration in some log can be needed, so all faults must be over.
+ * The reason why no leader need work while the present faults last: no healthy server reaches a healthy quorum, or a known limit applies. With
+ * heartbeats, it is enough that one server reaches a quorum whose histories are not newer than its own. (Spec: CanLead in module Partitions.)
  */
-export const canCommunicate = (world: World): boolean => {
-  const { stage } = world
+export const obstacleIn = (world: World): "no quorum" | ExemptionName | undefined => {
   const [members, surroundings] = [membersOf(world), surroundingsOf(world)]
-  const usable = positionsOf(stage).filter((at) => isHealthy(world, at) && isIntact(world, at))
-  if (stage.constants.spares !== undefined) return !hasFaults(world) && isQuorumIn(members, usable)
-  if (positionsOf(stage).some((at) => isApache(stage, at))) return isolatedQuorum(world) !== undefined
-  const canLead = (at: Position): boolean =>
-    weightOf(members, at + 1) > 0 &&
-    isQuorumIn(
-      members,
-      usable.filter((other) => isLinked(surroundings, at, other) && !isNewer(world, other, at)),
+  const canOneLead = (servers: readonly Position[], supports: (one: Position, leader: Position) => boolean = () => true): boolean =>
+    servers.some(
+      (at) =>
+        weightOf(members, at + 1) > 0 &&
+        isQuorumIn(
+          members,
+          servers.filter((one) => isLinked(surroundings, at, one) && supports(one, at)),
+        ),
     )
-  return usable.some(canLead)
+  const healthy = positionsOf(world.stage).filter((at) => isHealthy(world, at))
+  const intact = healthy.filter((at) => isIntact(world, at))
+  if (!canOneLead(healthy)) return "no quorum"
+  if (!canOneLead(intact)) {
+    const isWhole = (surroundings.paused | surroundings.hung) === 0 && surroundings.unheard.every((bits) => bits === 0)
+    return isWhole && needsNoOperator(world, healthy) ? undefined : "TooFewIntact"
+  }
+  if (isChanging(world)) return "ChangeInProgress"
+  if (!haveAllHeartbeats(world)) return isolatedQuorum(world) === undefined ? "BesideApache" : undefined
+  return canOneLead(intact, (one, leader) => !isNewer(world, one, leader)) ? undefined : "PartialPartition"
 }
+
+export const canCommunicate = (world: World): boolean => obstacleIn(world) === undefined

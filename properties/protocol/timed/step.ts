@@ -4,20 +4,21 @@ import { Random } from "../../../src/base/random.ts"
 import { noId } from "../../../src/protocol/extensions/messages.ts"
 import type { Step as MachineStep } from "../../../src/protocol/server/state.ts"
 import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"
-import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { weighted } from "../../campaign/walk/scenarios.ts"
+import { isExempt } from "../../exemptions.ts"
 import { connectedTo } from "../machine/events.ts"
-import { type Files, withoutEpochs } from "../machine/loss.ts"
+import { type Files, lossOf, withoutEpochs } from "../machine/loss.ts"
 import { RunDraft } from "../machine/running.ts"
 import { applyEvent, takeTurn } from "../machine/step.ts"
-import { down, type Server, silent } from "../machine/world.ts"
+import { down, silent } from "../machine/world.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { aims } from "./aims.ts"
 import { Agenda, isConnected } from "./due.ts"
-import type { Due, Event, Goal, Run } from "./events.ts"
-import { awaitsOperator, foreignId, isAvailable, isComplete, isSettled } from "./situation.ts"
+import type { Due, Event, Goal, Request, Run } from "./events.ts"
+import { withHistory } from "./history.ts"
+import { backup, diskWith, replacements, standalone } from "./replacements.ts"
+import { awaitsOperator, isAvailable, isComplete, isSettled } from "./situation.ts"
 import { TimedTurn } from "./turn.ts"
 import {
   alarms,
@@ -37,36 +38,6 @@ import {
   surroundingsPlace,
   type World,
 } from "./world.ts"
-
-/** The payload of the transactions of other ensembles. */
-export const foreignPayload = 0
-
-const foreignHistory = (epoch: number): readonly Txn[] => [1, 2].map((counter) => ({ zxid: { epoch, counter }, payload: foreignPayload }))
-
-const diskWith = (log: readonly Txn[]): Server["disk"] => {
-  const { epoch } = lastZxidOf(log)
-  return { accepted: epoch, current: epoch, snap: [], log, flushed: log.length }
-}
-
-/** The files that an operator can give to a server. */
-export const replacements: readonly { readonly text: string; readonly of: (server: Server) => Files }[] = [
-  {
-    text: "the volume of another ensemble",
-    of: ({ disk, identity }) => ({
-      disk: diskWith(foreignHistory(disk.accepted + 1)),
-      identity: { voters: [], ...identity, id: foreignId },
-    }),
-  },
-  { text: "a copy of another ensemble's files", of: ({ disk }) => ({ disk: diskWith(foreignHistory(disk.accepted + 1)) }) },
-  {
-    text: "the backup of another ensemble with the same zxids",
-    of: ({ disk }) => ({ disk: diskWith(historyOf(disk).map(({ zxid }) => ({ zxid, payload: foreignPayload }))), loss: withoutEpochs }),
-  },
-  { text: "a backup that the ensemble must serve", of: () => ({ disk: diskWith(foreignHistory(5)), loss: withoutEpochs }) },
-  { text: "the files of a standalone server, which runs on", of: () => ({ disk: diskWith(foreignHistory(0)), loss: withoutEpochs }) },
-]
-
-export const [foreignVolume, copy, foreignBackup, backup, standalone] = [0, 1, 2, 3, 4]
 
 /** The next state while it is computed. */
 class Change {
@@ -146,7 +117,10 @@ const takeDue = (change: Change, world: World, event: Due): void => {
     case "Exit": {
       const startsAnew = processAt(world, at).end === "anew"
       const isCleared = startsAnew && historyOf(serverAt(world, at).disk).length === 0
-      change.stop({ _tag: "Crash", server: at, other: 0 }, isCleared ? { disk: diskWith([]), loss: withoutEpochs } : undefined)
+      change.stop(
+        { _tag: "Crash", server: at, other: 0 },
+        isCleared ? { disk: diskWith([]), loss: withoutEpochs, ...lossOf(serverAt(world, at)) } : undefined,
+      )
       return startsAnew ? change.process(at, () => ({ restarts: true })) : undefined
     }
     case "Restart":
@@ -202,7 +176,7 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Replace":
       // Servers recognize foreign files only by the id of their ensemble.
       if (other < backup && positionsOf(world.stage).some((one) => (serverAt(world, one).identity?.id ?? noId) === noId)) return false
-      change.stop({ ...event, _tag: "Crash" }, replacements[other]!.of(server))
+      change.stop({ ...event, _tag: "Crash" }, { ...replacements[other]!.of(server), ...(other < backup && lossOf(server)) })
       return change.process(at, () => ({ isStandalone: other === standalone }))
     case "Restart":
       return takeDue(change, world, event)
@@ -227,7 +201,7 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Confirm":
       return server.serving === "leader" && change.turn(at, (turn) => turn.feed({ _tag: "ConfirmationRequested" }))
     case "Reconfigure":
-      return keepsId(world, event) && change.turn(at, (turn) => turn.reconfigure(event))
+      return (keepsId(world, event) || !isExempt("RemovedWithId")) && change.turn(at, (turn) => turn.reconfigure(event))
     case "Continue":
       return change.turn(at, (turn) => {
         turn.change({ awaitsOperator: false })
@@ -259,13 +233,13 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
 const momentOf = (before: World, event: Exclude<Event, Run>): Moment | undefined => {
   const change = new Change(before)
   if (take(change, before, event) === false) return undefined
-  return {
+  return withHistory({
     before,
     event,
     action: change.action ?? event._tag,
     after: { stage: before.stage, parts: change.draft.parts },
     taken: change.taken,
-  }
+  })
 }
 
 /** Limit of the steps at one time. Servers that exceed it answer each other without end. */
@@ -290,6 +264,19 @@ const goals: Readonly<Record<Goal, (world: World) => boolean>> = {
 
 export const isGoal = (until: string): until is Goal => until in goals
 
+/** A leader notices hung disks only by a write. So a client writes once in each `syncLimit` while an idle leader lacks a healthy quorum. */
+const writeAfter = ({ event, before, after: world }: Moment): Request | undefined => {
+  if (event._tag !== "Tick" || surroundingsOf(world).hung === 0) return undefined
+  const { nowMs, paused } = surroundingsOf(before)
+  const { syncLimitMs } = world.stage.role
+  if (Math.floor(nowMs / syncLimitMs) === Math.floor(event.toMs / syncLimitMs) || isAvailable(world)) return undefined
+  const server = positionsOf(world.stage).find((at) => {
+    const { serving, peer } = serverAt(world, at)
+    return serving === "leader" && peer!.zab.pending.length === 0 && !has(paused, at)
+  })
+  return server === undefined ? undefined : { _tag: "Write", server, other: 0 }
+}
+
 const run = (first: World, { ms, seed, isSlow, until, skipped = 0, stepsMax }: Run): readonly Moment[] => {
   const random = new Random(seed)
   const weights = isSlow === true ? slowWeights(random, first.stage.count) : undefined
@@ -297,6 +284,7 @@ const run = (first: World, { ms, seed, isSlow, until, skipped = 0, stepsMax }: R
   const [isOver, isAimedAt] = until === undefined ? [] : isGoal(until) ? [goals[until]] : [undefined, aims[until]]
   const moments: Moment[] = []
   let [world, atOnce, left] = [first, 0, skipped]
+  let write: Request | undefined
   while (atOnce <= stepsAtOnceMax && moments.length !== stepsMax) {
     const { steps, hasTimer, nextMs } = new Agenda(world)
     const isAtEnd = surroundingsOf(world).nowMs === endMs
@@ -308,10 +296,11 @@ const run = (first: World, { ms, seed, isSlow, until, skipped = 0, stepsMax }: R
         : weighted<Due | typeof tick>(random.fraction(), hasTimer ? steps : [...steps, tick], (one) =>
             one._tag === "Tick" ? weights.ofClock : weights.ofStep(one),
           )!
-    const moment = momentOf(world, event)!
+    const moment = momentOf(world, write ?? event)!
+    write = writeAfter(moment)
     moments.push(moment)
     world = moment.after
-    atOnce = event._tag === "Tick" ? 0 : atOnce + 1
+    atOnce = moment.event._tag === "Tick" ? 0 : atOnce + 1
     if (isAimedAt !== undefined && moment.taken.some(isAimedAt) && left-- === 0) break
   }
   return moments

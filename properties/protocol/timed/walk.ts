@@ -70,7 +70,9 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
     about: aboutText,
     view: report.view,
     causeOf: async (property, before, last) =>
-      fitsSpecification(last.stage.constants) ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last) : null,
+      fitsSpecification(last.stage.constants) && last.stage.constants.spares === undefined
+        ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last)
+        : null,
     diagram: (first, steps) => {
       const shown = notableIn(steps).slice(-diagramMax)
       return ["the last steps of the protocol:", ...report.diagram!(shown[0]?.before ?? first, shown)]

@@ -9,6 +9,7 @@ import type { Notification } from "../../../src/protocol/zookeeper/election/noti
 import type { VersionedConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import type { Unfinished } from "../../../src/protocol/zookeeper/reconfiguration/plan.ts"
 import type { Step } from "../../campaign/walk/walk.ts"
+import type { ExemptionName } from "../../exemptions.ts"
 import type { Place } from "../../explorer/cached.ts"
 import type { Bound } from "../machine/bounds.ts"
 import { positionsOf } from "../machine/events.ts"
@@ -34,7 +35,7 @@ export type Constants = Bound & {
   readonly spares?: number
 }
 
-/** The highest counter of a zxid in the states of module SyncProperties. Runs with longer epochs are judged by its twins, and by traces. */
+/** The highest counter of a zxid in the models of module SyncProperties. */
 export const specifiedCounterMax = 15
 
 export const fitsSpecification = ({ lastCounter }: Constants): boolean => lastCounter === specifiedCounterMax
@@ -55,6 +56,8 @@ export type Surroundings = {
   readonly hung: number
   /** The servers that cannot log in to a successor. */
   readonly untrusted: number
+  /** The known limit by which committed writes may be lost, until the next history begins. */
+  readonly givenUp?: ExemptionName | undefined
 }
 
 /** The timers of the state machine, and those of the process around it. */
@@ -181,7 +184,8 @@ const roleOf = ({ tickMs, observerDelayMs, readOnly }: Constants): Required<Role
 export const beginning = (constants: Constants, mutant: string | undefined): World => {
   const { stage: untimed, parts } = beginningIn(constants, mutant)
   const configurations = new Configurations(untimed.ensemble, constants.spares ?? 0)
-  const stage: Stage = { ...untimed, constants, role: roleOf(constants), configurations }
+  const zab = constants.spares === undefined ? untimed.zab : { ...untimed.zab, membersAfter: configurations.membersAfter }
+  const stage: Stage = { ...untimed, zab, constants, role: roleOf(constants), configurations }
   const positions = positionsOf(stage)
   const surroundings: Surroundings = { nowMs: 0, unheard: positions.map(() => 0), paused: 0, hung: 0, untrusted: 0 }
   const processes = positions.map((at) => noProcess(stage, configurations.inFirstFiles(at + 1)))

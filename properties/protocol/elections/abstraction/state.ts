@@ -22,11 +22,15 @@ import { ofNotification } from "./fingerprint.ts"
 export const counterLimit = 16
 
 /** A zxid as a number of the specification. Long.MIN_VALUE, which only votes of observers have, is 0 there. */
-export const zxidNumber = ({ epoch, counter }: Zxid.Zxid): number => {
-  if (epoch < 0) return 0
-  if (counter >= counterLimit) throw new RangeError(`the specification supports counters up to ${counterLimit - 1}, not ${counter}`)
-  return counterLimit * epoch + counter
-}
+export const zxidNumbers =
+  (limit: number) =>
+  ({ epoch, counter }: Zxid.Zxid): number => {
+    if (epoch < 0) return 0
+    if (counter >= limit) throw new RangeError(`the specification supports counters up to ${limit - 1}, not ${counter}`)
+    return limit * epoch + counter
+  }
+
+export const zxidNumber = zxidNumbers(counterLimit)
 
 const voteFields = ({ leader, zxid, peerEpoch }: Vote) => ({
   leader: leader === nobody ? 0 : leader,

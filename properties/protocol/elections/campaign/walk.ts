@@ -16,6 +16,7 @@ import {
   weighted,
 } from "../../../campaign/walk/scenarios.ts"
 import { type RunOptions, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
+import { isExempt } from "../../../exemptions.ts"
 import { membersText } from "../../../report/members.ts"
 import { judgeOf } from "../checks/judge.ts"
 import { causeOf, historyChecks } from "../checks/specification.ts"
@@ -240,7 +241,10 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
         const [states, steps] = [judge.state(world), judge.step(before, world)]
         before = world
         const isExcused = leadsByEarlierVotes(world)
-        return states.find((name) => isWanted(name) && !(isExcused && name === "LeaderIsMaximal")) ?? steps.find(isWanted)
+        return (
+          states.find((name) => isWanted(name) && !(isExcused && name === "LeaderIsMaximal" && isExempt("RepeatedRound"))) ??
+          steps.find(isWanted)
+        )
       }
     }
   },

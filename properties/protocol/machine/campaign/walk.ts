@@ -6,6 +6,7 @@ import { notNext } from "../../../campaign/conformance.ts"
 import { membersOf } from "../../../campaign/ensembles.ts"
 import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../../campaign/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../../campaign/walk/walk.ts"
+import { isExempt } from "../../../exemptions.ts"
 import { isRepairMutant } from "../../../mutants/machine.ts"
 import { membersText } from "../../../report/members.ts"
 import { changeOf } from "../../zab/checks/change.ts"
@@ -19,7 +20,7 @@ import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../events
 import { beginningIn } from "../exploration.ts"
 import { serverIn, uncheckedText } from "../hosting.ts"
 import { ofServers, serverProperties, servesAtRest } from "../invariants.ts"
-import { canContinue, isIntact, isLost } from "../loss.ts"
+import { canContinue, isIntact, isLost, limitOfRepair } from "../loss.ts"
 import { after, possible, readerOf } from "../running.ts"
 import { otherTimers, partOf, type World } from "../world.ts"
 import { asZabWorld, zabWorldAfter } from "../zab-checks.ts"
@@ -281,6 +282,7 @@ const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =
 export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
   nameOf: () => "machine",
   folder: "machine",
+  promises: ["OneLeaderPerEpoch", "PrefixAgreement"],
   scenarios: scenariosFor,
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
   faultFree: ({ stage }) => {
@@ -295,9 +297,16 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   settle: (phase) => {
     const settlingMax = settlingMaxOf(phase.world)
     const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
-    const isSettled =
-      phase.until((world) => serves(world) || hasWaited(world), settlingMax) || (phase.steps === settlingMax && awaitsElection(phase.world))
-    return isSettled || mayWait(phase.world) ? [] : [liveness]
+    phase.until((world) => serves(world) || hasWaited(world), settlingMax)
+    const { world, steps } = phase
+    const limit = limitOfRepair(readerOf(world.parts), world.stage)
+    const holds =
+      limit !== undefined
+        ? isExempt(limit)
+        : serves(world) ||
+          (mayWait(world) && isExempt("TooFewIntact")) ||
+          (steps === settlingMax && awaitsElection(world) && isExempt("FarLaterEpoch"))
+    return holds ? [] : [liveness]
   },
   liveness: [liveness],
   take: (world, event) => {

@@ -8,7 +8,7 @@ import { setOf } from "../../elections/checks/specification.ts"
 import { historyOf } from "../../zab/world/world.ts"
 import type { Course, Learned } from "../course.ts"
 import { quorumsOf, votersOf } from "../formulas.ts"
-import { standalone } from "../step.ts"
+import { standalone } from "../replacements.ts"
 import { ghostsOf, type Moment, serverAt } from "../world.ts"
 import type { Emitted, Properties, Property } from "./property.ts"
 

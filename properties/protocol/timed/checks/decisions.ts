@@ -1,14 +1,13 @@
 /** The decisions that module PartitionsContract judges. This file only finds the steps in which a server takes them. */
-import { nobody } from "../../../../src/base/ensemble.ts"
+import { isVoter, nobody } from "../../../../src/base/ensemble.ts"
 import type { State, Step } from "../../../../src/protocol/server/state.ts"
 import type { Decision } from "../contract.ts"
 import type { Course } from "../course.ts"
-import { haveAllHeartbeats } from "../situation.ts"
+import { isBesideApache } from "./fail-over.ts"
 import { outputsOf, type Properties, type Property } from "./property.ts"
 
-/** The module has one set of voters, so it does not judge the rest of a role in which the members have changed. */
 const allows = (course: Course, decision: Decision, state: State, other = 0): boolean => {
-  if (state.heartbeats?.told === undefined || state.next !== undefined) return true
+  if (state.heartbeats?.told === undefined) return true
   const objection = course.contract.objection(decision, state, other)
   if (objection !== undefined) course.remark = objection
   return objection === undefined
@@ -24,16 +23,19 @@ const statusIsTrue: Property = {
 
 const votesCount: Property = {
   ofStep: ({ before, state, input }, { after }, course) => {
-    const { election, peers, repair, members } = state
-    if (election.state !== "LOOKING" || repair !== undefined || members !== undefined) return true
+    const { election, peers, repair } = state
+    if (election.state !== "LOOKING" || repair !== undefined) return true
     if (before?.election.vote === election.vote && input?._tag !== "Beat") return true
     const { leader } = election.vote
     const isForOther = leader !== nobody && leader !== election.settings.self
-    if (isForOther && haveAllHeartbeats(after) && !allows(course, "Supports", state, leader)) return false
+    if (isForOther && !isBesideApache(after) && !allows(course, "Supports", state, leader)) return false
     // During the finalize wait, MustWait of module CompositionPeers delays further votes.
     return (
       election.waiting ||
-      Object.values(peers).every(({ isWaiting, last }) => !isWaiting || allows(course, "SetsAside", state, last!.leader))
+      Object.values(peers).every(
+        ({ isWaiting, last }) =>
+          !isWaiting || !isVoter(election.settings.ensemble, last!.leader) || allows(course, "SetsAside", state, last!.leader),
+      )
     )
   },
 }
@@ -41,10 +43,13 @@ const votesCount: Property = {
 const rolesHaveGrounds: Property = {
   ofStep: (step, { after }, course) => {
     const { before, state, input, moves } = step
-    if (before?.zab.role !== "LOOKING" || state.members !== undefined) return true
+    if (before?.zab.role !== "LOOKING") return true
     if (moves === undefined) {
-      const mayWait = state.founding.isActive || state.election.waiting || !haveAllHeartbeats(after)
-      return !isIdleBeat(step) || (allows(course, "JoinsNobody", state) && (mayWait || allows(course, "AwaitsVotes", state)))
+      const mayWait = state.founding.isActive || state.election.waiting
+      return (
+        !isIdleBeat(step) ||
+        (allows(course, "JoinsNobody", state) && (mayWait || isBesideApache(after) || allows(course, "AwaitsVotes", state)))
+      )
     }
     const at = moves.findIndex(({ action }) => action === "Appoint")
     if (at < 0 || input?._tag === "Appointed" || outputsOf(step, "RoleEnds").length > 0) return true

@@ -1,6 +1,7 @@
 /** Progress, and the times of a fail-over. */
 import { weightOf } from "../../../../src/base/ensemble.ts"
 import { statusIn } from "../../../../src/protocol/extensions/heartbeats/status.ts"
+import { countJudged, type ExemptionName, isExempt } from "../../../exemptions.ts"
 import { isPrefix } from "../../zab/world/world.ts"
 import type { Course, Failure } from "../course.ts"
 import { isConnected } from "../due.ts"
@@ -20,33 +21,52 @@ import {
   surroundingsOf,
   type World,
 } from "../world.ts"
-import type { Properties, Property } from "./property.ts"
+import type { Properties, Property, Quiet } from "./property.ts"
 
 // Progress
 
 /**
  * The longest time from the last disturbance to a working leader. Leader and learners each need up to `syncLimit` to give up a silent link. Each
- * server that is out of reach can win an election in vain, which costs `initLimit`. A server that borrows a configuration pauses for up to 64 s.
+ * server that is out of reach can win an election in vain, which costs `initLimit`.
  */
-export const progressMs = ({ role, count, constants }: Stage): number =>
-  2 * role.syncLimitMs + count * role.initLimitMs + 2 * connectMs + (constants.spares === undefined ? 0 : 66_000)
+const electingMs = ({ role, count }: Stage): number => 2 * role.syncLimitMs + count * role.initLimitMs + 2 * connectMs
+
+/** The same while members change. A server that borrows a configuration pauses for up to 64 s. */
+export const progressMs = (stage: Stage): number => electingMs(stage) + (stage.constants.spares === undefined ? 0 : 66_000)
+
+/** The reason why an ensemble may lack its leader, or without faults a member. */
+const excuseIn = ({ world, calmMs, leader }: Quiet): "no quorum" | ExemptionName | undefined => {
+  if (Is.hasFaults(world)) return Is.obstacleIn(world)
+  if (leader !== undefined && Is.isSettled(world)) return "FarLaterEpoch"
+  if (Is.awaitsOperator(world) && !Is.needsNoOperator(world) && Is.hasCertainLoss(world)) return "TooFewIntact"
+  return Is.isChanging(world) && calmMs <= progressMs(world.stage) ? "ChangeInProgress" : undefined
+}
 
 const progress: Property = {
-  whenQuiet: ({ world, calmMs, leader }) => {
-    if (calmMs <= progressMs(world.stage)) return true
-    if (Is.hasFaults(world)) return leader !== undefined || !Is.canCommunicate(world) || Is.seemsAvailable(world)
-    return Is.isSettled(world) || (Is.awaitsOperator(world) && !Is.needsNoOperator(world) && Is.hasCertainLoss(world))
+  whenQuiet: (quiet, course) => {
+    const { world, untilMs, calmMs, leader } = quiet
+    const works = leader !== undefined && (Is.hasFaults(world) || Is.serveAll(world, leader))
+    const excuse = works ? undefined : excuseIn(quiet)
+    if (excuse !== undefined && excuse !== "no quorum" && isExempt(excuse)) {
+      if (excuse === "ChangeInProgress") course.changingMs = untilMs
+      return true
+    }
+    countJudged("Progress")
+    return works || excuse === "no quorum" || Math.min(calmMs, untilMs - course.changingMs) <= electingMs(world.stage)
   },
 }
+
+/** True if the short times of heartbeats do not apply. */
+export const isBesideApache = (world: World): boolean => !Is.haveAllHeartbeats(world) && isExempt("BesideApache")
 
 /** The time in which the only failure is forgotten after its end: a server dials again at each tenth beat, or polls for its repair. */
 const recoveryMs = 2500
 
 const recoveryIsBrief: Property = {
   whenQuiet: ({ world, calmMs }, { hasOneFailure }) => {
-    if (Is.hasFaults(world) || !Is.haveAllHeartbeats(world) || world.stage.constants.spares !== undefined) return true
-    if (!Is.isSettled(world)) return !hasOneFailure || calmMs <= recoveryMs || !Is.needsNoOperator(world)
-    return calmMs <= recoveryMs + connectMs || !hasOneFailure || Is.isComplete(world)
+    if (!hasOneFailure || calmMs <= recoveryMs || Is.hasFaults(world) || isBesideApache(world)) return true
+    if (!Is.isSettled(world)) return !Is.needsNoOperator(world) && isExempt("TooFewIntact")
+    return calmMs <= recoveryMs + connectMs || Is.isComplete(world)
   },
 }
 
@@ -90,7 +110,7 @@ const mustHandOver = ({ event, before, leader }: Failure): boolean | undefined =
   const mayLead = (at: Position): boolean => at !== leader && weightOf(members, at + 1) > 0 && !isApache(before.stage, at)
   if (server !== leader || isApache(before.stage, leader) || !(other < 0 ? positionsOf(before.stage).some(mayLead) : mayLead(other)))
     return false
-  if (!Is.haveAllHeartbeats(before) || before.stage.constants.spares !== undefined) return undefined
+  if (isBesideApache(before)) return undefined
   return has(untrusted, leader) ? false : untrusted === 0 ? true : undefined
 }
 
@@ -131,8 +151,8 @@ const failOverMs = (failure: Failure, world: World, { addedMs }: Course): number
   const { event } = failure
   const silenceMs = addedMs + world.stage.constants.busyMs
   if (event._tag === "HandOver") return mustHandOver(failure) === true ? 60 : undefined
-  if (world.stage.constants.spares !== undefined || !Is.canCommunicate(world)) return undefined
-  if (!Is.haveAllHeartbeats(world)) return !isSilence(failure) && endsOnlyLeader(failure, world) ? 700 : undefined
+  if (!Is.canCommunicate(world)) return undefined
+  if (isBesideApache(world)) return !isSilence(failure) && endsOnlyLeader(failure, world) ? 700 : undefined
   if (!endsOnlyLeader(failure, world)) return event._tag === "Block" ? 3000 + silenceMs : undefined
   return (isSilence(failure) ? 1100 + silenceMs : 0) + (haveEqualVotes(failure.before) ? 100 : 700)
 }
@@ -145,7 +165,7 @@ const failOverIsBrief: Property = {
     const limitMs = failOverMs(failure, world, course)
     if (limitMs === undefined || calmMs <= limitMs) return true
     if (leader === undefined) return false
-    const epochs = ghostsOf(world).initial.length - ghostsOf(before).initial.length
+    const epochs = ghostsOf(world).initial.filter((one) => !ghostsOf(before).initial.includes(one)).length
     if (event._tag === "HandOver") return epochs === 1 && leader !== failure.leader && (event.other < 0 || leader === event.other)
     const needsNobody = event._tag === "Block" && Is.isQuorumIn(Is.membersOf(world), [failure.leader])
     return !endsOnlyLeader(failure, world) || epochs === (needsNobody ? 0 : 1)
@@ -173,9 +193,8 @@ const servesOnlyWithQuorum: Property = {
     const { role, constants } = world.stage
     const surroundings = surroundingsOf(world)
     const serving = positionsOf(world.stage).filter((at) => Is.servesClients(world, at) && !Is.isForeign(world, at))
-    const isBrief = failure?.event._tag === "Block" && Is.haveAllHeartbeats(world) && constants.spares === undefined
-    if (isBrief && leader !== undefined && calmMs > 2000 + addedMs + constants.busyMs)
-      if (serving.some((at) => at !== leader && isIsolated(world, at))) return false
+    if (failure?.event._tag === "Block" && leader !== undefined && calmMs > 2000 + addedMs + constants.busyMs)
+      if (serving.some((at) => at !== leader && isIsolated(world, at)) && !isBesideApache(world)) return false
     if (calmMs <= 2 * role.syncLimitMs + 2 * role.tickMs) return true
     return serving.every((at) => {
       const { zab } = serverAt(world, at).peer!
@@ -215,7 +234,7 @@ const heartbeatsAreTrue: Property = {
       if (heartbeat.isIntact !== isIntact && state.stop !== "ready" && !mayHang) return false
       const blamesFiles = ["new", "repairing", "filling"].includes(status.availability)
       if (blamesFiles ? state.repair === undefined : status.availability === "hung" && !mayHang) return false
-      if (world.stage.constants.spares !== undefined) return true
+      if (!Is.membersOf(world).positions.has(at + 1)) return true
       if (rests)
         return (
           !status.suspectsLeader &&
@@ -227,8 +246,7 @@ const heartbeatsAreTrue: Property = {
           status.epoch === state.zab.epoch
         )
       const passedMs = surroundingsOf(world).nowMs - (failure?.atMs ?? 0)
-      if (failure?.event._tag !== "Block" || !Is.haveAllHeartbeats(world) || passedMs <= 3000 + addedMs + world.stage.constants.busyMs)
-        return true
+      if (failure?.event._tag !== "Block" || passedMs <= 3000 + addedMs + world.stage.constants.busyMs || isBesideApache(world)) return true
       // A follower does not watch its links to other learners, so only the servers that this one does not hear are certain.
       const linked = positionsOf(world.stage).filter((other) => arrives(surroundingsOf(world), other, at))
       if (status.isLeaderless && status.isElectable && !Is.isQuorumIn(Is.membersOf(world), linked)) return false

@@ -33,11 +33,12 @@ const burstsEnd: Property = {
 
 const heartbeatsAreDue: Property = {
   ofOutput: {
-    Heartbeat: ({ output: { to }, at }, { after: { stage } }, course) =>
+    Heartbeat: ({ output: { to }, at, step: { before, state } }, { after: { stage } }, course) =>
       allHold(course, {
         "Apache's servers get no heartbeats": !isApache(stage, to - 1),
-        "observers exchange no heartbeats":
-          stage.constants.spares !== undefined || isVoter(stage.ensemble, to) || isVoter(stage.ensemble, at + 1),
+        "observers exchange no heartbeats": [before ?? state, state].some(({ election }) =>
+          [to, at + 1].some((id) => isVoter(election.settings.ensemble, id)),
+        ),
       }),
   },
 }

@@ -40,7 +40,8 @@ const shortageIsReal: Property = {
 const traceGoesOn: Property = {
   ofStep: (step, { event, after: { stage } }, course) => {
     const { spares, losses, isNew } = stage.constants
-    if (step.moves === undefined || spares !== undefined || losses !== undefined || isNew === true || !course.isProved) return true
+    if (step.moves === undefined || spares !== undefined || losses !== undefined || isNew === true || course.replacement !== undefined)
+      return true
     return allHold(course, { "with fixed members and intact files, a trace goes on": event._tag === "Appoint" || !changesElection(step) })
   },
 }

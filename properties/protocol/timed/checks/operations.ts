@@ -8,10 +8,11 @@ import type { Output } from "../../../../src/protocol/server/state.ts"
 import type { DiskTask } from "../../../../src/protocol/zookeeper/zab/disk-task.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { upTo } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { historyOf, sameTxn } from "../../zab/world/world.ts"
+import { isExempt } from "../../../exemptions.ts"
+import { foreignPayload, historyOf, sameTxn } from "../../zab/world/world.ts"
 import { changesMembers } from "../configurations.ts"
 import * as Is from "../situation.ts"
-import { backup, foreignPayload, standalone } from "../step.ts"
+import { backup, standalone } from "../replacements.ts"
 import { participantsMin } from "../turn.ts"
 import { ghostsOf, has, isApache, type Position, positionsOf, serverAt, type Stage, surroundingsOf, type World } from "../world.ts"
 import type { Properties, Property } from "./property.ts"
@@ -21,9 +22,17 @@ import type { Properties, Property } from "./property.ts"
 /** The time in which servers meet one that has started, or that they reach again. */
 export const meetingMs = 3000
 
+/** A distance between epochs that only the command `continue` causes. */
+const skippedMin = 900
+
 const warnsOnlyOfLoss: Property = {
   ofOutput: {
-    Repair: ({ output: { task } }, _, { isProved }) => task._tag !== "SaveTree" || !isProved,
+    Repair: ({ output: { task }, at }, { after }, { hasContinued }) => {
+      const { disk, tree } = serverAt(after, at)
+      // After a further loss, the files of a server can again be older than the epochs that the operator has skipped.
+      const seemsLeftOut = hasContinued && disk.accepted - disk.current >= skippedMin
+      return task._tag !== "SaveTree" || Is.isGivenUp(after) || seemsLeftOut || tree[0]?.payload === foreignPayload
+    },
     AwaitIntact: ({ at, step: { before, state } }, { after }, { calmSinceMs }) => {
       // With this poll, an observer can forget the last voter under repair. The process then logs nothing.
       const text = shortageText(viewOf(state)) ?? shortageText(viewOf(before!)) ?? ""
@@ -51,7 +60,7 @@ const discardedIsSaved: Property = {
     if (outputs.some((output) => output._tag === "Repair" && output.task._tag === "SaveTree")) savers.add(at)
     const discards = (output: Output): boolean =>
       output._tag === "Zab" && output.output._tag === "Do" && discardsCommit(before, at, output.output.task)
-    return !hasContinued || savers.has(at) || state.zab.epoch - state.zab.currentEpoch < 900 || !outputs.some(discards)
+    return !hasContinued || savers.has(at) || state.zab.epoch - state.zab.currentEpoch < skippedMin || !outputs.some(discards)
   },
 }
 
@@ -61,10 +70,10 @@ const membersShareId: Property = {
     const members = Is.membersOf(world)
     const stored = members.members.flatMap(({ id }) => (isApache(world.stage, id - 1) ? [] : [serverAt(world, id - 1)]))
     const ids = new Set(stored.map(({ identity }) => identity?.id ?? noId))
-    if (!Is.haveAllHeartbeats(world) || world.stage.constants.spares !== undefined) return [...ids].filter((id) => id !== noId).length <= 1
+    if (members.members.length > stored.length && isExempt("NoIdBesideApache")) return [...ids].filter((id) => id !== noId).length <= 1
     const voters = members.members.flatMap(({ id, weight }) => (weight > 0 ? [id] : [])).join()
     const [id = noId] = ids
-    const isSame = !course.isProved || world.stage.losses === "any" || id === (course.ensembleId ??= id)
+    const isSame = id === (course.ensembleId ??= id)
     return (
       ids.size === 1 &&
       id !== noId &&
@@ -80,8 +89,11 @@ const refusalsAreLogged: Property = {
     const refusing = running.filter((at) => refusalTexts(serverAt(world, at).peer!).length > 0)
     // A new server takes the first, uncommitted writes of an ensemble for a backup, until its leader has a node.
     const isRight = (at: Position): boolean =>
-      world.stage.constants.isNew === true && !Is.isIntact(world, at) && serverAt(world, at).tree.length > 0
-    if (replacement === undefined) return refusing.every(isRight) || world.stage.losses === "any"
+      world.stage.constants.isNew === true &&
+      !Is.isIntact(world, at) &&
+      serverAt(world, at).tree.length > 0 &&
+      isExempt("FirstWritesSeemBackup")
+    if (replacement === undefined) return refusing.every(isRight) || Is.isGivenUp(world)
     return calmMs <= meetingMs || !running.some((at) => Is.isForeign(world, at)) || refusing.length === running.length
   },
 }
@@ -114,7 +126,7 @@ const changesAreSafe: Property = {
       if (output._tag !== "Proposed" || !changesMembers(output.txn)) return true
       const { stage } = after
       const { ensemble } = stage.configurations.inTxn(output.txn)!
-      const former = stage.configurations.lastIn(serverAt(after, at).tree)?.ensemble ?? stage.configurations.first
+      const former = stage.configurations.membersAfter(serverAt(after, at).tree)
       const { pending, learners, settings } = before!.zab
       const acknowledging = settings.ensemble.members.flatMap(({ id, role }, position) =>
         id === settings.self || (role === "participant" && learners[position]?.progress === "SERVING") ? [id - 1] : [],
@@ -144,7 +156,7 @@ const changesComplete: Property = {
     const countsOnFailed = settings.ensemble.members.some(
       ({ id, role }, position) => role === "participant" && learners[position]?.progress === "SERVING" && !following.includes(id - 1),
     )
-    if (countsOnFailed && !quorumsMeet(Is.membersOf(before), ensembleOf(event.members))) return true
+    if (countsOnFailed && !quorumsMeet(Is.membersOf(before), ensembleOf(event.members)) && isExempt("ChangeNeedsFailed")) return true
     return JSON.stringify(Is.membersOf(world).members) === JSON.stringify(event.members)
   },
 }

@@ -32,7 +32,7 @@ const stopLosesNothing: Property = {
     if (calmMs <= 450) return true
     const all = positionsOf(world.stage)
     const leader = all.find((at) => serverAt(world, at).peer?.handOver?._tag === "Draining")
-    if (leader === undefined || Is.hasFaults(world) || world.stage.constants.spares !== undefined) return true
+    if (leader === undefined || Is.hasFaults(world)) return true
     const isHealthy = (at: Position): boolean =>
       Is.isIntact(world, at) && serverAt(world, at).peer?.stop === "none" && Is.learnersOf(world, leader).includes(at)
     return allHold(course, {
@@ -58,8 +58,8 @@ const stopLosesNothing: Property = {
 
 const confirmsOnlyLatest: Property = {
   ofOutput: {
-    LeadConfirmed: ({ at, step: { state } }, _, { confirmations, isProved }) =>
-      confirmations.has(at) && (!isProved || confirmations.get(at)! <= state.zab.epoch),
+    LeadConfirmed: ({ at, step: { state } }, { after }, { confirmations }) =>
+      confirmations.has(at) && (Is.isGivenUp(after) || confirmations.get(at)! <= state.zab.epoch),
   },
 }
 
@@ -105,13 +105,13 @@ const peersKeepProtocol: Property = {
 
 const deliversCommitted: Property = {
   ofOutput: {
-    Zab: ({ output: { output, isCommitted }, step: { before, state, input } }, { after }, { isProved }) => {
+    Zab: ({ output: { output, isCommitted }, step: { before, state, input } }, { after }) => {
       if (output._tag !== "Deliver") return true
       const isInEpoch = state.zab.phase === "BROADCAST"
       if (output.isCommitted !== true) return output.isCommitted === false && isCommitted !== true && !isInEpoch
       // `committed` lacks the commits of the step in which a leader leaves. In the world of Zab, these are two steps.
       if (isCommitted !== true) return !isInEpoch && before?.zab.role === "LEADING" && input?._tag === "Logged"
-      return !isProved || ghostsOf(after).committed.some((txn) => sameTxn(txn, output.txn))
+      return Is.isGivenUp(after) || ghostsOf(after).committed.some((txn) => sameTxn(txn, output.txn))
     },
   },
 }
@@ -189,12 +189,21 @@ const isRoutine = (output: Output, { state, input }: Step, leader: number): bool
   return input?._tag === "Beat" && output.heartbeat.asks === leads && (leads || (state.heartbeats?.beats ?? 0) % 10 === 0)
 }
 
+/** The receiver of an output. */
+const receiverOf = (output: Output): number | undefined => {
+  if (output._tag === "Election" || output._tag === "Zab") return "to" in output.output ? output.output.to : undefined
+  return output._tag === "Heartbeat" ? output.to : output._tag === "Call" ? output.peer : undefined
+}
+
+/** Only members are at rest. Any other server can still join, or connect again because no learner answers its heartbeats. */
 const restIsQuiet: Property = {
-  ofStep: (step, { after }, { rests, leader, requestedMs }) =>
-    !rests ||
-    after.stage.constants.spares !== undefined ||
-    requestedMs === surroundingsOf(after).nowMs ||
-    step.outputs.every((output) => isRoutine(output, step, leader! + 1)),
+  ofStep: (step, { after }, { rests, leader, requestedMs }) => {
+    if (!rests || requestedMs === surroundingsOf(after).nowMs) return true
+    const isMember = (id = step.state.zab.settings.self): boolean => Is.membersOf(after).positions.has(id)
+    const { input, outputs } = step
+    if (!isMember() || (input?._tag === "Received" && !isMember(input.from))) return true
+    return outputs.every((output) => isRoutine(output, step, leader! + 1) || !isMember(receiverOf(output)))
+  },
 }
 
 export const ofOutputs: Properties = {

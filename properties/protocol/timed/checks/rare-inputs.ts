@@ -6,7 +6,7 @@ import { createServer as createExported } from "../../../../src/protocol/adapter
 import { handsOver, isRetiring } from "../../../../src/protocol/extensions/hand-over/state.ts"
 import { statusOf } from "../../../../src/protocol/extensions/heartbeats/links.ts"
 import { extendedPing, noId, type Origin } from "../../../../src/protocol/extensions/messages.ts"
-import { otherVoters, peerOf } from "../../../../src/protocol/extensions/peers.ts"
+import { isRemembered, otherVoters, peerOf } from "../../../../src/protocol/extensions/peers.ts"
 import { rules } from "../../../../src/protocol/server/rules.ts"
 import { createServer } from "../../../../src/protocol/server/server.ts"
 import type { Input, Output, State, StepResult } from "../../../../src/protocol/server/state.ts"
@@ -54,9 +54,8 @@ const limitsEndWaits = inEachStage("limits", (machine, state, course) => {
 
 const refusesForeigners = inEachStage("foreign", (machine, state, course) => {
   const { identity, election, heartbeats, zab } = state
-  const from = otherVoters(election).find((id) => peerOf(state.peers, id).connection === "open")
-  if (identity === undefined || identity.id === noId || identity.startsAnew || from === undefined || state.members !== undefined)
-    return true
+  const from = otherVoters(election).find((id) => peerOf(state.peers, id).connection === "open" && isRemembered(state, id))
+  if (identity === undefined || identity.id === noId || identity.startsAnew || from === undefined) return true
   const ensembleId = identity.id + 1
   const origin: Origin = { id: ensembleId, isEmpty: false, files: "intact", restored: undefined, voters: [] }
   const better = { peerEpoch: zab.acceptedEpoch + 1, zxid: zab.processed, electionEpoch: election.clock + 9 }
@@ -102,7 +101,7 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
   const { identity, election, zab, repair } = state
   const [first, ...rest] = otherVoters(election)
   if (identity === undefined || identity.id === noId || identity.startsAnew || first === undefined || rest.length === 0) return true
-  if (zab.role !== "LOOKING" || state.members !== undefined) return true
+  if (zab.role !== "LOOKING") return true
   const own: Origin = { id: identity.id, isEmpty: false, files: "intact", restored: undefined, voters: identity.voters }
   const [empty, foreign] = [
     { ...own, isEmpty: true },
@@ -139,9 +138,12 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
 
 const resignsForPromise = inEachStage("promise", (machine, state, course) => {
   const { zab } = state
-  const { ensemble } = zab.settings
-  const [id] = learnersOf(state).find(([one, progress]) => progress === "CONNECTED" && isVoter(ensemble, one)) ?? []
-  if (id === undefined || !isServing(state) || state.members !== undefined || state.identity?.startsAnew === true) return true
+  const { ensemble } = state.next ?? zab.settings
+  const [id] =
+    learnersOf(state).find(
+      ([one, progress]) => progress === "CONNECTED" && isVoter(ensemble, one) && isVoter(zab.settings.ensemble, one),
+    ) ?? []
+  if (id === undefined || !isServing(state) || state.identity?.startsAnew === true) return true
   const { version } = peerOf(state.peers, id).last ?? standing(state.election)
   const after = (history: number, promise: number): StepResult => {
     const voted = machine.step(state, proposal(state, id, { peerEpoch: zab.epoch + history, zxid: zab.processed, version })).state
@@ -175,7 +177,7 @@ const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
     const marker = { epoch: zab.epoch, counter: 0 }
     // Two threads of Apache's learners send these acknowledgements.
     const [early, late] =
-      progress === "SYNCING" && zxid !== undefined && !isRetiring(state) && state.members === undefined
+      progress === "SYNCING" && zxid !== undefined && !isRetiring(state)
         ? [acknowledged(acknowledged(state, zxid), marker), acknowledged(acknowledged(state, marker), zxid)]
         : [state, state]
     return allHold(course, {
@@ -190,9 +192,11 @@ const acceptsRarePackets = inEachStage("rare", (machine, state, course) => {
 const joinsOnlyAgreedLeader: Property = {
   ofStep: ({ before, state }, { after: { stage } }, course) => {
     if (before !== undefined) return true
-    const { election, zab, repair, members } = state
+    const { election, zab, repair } = state
     const [leader, ...followers] = otherVoters(election)
-    const isPlain = repair === undefined && members === undefined && stage.constants.weighting === "even"
+    const isPlain =
+      repair === undefined &&
+      zab.settings.ensemble.members.every(({ role, weight, group }) => role === "observer" || (weight === 1 && group === 0))
     if (!isPlain || leader === undefined || followers.length === 0 || !isVoter(zab.settings.ensemble, zab.settings.self)) return true
     const vote = { leader, peerEpoch: zab.acceptedEpoch + 1, zxid: zab.processed, electionEpoch: election.clock + 5 }
     const joins = (ofFollowers: Partial<Notification>, ofLeader: Partial<Notification> = {}): boolean =>

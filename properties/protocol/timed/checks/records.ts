@@ -2,18 +2,22 @@
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
 import { historyOf } from "../../zab/world/world.ts"
+import { isGivenUp } from "../situation.ts"
 import { positionsOf, serverAt } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 
 const repairGoesOn: Property = {
   ofOutput: {
-    Zab: ({ output: { output }, at }, { after }, course) =>
-      output._tag !== "Send" ||
-      output.packet._tag !== "ACK" ||
-      allHold(course, {
-        "a server acknowledges no proposal while its disk has the mark of a loss":
-          Zxid.isMarker(output.packet.zxid) || serverAt(after, at).loss === undefined,
-      }),
+    Zab: ({ output: { output }, at }, { after }, course) => {
+      const { loss, isLost } = serverAt(after, at)
+      if (output._tag !== "Send" || (loss === undefined && isLost !== true)) return true
+      const { packet } = output
+      return allHold(course, {
+        "a server acknowledges no proposal while its disk has the mark of a loss": packet._tag !== "ACK" || Zxid.isMarker(packet.zxid),
+        "a server that has lost files confirms no leader":
+          packet._tag !== "PING" || extensionOf(packet.zxid)?._tag !== "Confirmation" || isLost !== true || isGivenUp(after),
+      })
+    },
     Repair: ({ output: { task }, at }, { after }, course) =>
       task._tag !== "ClearLoss" ||
       allHold(course, { "a loss is cleared once": serverAt(after, at).todo.filter(({ _tag }) => _tag === "ClearLoss").length === 1 }),

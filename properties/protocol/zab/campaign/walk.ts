@@ -246,6 +246,7 @@ export const propertyNames: readonly string[] = [...invariantNames, ...coreRules
 export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
   nameOf: ({ about }) => (about === "soak" ? "zab-soak" : about),
   folder: "zab",
+  promises: ["OneLeaderPerEpoch", "PrefixAgreement"],
   scenarios: (options) => {
     const { phases = 1 }: Topic = topics[options.about === "zab" ? "elections" : options.about]
     return scenariosOf(constantsOf(options), fc.array(stretches, { minLength: phases, maxLength: phases }))

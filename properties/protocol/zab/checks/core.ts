@@ -2,12 +2,12 @@
  * Compares the steps of an ensemble with module ZabCore, whose safety is proved for every ensemble. A step of a server can be several steps there, or
  * none. ZabCore remembers all promises, acknowledgements and commits. Here, the sets of histories are lengths, because each of them contains the
  * beginnings of one log. The steps are also those of module RepairCore, which adds the loss of a disk and the return.
+ * While members change, a quorum is one of the last members in the log of the candidate or leader.
  */
-import { type Ensemble, isQuorum } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { type Position, sameTxn, type Server as Simulated, type World } from "../world/world.ts"
+import { isQuorumAfter, type Position, sameTxn, type Server as Simulated, type Stage, type World } from "../world/world.ts"
 import { durableOn } from "./histories.ts"
 
 /** The rules of ZabCore: each one is a condition of an action. spec/properties.md explains them. */
@@ -79,12 +79,12 @@ export class CoreRun {
   servers: readonly Server[]
   /** Called after each step of ZabCore, with the name of its action. */
   readonly #took: (action: string) => void
-  readonly #ensemble: Ensemble
-  #last: readonly Simulated[]
+  readonly #stage: Stage
+  #last: World
 
   constructor(first: World, took: (action: string) => void = () => undefined) {
-    this.#ensemble = first.stage.ensemble
-    this.#last = first.servers
+    this.#stage = first.stage
+    this.#last = first
     this.#took = took
     this.servers = first.servers.map(({ disk }) => ({
       accepted: disk.accepted,
@@ -125,7 +125,7 @@ export class CoreRun {
     epoch.initial = epoch.log.filter(({ zxid }) => zxid.epoch < last).length
     const proposer = epoch.log.length === epoch.initial ? undefined : epoch.log.at(-1)?.payload
     const running = this.servers.find(({ role }) => role.epoch === last)?.role.leader
-    epoch.leader = running ?? this.#ensemble.positions.get(proposer as number) ?? longest
+    epoch.leader = running ?? this.#stage.ensemble.positions.get(proposer as number) ?? longest
     const promised = this.servers.reduce((bits, { accepted }, at) => (accepted >= last ? bits | (1 << at) : bits), 0)
     epoch.promised.set(epoch.leader, promised)
     while (epoch.committed < epoch.log.length && this.#hasQuorum(epoch, epoch.committed + 1)) epoch.committed += 1
@@ -151,24 +151,27 @@ export class CoreRun {
     return epoch
   }
 
-  #hasQuorum({ acked }: Epoch, length: number): boolean {
-    return isQuorum(this.#ensemble, (at) => acked[at]! >= length)
+  #hasQuorum({ acked, log }: Epoch, length: number): boolean {
+    return isQuorumAfter(this.#stage, log, (at) => acked[at]! >= length)
   }
 
   /** True if a quorum without this server has acknowledged all commits. (Spec: ResendCommits.) */
-  #isHeldWithout(at: Position, { acked, committed, isRepaired }: Epoch): boolean {
-    return !isRepaired && isQuorum(this.#ensemble, (one) => one !== at && acked[one]! >= committed)
+  #isHeldWithout(at: Position, { acked, committed, isRepaired, log }: Epoch): boolean {
+    return !isRepaired && isQuorumAfter(this.#stage, log, (one) => one !== at && acked[one]! >= committed)
   }
 
   /** The first rule that the step to this state breaks. */
-  broken({ servers }: World): CoreRule | RepairRule | undefined {
-    const before = this.#last
-    this.#last = servers
+  broken(world: World): CoreRule | RepairRule | undefined {
+    const { servers, initial } = world
+    const { servers: before, initial: known } = this.#last
+    this.#last = world
     for (let at = 0; at < servers.length; at++) {
       const rule = servers[at] === before[at] ? undefined : this.brokenBy(at, before[at]!, servers[at]!)
       if (rule !== undefined) return rule
     }
-    return undefined
+    // The state of a leader does not show an epoch that has ended in its first step.
+    const newest = initial[known.length]
+    return newest && this.#establish(this.#stage.ensemble.positions.get(newest.leader)!, this.#epoch(newest.epoch))
   }
 
   /** The first rule that one server breaks by changing from `was` to `is`. */
@@ -187,7 +190,7 @@ export class CoreRun {
   #takeRole(at: Position, peer: Peer): void {
     if (peer === undefined) this.servers[at]!.role = noRole
     else if (peer.role !== "LOOKING")
-      this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : this.#ensemble.positions.get(peer.leader) }
+      this.servers[at]!.role = { epoch: peer.epoch, leader: peer.role === "LEADING" ? at : this.#stage.ensemble.positions.get(peer.leader) }
   }
 
   /** The writes of a repair are no steps. (Spec: LoseDisk, Return.) */
@@ -207,7 +210,7 @@ export class CoreRun {
     const history = durableOn(disk)
     const epoch = this.#epoch(current)
     const hasFresh = Math.min(epoch.committed, history.length) > Math.max(epoch.initial, epoch.beforeLoss[at]!)
-    const isTaken = !isQuorum(this.#ensemble, (one) => epoch.acked[one]! < epoch.initial)
+    const isTaken = !isQuorumAfter(this.#stage, epoch.log, (one) => epoch.acked[one]! < epoch.initial)
     const hasFilled = (epoch.fillers & (1 << at)) !== 0 && epoch.leader !== undefined && isTaken && history.length >= epoch.initial
     if (accepted !== current || !(hasFresh || hasFilled) || shared(history, epoch.log) < history.length) return "ReturnsAfterFreshCommit"
     Object.assign(this.servers[at]!, { isLost: false, accepted, current, history })
@@ -267,8 +270,8 @@ export class CoreRun {
     const epoch = this.#epoch(number)
     const adopts = role.leader === at && role.epoch === number
     const isElected =
-      isQuorum(this.#ensemble, (one) => ((supporters | filled) & (1 << one)) !== 0) &&
-      !isQuorum(this.#ensemble, (one) => (supporters & (1 << one)) === 0)
+      isQuorumAfter(this.#stage, history, (one) => ((supporters | filled) & (1 << one)) !== 0) &&
+      !isQuorumAfter(this.#stage, history, (one) => (supporters & (1 << one)) === 0)
     const isPromised = adopts ? isElected : epoch.leader !== undefined
     if (accepted !== number || !isPromised) return "AdoptsWithPromises"
     if (adopts) {
@@ -344,18 +347,24 @@ export class CoreRun {
     if (epoch.committed > committed) this.#took("Commit")
   }
 
-  /** (Spec: Propose, Establish, Commit.) */
+  /** (Spec: Establish.) */
+  #establish(at: Position, epoch: Epoch): CoreRule | undefined {
+    if (epoch.leader !== at) return "AdoptsWithPromises"
+    if (epoch.committed >= epoch.initial) return undefined
+    if (!this.#hasQuorum(epoch, epoch.initial)) return "CommitsWithQuorum"
+    epoch.committed = epoch.initial
+    this.servers[at]!.shown = epoch.log.slice(0, epoch.initial)
+    this.#took("Establish")
+    return undefined
+  }
+
+  /** (Spec: Propose, Commit.) */
   #ofLeader(at: Position, was: Peer, peer: Peer): CoreRule | undefined {
     this.#ofFormerLeader(was, peer)
     if (peer?.role !== "LEADING" || peer.phase !== "BROADCAST") return undefined
     const epoch = this.#epoch(peer.epoch)
-    if (epoch.leader !== at) return "AdoptsWithPromises"
-    if (epoch.committed < epoch.initial) {
-      if (!this.#hasQuorum(epoch, epoch.initial)) return "CommitsWithQuorum"
-      epoch.committed = epoch.initial
-      this.servers[at]!.shown = epoch.log.slice(0, epoch.initial)
-      this.#took("Establish")
-    }
+    const broken = this.#establish(at, epoch)
+    if (broken !== undefined) return broken
     const last = peer.pending.at(-1)
     if (last !== undefined && Zxid.compare(last.zxid, lastZxidOf(epoch.log)) > 0)
       for (const txn of peer.pending) {

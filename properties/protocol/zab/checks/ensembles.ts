@@ -3,11 +3,21 @@
  * of a state. A test compares both. I1 to I18 are the numbers in spec/properties.md. The module has no lost disks. Here, a lost server is in no quorum that
  * lacks something, and its earlier promises remain facts.
  */
-import { isQuorum, isVoter } from "../../../../src/base/ensemble.ts"
+import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { above, lastZxidOf, type LearnerState, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { channelOf, type Established, idOf, isOpen, type Position, type Server, type World } from "../world/world.ts"
+import {
+  channelOf,
+  type Established,
+  hasForeignFiles,
+  idOf,
+  isOpen,
+  isQuorumAfter,
+  type Position,
+  type Server,
+  type World,
+} from "../world/world.ts"
 import { type Change, changed, pairChanged } from "./change.ts"
 import { comparable, contains, durableOn, endsWith, equal, historyOn, holdsAt, joined, prefixOf } from "./histories.ts"
 import { isServing, knownTo } from "./servers.ts"
@@ -98,15 +108,15 @@ export const epochFilesSane = (change: Change): boolean => {
  */
 export const establishedIsAdopted = (change: Change): boolean => {
   const { before, world } = change
-  const { ensemble } = world.stage
   const regressed = world.servers.some(({ disk, isLost }, at) => {
     const was = before?.servers[at]
     return was === undefined || disk.accepted < was.disk.accepted || disk.current < was.disk.current || isLost !== was.isLost
   })
   for (let i = regressed ? 0 : (before?.initial.length ?? 0); i < world.initial.length; i++) {
-    const { epoch } = world.initial[i]!
+    const { epoch, history } = world.initial[i]!
     for (const file of ["accepted", "current"] as const)
-      if (!isQuorum(ensemble, (at) => world.servers[at]!.isLost === true || world.servers[at]!.disk[file] >= epoch)) return false
+      if (!isQuorumAfter(world.stage, history, (at) => world.servers[at]!.isLost === true || world.servers[at]!.disk[file] >= epoch))
+        return false
   }
   return true
 }
@@ -122,8 +132,8 @@ export const epochsNeverRegress = ({ before, world }: Change): boolean =>
 /** I8: each committed transaction is on the disk of at least one server in every quorum. */
 export const committedIsDurable = (change: Change): boolean => {
   const { world } = change
-  const { ensemble } = world.stage
-  const { voters } = ensemble
+  const { ensemble, membersAfter } = world.stage
+  const voters = membersAfter === undefined ? ensemble.voters : [...world.servers.keys()]
   const hasOtherFiles = (at: Position): boolean => {
     const [is, was] = [world.servers[at]!, change.before?.servers[at]]
     return is.disk !== was?.disk || is.isLost !== was.isLost
@@ -136,7 +146,7 @@ export const committedIsDurable = (change: Change): boolean => {
     let lacking = 0
     for (let voter = 0; voter < voters.length; voter++) if (!holdsAt(durable[voter]!, i, txn)) lacking |= 1 << voters[voter]!
     if (lacking === judged || lacking === 0) continue
-    if (isQuorum(ensemble, (at) => (lacking & (1 << at)) !== 0)) return false
+    if (isQuorumAfter(world.stage, world.committed, (at) => (lacking & (1 << at)) !== 0)) return false
     judged = lacking
   }
   return true
@@ -218,11 +228,11 @@ export const equalZxidEqualTree = (change: Change): boolean => {
     const processed = processedBy(server)
     const isTreeNew = was === undefined || was.tree !== server.tree || !Zxid.equal(processedBy(was), processed)
     const isDiskNew = was?.disk !== server.disk
-    if (!isTreeNew && !isDiskNew) continue
+    if ((!isTreeNew && !isDiskNew) || hasForeignFiles(server)) continue
     const history = historyOn(server.disk)
     for (let other = 0; other < servers.length; other++) {
       const also = servers[other]!
-      if (other === one) continue
+      if (other === one || hasForeignFiles(also)) continue
       if (isTreeNew && Zxid.equal(processed, processedBy(also)) && !equal(server.tree, also.tree)) return false
       if (isDiskNew && endsWith(historyOn(also.disk), lastZxidOf(history)) && !equal(history, historyOn(also.disk))) return false
     }
@@ -240,7 +250,9 @@ const ackIsSoundIn = (world: World, leader: Position, learner: Position): boolea
   if (peer === undefined || place === undefined) return true
   if (disk.current < peer.epoch && acknowledges(world, leader, learner)) return false
   if (hasSynced(place) && !Zxid.equal(place.told, Zxid.zero) && !contains(durableOn(disk), place.told)) return false
-  const votes = isVoter(world.stage.ensemble, idOf(world, learner))
+  // While members change, a learner keeps the role in which it has connected.
+  const { ensemble } = world.stage.membersAfter === undefined ? world.stage : peer.settings
+  const votes = isVoter(ensemble, idOf(world, learner))
   return channelOf(world, learner, leader).every(
     (packet) => packet._tag !== "ACK" || Zxid.isMarker(packet.zxid) || (votes && contains(durableOn(disk), packet.zxid)),
   )

@@ -5,7 +5,17 @@
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { follows, lastZxidOf, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
-import { channelOf, isOpen, leaderOf, type Position, sameTxn, type Server, type World } from "../world/world.ts"
+import {
+  channelOf,
+  hasForeignFiles,
+  isOpen,
+  leaderOf,
+  type Position,
+  proposerOf,
+  sameTxn,
+  type Server,
+  type World,
+} from "../world/world.ts"
 import { type Change, changed, channelChanged, pairChanged } from "./change.ts"
 import { contains, durableOn, endsWith, equal, gapless, historyOn, holdsAt, joined, ordered, prefixOf } from "./histories.ts"
 import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
@@ -26,7 +36,7 @@ const everyChanged = (change: Change, holds: (server: Server, before: Server | u
 const wasProposed = ({ initial, stage }: World, txn: Txn): boolean => {
   for (let at = initial.length - 1; at >= 0; at--) {
     const { epoch, leader } = initial[at]!
-    if (epoch === txn.zxid.epoch && leader === txn.payload) return true
+    if (epoch === txn.zxid.epoch && leader === proposerOf(txn)) return true
   }
   return stage.initialHistory.some((one) => sameTxn(one, txn))
 }
@@ -37,12 +47,15 @@ const allProposed = (world: World, history: readonly Txn[], before: readonly Txn
 
 /** I3: every transaction on a server was proposed by the leader of its epoch, or existed before the run. */
 export const integrity = (change: Change): boolean =>
-  everyChanged(
-    change,
-    ({ tree, disk }, before) =>
+  everyChanged(change, (server, was) => {
+    if (hasForeignFiles(server)) return true
+    const { tree, disk } = server
+    const before = was !== undefined && hasForeignFiles(was) ? undefined : was
+    return (
       allProposed(change.world, tree, before?.tree) &&
-      (disk === before?.disk || allProposed(change.world, historyOn(disk), before === undefined ? undefined : historyOn(before.disk))),
-  )
+      (disk === before?.disk || allProposed(change.world, historyOn(disk), before === undefined ? undefined : historyOn(before.disk)))
+    )
+  })
 
 /** I4: the committed transactions that a server knows are a prefix of one common history. */
 export const prefixAgreement = (change: Change): boolean => {
@@ -63,11 +76,12 @@ const deliveredBy = (server: Server): readonly Txn[] => (isServing(server.peer) 
 
 /** True if the preceding transaction of the same leader and epoch is earlier in the history. Usually it is at `at - 1`. */
 const standsBehindItsOwn = (history: readonly Txn[], at: number): boolean => {
-  const { zxid, payload } = history[at]!
+  const txn = history[at]!
+  const { zxid } = txn
   if (zxid.counter <= 1) return true
   for (let other = at - 1; other >= 0; other--) {
     const one = history[other]!
-    if (one.payload === payload && one.zxid.epoch === zxid.epoch && one.zxid.counter === zxid.counter - 1) return true
+    if (proposerOf(one) === proposerOf(txn) && one.zxid.epoch === zxid.epoch && one.zxid.counter === zxid.counter - 1) return true
   }
   return false
 }
@@ -188,7 +202,7 @@ const legalToLearner = (server: Server, packet: Packet): boolean => {
       return first !== undefined && Zxid.equal(first.zxid, packet.zxid)
     }
     case "TRUNC":
-      return Zxid.equal(packet.zxid, Zxid.zero) || contains(historyOn(server.disk), packet.zxid)
+      return Zxid.equal(packet.zxid, Zxid.zero) || contains(historyOn(server.disk), packet.zxid) || hasForeignFiles(server)
     case "PROPOSAL":
     case "INFORM":
       return follows(heardBy(server), packet.txn.zxid)

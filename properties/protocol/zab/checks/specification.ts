@@ -6,7 +6,7 @@ import { zxidNumber } from "../../elections/abstraction/state.ts"
 import { loadWith, membersAsConstants, setOf, specSource, type Template } from "../../elections/checks/specification.ts"
 import { stateNames, stepNames } from "./invariants.ts"
 import { Formulas, type State, stateOf } from "../../../campaign/formulas.ts"
-import { abstraction, variables } from "../world/abstraction.ts"
+import { abstraction, abstractionFor, variables } from "../world/abstraction.ts"
 import { first, noFaults, type Stage, type World } from "../world/world.ts"
 import { specManifest } from "../../../../src/cli/spec/files.ts"
 import { inputOf } from "../../../../src/cli/spec/load.ts"
@@ -77,10 +77,13 @@ export const specificationOf = (initial: World, mutants: readonly string[] = [])
 }
 
 /** The module without its steps, whose compilation would take longer than most runs. */
-const withoutSteps = {
-  root: { file: "Stage.tla", text: "---- MODULE Stage ----\nEXTENDS SyncProperties\nStopped == FALSE\n====\n" },
-  config: "INIT Stopped\nNEXT Stopped",
-}
+const withoutSteps = (counterLimit: number) => ({
+  root: {
+    file: "Stage.tla",
+    text: `---- MODULE Stage ----\nEXTENDS SyncProperties\nStopped == FALSE\nStageLimit == ${counterLimit}\n====\n`,
+  },
+  config: "INIT Stopped\nNEXT Stopped\nCONSTANT CounterLimit <- StageLimit",
+})
 
 const ofOneInvariant = new Map<string, Promise<Spec>>()
 
@@ -88,7 +91,10 @@ const ofOneInvariant = new Map<string, Promise<Spec>>()
  * Loads the specification with one invariant, for ensembles with these members. The other constants are always the same, because other
  * numbers would need a new compilation. So the invariant must not depend on them.
  */
-export const specificationFor = async ({ ensemble }: Stage, invariant: string): Promise<Spec> => {
+export const specificationFor = async (stage: Stage, invariant: string): Promise<Spec> => {
+  const { ensemble } = stage
+  const { limit } = abstractionFor(stage)
+  const key = `${invariant} ${limit}`
   const others = {
     initialHistory: [],
     initialEpoch: 0,
@@ -100,8 +106,8 @@ export const specificationFor = async ({ ensemble }: Stage, invariant: string): 
   }
   const constants = constantsOf({ ensemble, ...others })
   const compiled =
-    ofOneInvariant.get(invariant) ?? loadWith({ ...withoutSteps, checks: { invariants: [invariant], properties: [] } }, constants)
-  ofOneInvariant.set(invariant, compiled)
+    ofOneInvariant.get(key) ?? loadWith({ ...withoutSteps(limit), checks: { invariants: [invariant], properties: [] } }, constants)
+  ofOneInvariant.set(key, compiled)
   return (await compiled).withSimilarConstants(constants)
 }
 

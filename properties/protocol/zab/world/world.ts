@@ -3,7 +3,7 @@
  * faults so far. (Spec: the variables of module SyncState.) Servers are identified by their position in the ensemble. The payload of a transaction is the id of
  * the server that proposed it.
  */
-import type { Ensemble } from "../../../../src/base/ensemble.ts"
+import { type Ensemble, isQuorum, isQuorumOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Declared } from "../../../../src/protocol/subject.ts"
 import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
@@ -89,6 +89,8 @@ export type Setting = {
   readonly absent?: readonly number[]
   /** The highest counter of a zxid; undefined for the limit of real servers. */
   readonly lastCounter?: number | undefined
+  /** Only if transactions can change the members: those after a history. `ensemble` then has all servers of the run. */
+  readonly membersAfter?: (history: readonly Txn[]) => Ensemble
   readonly rules: Rules
 }
 
@@ -202,6 +204,22 @@ export const first = (stage: Stage): World => {
     committed: log,
   }
 }
+
+/** True if these servers are a quorum of the members after a history. */
+export const isQuorumAfter = ({ ensemble, membersAfter }: Stage, history: readonly Txn[], has: (at: Position) => boolean): boolean =>
+  membersAfter === undefined ? isQuorum(ensemble, has) : isQuorumOf(membersAfter(history), (id) => has(ensemble.positions.get(id)!))
+
+/** All ids are below this number. The payload of a change of members adds a multiple of it to the id of its proposer. */
+export const idLimit = 8
+
+export const proposerOf = ({ payload }: Txn): number => (payload as number) % idLimit
+
+/** The payload of the transactions of other ensembles. */
+export const foreignPayload = 0
+
+/** True if a server has another ensemble's history instead of its own, and serves nobody with it. */
+export const hasForeignFiles = ({ isLost, peer, tree }: Server): boolean =>
+  isLost === true && peer?.phase !== "BROADCAST" && tree[0]?.payload === foreignPayload
 
 export const idOf = ({ stage }: World, position: Position): number => stage.ensemble.members[position]?.id ?? 0
 

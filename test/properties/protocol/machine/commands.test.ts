@@ -39,10 +39,7 @@ const check = async (kind: keyof typeof untimedScenarios, given: Record<string, 
   const property = fc.asyncProperty(untimedScenarios[kind], fc.array(call, { maxLength: 40, size: "max" }), async (scenario, calls) => {
     const due = calls.flatMap((one) => [...Array.from({ length: one.pause }, () => undefined), one])
     const machine = machineOf(rules, createZab(rules.zab), (step, input: Input) => {
-      const { phase } = step.state.zab
       take(step, input)
-      // The checks learn of an epoch from the state of its leader, so they would miss one that ends in its first step.
-      if (step.state.zab.role === "LEADING" && step.state.zab.phase === "BROADCAST" && phase !== "BROADCAST") return
       const next = due.shift()
       if (next === undefined) return
       const { ensemble, self } = step.state.zab.settings
