@@ -45,7 +45,7 @@ export type Budget = {
  */
 export const budgetFor = (memoryBytes: number, oldGenerationBytes: number, frameBytesMax = 0): Budget => {
   const bytesMax = Math.max(memoryBytes - processBytes, poolBytesMin)
-  const reserveBytes = Math.floor(Math.max(bytesMax / 12, 24 * mebibyte))
+  const reserveBytes = Math.floor(Math.max(bytesMax / 20, 24 * mebibyte))
   const nodeBytesMax = Math.min((bytesMax * 3) / 4, largestTree.nodeBytesMax)
   const freeBytesMin = Math.max(Math.floor(reserveBytes / 4), 4 * frameBytesMax)
   return {
