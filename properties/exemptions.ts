@@ -88,6 +88,11 @@ export const exemptions = {
     limit: ["acknowledged-writes-can-be-lost", "without the server that has the newest data"],
     run: "server/exempt-OperatorContinues.json",
   },
+  MajorityLooksNew: {
+    reason: "a majority without epoch files can end an election before it hears an intact server, so no vote announces its lower epochs",
+    limit: ["acknowledged-writes-can-be-lost", "A majority loses its files"],
+    run: "server/exempt-MajorityLooksNew.json",
+  },
   UnheardClient: {
     reason: "a session ends a timeout after its last request, although its client has received something since",
     limit: ["a-lock-can-have-two-holders", "own packets are lost, while it still gets events"],

@@ -4,6 +4,7 @@ import type { ObservedConnection } from "../../../src/audit/wire/observed-connec
 import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { isExempt } from "../../exemptions.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Violation } from "./properties.ts"
 
@@ -16,6 +17,7 @@ export type WireChecksOptions = {
   readonly acknowledgesEarly: boolean
   readonly firstCounter: number | undefined
   readonly isUnderRepair: (id: number) => boolean
+  readonly isOfLostMajority: (id: number) => boolean
   readonly isVoter: (id: number) => boolean
 }
 
@@ -24,7 +26,15 @@ const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-
 const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
-export const wireChecks = ({ participants, skipsFlushes, acknowledgesEarly, firstCounter, isUnderRepair, isVoter }: WireChecksOptions) => {
+export const wireChecks = ({
+  participants,
+  skipsFlushes,
+  acknowledgesEarly,
+  firstCounter,
+  isUnderRepair,
+  isVoter,
+  isOfLostMajority,
+}: WireChecksOptions) => {
   const wrong: Violation[] = []
   const accepted = allRules.filter((rule) => (skipsFlushes && diskRules.includes(rule)) || (acknowledgesEarly && rule === "ack-early"))
   const accepts = new Set(accepted)
@@ -38,6 +48,7 @@ export const wireChecks = ({ participants, skipsFlushes, acknowledgesEarly, firs
         const id = Number(from.split(" ").at(-1))
         // An observer has no vote with which it could announce its loss.
         if (!isVoter(id) && isUnderRepair(id) && lossRules.includes(rule)) return
+        if (isOfLostMajority(id) && rule === "epoch-decreases" && isExempt("MajorityLooksNew")) return
         wrong.push(`PacketsAreLegal: a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
       },
     })
