@@ -1,5 +1,5 @@
 /** Carries out the faults of a scenario. */
-import { existsSync, readdirSync, writeFileSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { handOverFile } from "../../src/server/config/data-folders.ts"
 import { type LinkState, noFaults } from "../rounds/ensemble.ts"
@@ -15,8 +15,9 @@ export type Surroundings = Simulation & {
   readonly quorumEndpoints: ReadonlySet<Endpoint>
 }
 
-/** An emptied server has no epoch files until its repair ends. */
-export const isIntact = ({ folder }: { readonly folder: string }): boolean => existsSync(`${folder}/currentEpoch`)
+/** An emptied server has no epoch files, or those of a new server, until its repair ends. */
+export const isIntact = ({ folder }: { readonly folder: string }): boolean =>
+  existsSync(`${folder}/currentEpoch`) && Number(readFileSync(`${folder}/currentEpoch`, "utf8")) > 0
 
 /** Enough time for a write to reach the logs of all servers. */
 const proposingMs = 60
