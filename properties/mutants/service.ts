@@ -123,8 +123,8 @@ store/prepare/changing.ts
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
 store/service/service.ts
--import { type Applied, sessionOf, zxidOf } from "../tree/apply.ts"
-+import { type Applied, applyBytes, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
+-import { type Applied, compactChunks, sessionOf, zxidOf } from "../tree/apply.ts"
++import { type Applied, applyBytes, compactChunks, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
 +import { encodeTxn } from "../tree/txn-codec.ts"
 store/service/service.ts
 -        ended: () =>

@@ -4,7 +4,7 @@ import { mutant, type SourceMutants } from "./edit.ts"
 /** Runs of complete servers have this mutant, too, as `FoldersUnsynced`. */
 export const noDirectorySync = mutant("folders are not synced, so names of new files can be lost", { isInApache: true })`
 server/disk/file-steps.ts
--return syncFolder(folders[step.folder], files)
+-return syncFolder(folders[step.folder], files, folderUnsynced)
 +return undefined`
 
 export const storageMutants: SourceMutants = {
