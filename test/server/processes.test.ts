@@ -91,7 +91,9 @@ describe("lastTree", () => {
       expect.stringMatching(
         /^EqualZxidEqualTree: the trees of servers 1 and 2 differ: zxid 0x100000002 with digest -?\d+, zxid 0x100000003 with digest -?\d+: \/n3$/,
       ),
-      expect.stringMatching(/^server 3 does not start with its files: log\.100000001, offset 0, record 1: the file begins with 0x6e6f6e65/),
+      expect.stringMatching(
+        /^Restartable: server 3 does not start with its files: log\.100000001, offset 0, record 1: the file begins with 0x6e6f6e65/,
+      ),
     ])
     expect(lastTree(members.slice(0, 1)).wrong).toEqual([])
   })
