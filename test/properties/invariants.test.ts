@@ -23,7 +23,7 @@ const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost 
 describe("the code", () => {
   it.each<[InvariantName, number, readonly string[], number?]>([
     ["OneLeaderPerEpoch", 30, ofEnsembles],
-    ["PrefixAgreement", 30, ofEnsembles],
+    ["PrefixAgreement", 60, ofEnsembles],
     [
       "Progress",
       40,
