@@ -29,11 +29,11 @@ export const pictureOf = ({ log, packets = [], wrong }: Outcome): Pick<Run, "lan
   const laneOf = (server: number): number => servers.indexOf(server)
   const lanesIn = (text: string): readonly number[] =>
     [...new Set(Array.from(text.matchAll(/servers? (\d+)/g), ([, id]) => laneOf(Number(id))))].filter((lane) => lane >= 0)
-  /** The violated properties by their descriptions. The log contains the violations that were found during the run. */
+  /** The steps of the violations by their lines. The log contains those that were found during the run. */
   const violations = new Map(
-    wrong.map((line) => {
+    wrong.map((line): [string, Step] => {
       const [, property = "violation", what = line] = /^(\w+): ([\s\S]*)$/.exec(line) ?? []
-      return [what, property]
+      return [line, { action: property, detail: what, lanes: lanesIn(what), changes: [], kind: "violation" }]
     }),
   )
   const steps: Step[] = []
@@ -42,7 +42,7 @@ export const pictureOf = ({ log, packets = [], wrong }: Outcome): Pick<Run, "lan
     const violated = violations.get(text)
     if (violated !== undefined) {
       violations.delete(text)
-      steps.push({ action: violated, detail: text, time, lanes: lanesIn(text), changes: [], kind: "violation" })
+      steps.push({ ...violated, time })
       return
     }
     if (server === undefined) {
@@ -76,8 +76,7 @@ export const pictureOf = ({ log, packets = [], wrong }: Outcome): Pick<Run, "lan
     addPacket(packet, index)
   }
   for (const line of lines.slice(logged)) addLine(line)
-  for (const [what, property] of violations)
-    steps.push({ action: property, detail: what, lanes: lanesIn(what), changes: [], kind: "violation" })
+  steps.push(...violations.values())
 
   const messages = [...sent].map(([event, step]): Message => {
     const { from = 0, to = 0, text = "" } = packets[event] ?? {}

@@ -1,5 +1,6 @@
 /** Plays a simulated run: puts together the servers, the standard checks, and the parts that its conditions open. */
 import { populate, type Population, type PopulationOptions } from "../../src/audit/live/clients/population.ts"
+import type { ClientSizes } from "../../src/base/sizes.ts"
 import { nodeTransport } from "../../src/client/transport.ts"
 import { takeCoverage, withoutExemption } from "../exemptions.ts"
 import { playRound, type Round, type RoundOptions } from "../rounds/round.ts"
@@ -44,10 +45,10 @@ const startClients = (
   { shape, repairs, isMixed }: Run,
   { members }: SimulatedEnsemble,
   given: PopulationOptions,
+  sizes: ClientSizes,
   own: Part["startClients"],
 ): Population => {
-  const { constants, serviceClients, hasZones = false } = shape
-  const sizes = clientSizesOf(constants)
+  const { serviceClients, hasZones = false } = shape
   const options = { ...given, transport: () => nodeTransport(undefined, { sizes }) }
   const undamaged = () => members.filter(({ id }) => !repairs().wasDamaged(id))
   // Other runs with a long tick have leases, which keep the limit of the short one.
@@ -104,6 +105,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
   const parts = conditions.map((condition) => openPart(condition, run))
   const first = <Key extends keyof Part>(key: Key): Part[Key] | undefined => parts.find((part) => part[key] !== undefined)?.[key]
   const lists = faultListsOf(run, parts)
+  const clientSizes = clientSizesOf(shape.constants)
   const plainSystem = simulatedSystem(scene, serverSizesOf(shape.constants, shape.firstCounter), first("gss"))
   const system = parts.reduce((inner, part) => part.system?.(inner) ?? inner, plainSystem)
   const checkServers = async (): Promise<readonly Violation[]> => {
@@ -132,7 +134,7 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       },
       opening: first("opening")?.(lists),
       closing: first("closing")?.(lists),
-      startClients: (options) => (population = startClients(run, ensemble!, options, first("startClients"))),
+      startClients: (options) => (population = startClients(run, ensemble!, options, clientSizes, first("startClients"))),
       ...(first("checkServers") && { checkServers }),
       faults: lists.all,
       leader: async () => leaderIn(ensemble!.events),
