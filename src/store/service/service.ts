@@ -17,7 +17,7 @@ import { preparationOf } from "../prepare/prepare.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import { aclAndQuotaBytesOf, freeRowBytesOf, sessionBytes, treeBytesOf } from "../tree/limits.ts"
 import { adoptTtlNodesOf353 } from "../tree/owner.ts"
-import { packIfSparse } from "../tree/packing.ts"
+import { reclaimMemory } from "../tree/packing.ts"
 import { writerOf } from "../wire/jute-writer.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
 import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
@@ -394,7 +394,7 @@ export const serviceOver = (context: ServiceContext): Service => {
       if (context.load === undefined) applied(result)
       else context.load.countChange(result, applied)
       // This comes last, because the result refers to a row.
-      packIfSparse(dependencies.tree(), settings.prepare.pool)
+      reclaimMemory(dependencies.tree(), settings.prepare.pool)
     },
     tick: () => {
       expireSessions(context)

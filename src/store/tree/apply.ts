@@ -334,7 +334,7 @@ export const findOwnerless = (tree: Tree, reader: Jute.Reader): void => {
 export const compactChunks = (tree: Tree, changedBytes = Number.POSITIVE_INFINITY): void => {
   const { heap, table, sizes } = tree
   const { rows } = table
-  const moreBytes = Math.min((100 * changedBytes) / sizes.sparsePercentMin, sizes.sparseBytesMin / 2)
+  const moreBytes = Math.min((100 * heap.eagerness * changedBytes) / sizes.sparsePercentMin, sizes.sparseBytesMin / 2)
   const [rowsMax, bytesMax] = [sizes.compactedRowsMax + moreBytes / 16, sizes.compactedBytesMax + moreBytes]
   let bytes = 0
   for (let looked = 0; looked < rowsMax && bytes < bytesMax && needsCompaction(heap); looked += 1) {

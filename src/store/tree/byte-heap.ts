@@ -51,6 +51,8 @@ export type ByteHeap = {
   freedBytes: number
   /** The bytes that were freed since the last search for sparse chunks. */
   uncheckedBytes: number
+  /** Divides the thresholds of a compaction. A higher value wastes less memory, and moves more blocks. */
+  eagerness: number
 }
 
 /** An address has this many bits for the offset in a chunk, which is enough for 4 MiB. */
@@ -80,6 +82,7 @@ export const emptyHeap = (sizes = usualSizes.tree): ByteHeap => ({
   usedBytes: 0,
   freedBytes: 0,
   uncheckedBytes: 0,
+  eagerness: 1,
 })
 
 const isLarge = (address: Address): boolean => address < 0 && address >= -largeMax
@@ -141,13 +144,14 @@ const closeSlab = (heap: ByteHeap, slab: Slab): void => {
  * part of all blocks moves at a time.
  */
 const beginCompaction = (heap: ByteHeap): void => {
-  const { sparseBytesMin, sparsePercentMin, keptChunkBytes } = heap.sizes
-  const { usedBytes, freedBytes } = heap
+  const { sparseBytesMin, keptChunkBytes } = heap.sizes
+  const { usedBytes, freedBytes, eagerness } = heap
+  const sparsePercentMin = heap.sizes.sparsePercentMin / eagerness
   heap.uncheckedBytes = 0
-  if (freedBytes < sparseBytesMin || 100 * freedBytes < sparsePercentMin * (usedBytes + freedBytes)) return
+  if (freedBytes < sparseBytesMin / eagerness || 100 * freedBytes < sparsePercentMin * (usedBytes + freedBytes)) return
   const freePercent = ({ used, size, filled }: Slab): number => 100 * (1 - (used * size) / filled)
   const sparse = heap.slabs.filter((slab) => slab.filled > keptChunkBytes && freePercent(slab) >= sparsePercentMin)
-  let bytesLeft = Math.max(sparseBytesMin / 2, usedBytes / 32)
+  let bytesLeft = Math.max(sparseBytesMin / 2, usedBytes / 32) / eagerness
   for (const slab of sparse.toSorted((one, other) => freePercent(other) - freePercent(one))) {
     slab.isCompacting = true
     closeSlab(heap, slab)

@@ -1,7 +1,7 @@
 /** Gives the memory of deleted nodes back, by moving all others to a new table without free rows. */
 import { freeRowBytesOf, nodeBytes } from "./limits.ts"
 import { allocateRow, emptyTable, enter } from "./node-table.ts"
-import { countedBytes, type Pool } from "./pool.ts"
+import { countedBytes, growthBytesLeft, type Pool } from "./pool.ts"
 import { nextBelow } from "./reading.ts"
 import * as Row from "./row.ts"
 import type { Tree } from "./tree.ts"
@@ -37,9 +37,16 @@ export const packRows = (tree: Tree): void => {
  * Packs the rows if a third of them are free, and the new table fits beside the old one. Garbage can fill most of the free pool, and is not
  * collected meanwhile, so the table may not exceed the reserve.
  */
-export const packIfSparse = (tree: Tree, pool: Pool): void => {
+const packIfSparse = (tree: Tree, pool: Pool): void => {
   const { count, used } = tree.table
   if (2 * used < 3 * count * Row.width || freeRowBytesOf(tree) < tree.sizes.sparseBytesMin) return
   if (count > packedNodesMax || tree.frozen.size > 0) return
   if (count * nodeBytes <= Math.min(pool.reserveBytes, pool.bytesMax - countedBytes(pool))) packRows(tree)
+}
+
+/** Follows each transaction. Freed blocks must not cause a refusal, so the heap is compacted sooner when they exceed the room for growth. */
+export const reclaimMemory = (tree: Tree, pool: Pool): void => {
+  const { heap, sizes } = tree
+  heap.eagerness = heap.freedBytes > sizes.keptChunkBytes && heap.freedBytes > growthBytesLeft(pool) ? 4 : 1
+  packIfSparse(tree, pool)
 }

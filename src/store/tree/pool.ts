@@ -60,6 +60,9 @@ const heapLimitFor = (pool: Pool, need: Need): number => (pool.heapBytesMax * li
 /** The limit for ordinary growth of the lasting data. */
 export const growthBytesMax = (pool: PoolSizes): number => limitFor(pool, "growth")
 
+/** The memory that is left for such growth. */
+export const growthBytesLeft = (pool: Pool): number => growthBytesMax(pool) - sumOf(pool.lasting)
+
 /** The memory for all data in transit. */
 export const freeBytes = (pool: Pool): number => Math.max(pool.bytesMax - sumOf(pool.lasting), pool.freeBytesMin)
 

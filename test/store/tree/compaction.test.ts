@@ -3,6 +3,9 @@ import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { allocate, emptyHeap, release, sizeAt, sizeFor } from "../../../src/store/tree/byte-heap.ts"
 import { znodeAt } from "../../../src/store/tree/content.ts"
+import { treeBytesOf } from "../../../src/store/tree/limits.ts"
+import { reclaimMemory } from "../../../src/store/tree/packing.ts"
+import { poolOf, treeRefusal } from "../../../src/store/tree/pool.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
@@ -21,7 +24,7 @@ it("each length gets a block with at most an eighth or 16 bytes more, and a roun
   expect([wrong, sizeFor(heap, 8192 + 40)]).toEqual([[], 8320])
 })
 
-it("compacts the memory of the tree when most of it is free", () => {
+const changedTree = () => {
   const tree = emptyTree()
   let counter = 0
   const apply = (txn: Txn): void => {
@@ -36,6 +39,11 @@ it("compacts the memory of the tree when most of it is free", () => {
     const data = new Uint8Array(length).fill(index)
     apply({ _tag: "create", path: `/${index}`, data, acl: openAcl, ephemeral: false, parentCVersion: index + 1 })
   }
+  return { tree, lengths, apply, create }
+}
+
+it("compacts the memory of the tree when most of it is free", () => {
+  const { tree, lengths, apply, create } = changedTree()
   const heldBytes = (): number => tree.heap.slabs.reduce((sum, { filled }) => sum + filled, 0)
   let most = 0
   // In each round the nodes have another length, and one node in ten is kept.
@@ -57,4 +65,20 @@ it("compacts the memory of the tree when most of it is free", () => {
   expect(wrong).toEqual([])
   // Without compaction, all rounds would need 220 MiB. The last one needs 37 MiB, and the kept nodes of the others 19 MiB.
   expect(most / mebibyte).toBeLessThan(100)
+})
+
+it("values that grow in a scattered order fit into a pool that has 3 % more than they need", () => {
+  const { tree, apply, create } = changedTree()
+  const neededBytes = 2000 * sizeFor(tree.heap, 48_000) + 3000 * sizeFor(tree.heap, 52_000)
+  const pool = poolOf({ bytesMax: 1.03 * neededBytes, reserveBytes: 0, heapBytesMax: 0, freeBytesMin: 0 })
+  pool.lasting.tree = () => treeBytesOf(tree)
+  for (let index = 0; index < 5000; index += 1) create(index, 48_000)
+  const data = new Uint8Array(52_000)
+  let refused = 0
+  for (let index = 0; index < 3000; index += 1) {
+    if (treeRefusal(pool, "growth", data.length) !== undefined) refused += 1
+    apply({ _tag: "setData", path: `/${(index * 1237) % 5000}`, data, version: 1 })
+    reclaimMemory(tree, pool)
+  }
+  expect(refused).toBe(0)
 })

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { usualSizes } from "../../../src/base/sizes.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { freeRowBytesOf } from "../../../src/store/tree/limits.ts"
-import { packIfSparse, packRows } from "../../../src/store/tree/packing.ts"
+import { reclaimMemory, packRows } from "../../../src/store/tree/packing.ts"
 import { ephemeralPaths, ephemeralPathsOf, pathTextAt } from "../../../src/store/tree/reading.ts"
 import { beginSnapshot, freeze } from "../../../src/store/tree/snapshot.ts"
 import { addNode, emptyTree, removeNode, type Tree } from "../../../src/store/tree/tree.ts"
@@ -44,12 +44,12 @@ it("packing waits for free memory, and for the end of a consistent snapshot", ()
   const tree = emptyTree({ ...usualSizes.tree, sparseBytesMin: 100 })
   const rows = [1, 2, 3].map((name) => addNode(tree, tree.root, Buffer.from(`/${name}`), 0, 2, name, 0))
   for (const row of rows) removeNode(tree, row)
-  packIfSparse(tree, poolWith(100, 1000))
-  packIfSparse(tree, poolWith(9000, 100))
+  reclaimMemory(tree, poolWith(100, 1000))
+  reclaimMemory(tree, poolWith(9000, 100))
   const snapshot = freeze(tree, 1)
-  packIfSparse(tree, poolWith(9000, 1000))
+  reclaimMemory(tree, poolWith(9000, 1000))
   expect(freeRowBytesOf(tree)).toBe(3 * 144)
   snapshot.return()
-  packIfSparse(tree, poolWith(9000, 1000))
+  reclaimMemory(tree, poolWith(9000, 1000))
   expect(freeRowBytesOf(tree)).toBe(0)
 })
