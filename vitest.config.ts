@@ -1,6 +1,9 @@
 /**
  * The projects of the tests. `npm test` runs the quick ones, `npm run test:slow` the slow ones, and `npm run test:nightly`
  * the rest. Without `--project`, vitest looks for a file in all of them.
+ *
+ * The name of a file has its speed: `x.test.ts` is quick, and the others are `x.slow.test.ts` and `x.nightly.test.ts`. A file with rows of two
+ * speeds names both, as in `x.slow.nightly.test.ts`; see test/deep.ts.
  */
 import { existsSync, readdirSync } from "node:fs"
 import { availableParallelism, tmpdir } from "node:os"
@@ -13,63 +16,24 @@ import { isDeep } from "./test/deep.ts"
 // Many tests start commands and servers. Without a cache, half of their start-up time is compilation of the same sources.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
 
-/** Long searches, long tests of the checks themselves, and repetitions of other tests with a second solver or through another interface. */
-const nightly = [
-  "packages/tla/test/prove/{random-modules,second-solver}.test.ts",
-  "test/properties/protocol/*/hosted-mutants.test.ts",
-  "test/properties/{simulated-code,server/exemptions,server/stored-runs}.test.ts",
-  "test/properties/protocol/log/etcd-raft.test.ts",
-  "test/spec/{change,proof-extensions,vacuity}.test.ts",
-]
-
-/** The files that `npm test` leaves out, so that it ends in a few minutes. */
-const slow = [
-  "packages/tla/test/**",
-  "test/{apache,audit,bench,cli,client,clients,container,kerberos,page,platform,reconfiguration,server,testing,traces}/**",
-  "test/properties/{explorer,gallery,host,server,tour}/**",
-  "test/properties/mutation-testing/generated.test.ts",
-  "test/properties/campaign/{command,mutants}.test.ts",
-  "test/properties/protocol/{elections,machine}/conformance.test.ts",
-  "test/properties/protocol/elections/explorer/{bounds,mutants,transitions}.test.ts",
-  "test/properties/protocol/machine/{campaign/run,commands,exploration/exploration,observed-steps}.test.ts",
-  "test/properties/protocol/log/manual.test.ts",
-  "test/properties/protocol/zab/{go-follower,hosting}.test.ts",
-  "test/properties/protocol/zab/campaign/{command,mutants,twins}.test.ts",
-  "test/properties/protocol/zab/explorer/{bounds,command,mutants,search}.test.ts",
-  "test/properties/store/disk/{crashes,damage,killed}.test.ts",
-  "test/spec/proof-mutants.test.ts",
-  "test/store/storage/backups.test.ts",
-  "test/store/wire/**",
-]
-
-/** The proof is main evidence, so it is a quick test although its folder is slow. */
-const proof = "packages/tla/test/cli/prove.test.ts"
-
-/** These files have quick rows and slow rows, and so belong to two projects. */
-const graphs = ["test/properties/protocol/**/graph-equality.test.ts"]
-
-/** Slow tests that the nightly job repeats with more rows and seeds. */
-const longerAtNight = [
-  "test/properties/leases/property.test.ts",
-  "test/properties/server/{core-steps,corpus,losses,members,operator}.test.ts",
-  "test/testing/package.test.ts",
-]
-
 /**
  * These tests change no global state, so many files can share one process with its compiled modules. Most of them take
  * less time than the start of a process that compiles the same modules again.
  */
-const sharing = ["packages/tla/test/**", "test/{audit,base,bench,cli,platform,properties/server,protocol/*,server/*,store}/**"]
+const sharing = [
+  "packages/tla/test/**",
+  "test/{audit,base,bench,cli,platform,properties/server,protocol/*,request,server/*,service,store,wire}/**",
+]
 
 /** Exceptions: `log-resume` replaces a module, and `lifecycle` counts all sockets of its process. */
-const isolated = ["**/{log-resume,lifecycle}.test.ts", "**/differential/**", "test/{protocol,server}/*.test.ts"]
+const isolated = ["**/{log-resume,lifecycle}.*test.ts", "**/differential/**", "test/{protocol,server}/*.test.ts"]
 
 /**
  * Files that take longest. They start first, so that all cores are busy until the end. Vitest starts with the files that took longest in the last
  * run, but without an earlier run it only knows their sizes.
  */
 const long =
-  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|losses|core-steps|stored-runs|corpus)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)\.test\.ts$/
+  /\/(?:properties\/(?:invariants|corpus|simulated-code)|graph-equality|properties\/server\/(?:server|members|losses|core-steps|stored-runs|corpus)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)(?:\.\w+)*\.test\.ts$/
 
 /**
  * Vitest only keeps a process with its compiled modules if the next file belongs to the same project and is not isolated. So these files follow one
@@ -100,10 +64,9 @@ const testFiles = ["test", "packages/tla/test"]
 const isIn = (patterns: readonly string[], file: string): boolean => patterns.some((pattern) => matchesGlob(file, pattern))
 
 const speedsOf = (file: string): readonly string[] => {
-  if (isIn(nightly, file)) return ["nightly"]
-  if (isIn(longerAtNight, file)) return isDeep ? ["nightly"] : ["slow", "nightly"]
-  if (isIn(graphs, file)) return ["quick", "slow"]
-  return isIn(slow, file) && file !== proof ? ["slow"] : ["quick"]
+  const speeds: readonly string[] = file.match(/(?<=\.)(?:quick|slow|nightly)(?=\.)/g) ?? ["quick"]
+  // The nightly rows include the slow ones, so the deep suite needs only one run.
+  return isDeep && speeds.includes("nightly") ? ["nightly"] : speeds
 }
 
 const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolated, file)
@@ -125,7 +88,7 @@ const withLaterApache = {
   test: {
     ...settings,
     name: "later-apache",
-    include: repeated.map((name) => `test/apache/${name}.test.ts`),
+    include: repeated.map((name) => `test/apache/${name}.slow.test.ts`),
     env: { ZOOCHECK_APACHE_CLASSPATH: join(laterApache, "*"), ZOOCHECK_REPETITION: "yes" },
   },
 }

@@ -33,6 +33,7 @@ import { benchService } from "./service/bench.ts"
 import { limitsText } from "./service/limits.ts"
 import { serviceParts, standardParts } from "./service/rows.ts"
 import { benchStorage } from "./storage/bench.ts"
+import { measureMutants } from "./tla-mutants.ts"
 import { benchTla, parts } from "../packages/tla/bench/bench.ts"
 import { benchModels, largeModels } from "../packages/tla/bench/models.ts"
 import { benchWire } from "./wire/bench.ts"
@@ -86,7 +87,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       rounds: roundsOf("rounds of the comparison with TLC", 3),
       seed: integer("seed of the random walks", 1, 20_240_601),
     },
-    ({ model = modelNames, part = parts, ...values }) => benchTla({ ...values, models: model, parts: part }),
+    ({ model = modelNames, part = parts, ...values }) => benchTla({ ...values, models: model, parts: part, measureMutants }),
   ),
   workers: benchmark(
     "comparison of `zoocheck tla` with TLC, with one worker and with several",

@@ -8,7 +8,7 @@ export const deep = <Row>(...rows: readonly Row[]): readonly Row[] => (isDeep ? 
 /** True in the projects of `npm run test:slow`. */
 export const isSlow = process.env["ZOOCHECK_SPEED"] === "slow"
 
-/** Rows for `npm test`, in a file that vitest.config.ts gives to both the quick and the slow project. */
+/** Rows for `npm test`, in a file named `x.quick.slow.test.ts`. */
 export const quick = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ? [] : rows)
 
 /** Rows for `npm run test:slow`, in such a file. */
@@ -17,7 +17,7 @@ export const slow = <Row>(...rows: readonly Row[]): readonly Row[] => (isSlow ? 
 /** True in the projects of `npm run test:nightly`. */
 export const isNightly = process.env["ZOOCHECK_SPEED"] === "nightly"
 
-/** Rows that only the nightly job plays. The file must be in the list `longerAtNight` of vitest.config.ts. */
+/** Rows that only the nightly job plays. The file must be named `x.slow.nightly.test.ts`. */
 export const nightly = <const Rows extends readonly unknown[]>(...rows: Rows): readonly Rows[number][] => (isNightly ? rows : [])
 
 /** All rows in the deep suite, otherwise every `step`th. */

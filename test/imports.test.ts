@@ -116,8 +116,8 @@ describe("the protocol", () => {
 })
 
 it("the plain service for clients imports no extension", () => {
-  const extensions = "src/store/service/extensions"
-  const plain = [...files].filter(([file]) => isIn(file, "src/store") && !isIn(file, extensions))
+  const extensions = "src/service/extensions"
+  const plain = [...files].filter(([file]) => isIn(file, "src/service") && !isIn(file, extensions))
   expect(plain.flatMap(([, imports]) => imports).filter((target) => isIn(target, extensions))).toEqual([])
 })
 

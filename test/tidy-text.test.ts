@@ -95,7 +95,7 @@ describe("docs/troubleshooting.md", () => {
 })
 
 describe("docs/extensions.md", () => {
-  it.each(["src/protocol/extensions", "src/store/service/extensions"])("links to every folder of %s", (parent) => {
+  it.each(["src/protocol/extensions", "src/service/extensions"])("links to every folder of %s", (parent) => {
     const folders = readdirSync(join(root, parent), { withFileTypes: true }).filter((entry) => entry.isDirectory())
     for (const { name } of folders) expect(read("docs/extensions.md")).toContain(`(../${parent}/${name})`)
   })

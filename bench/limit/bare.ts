@@ -9,7 +9,7 @@
 import { once } from "node:events"
 import { closeSync, fdatasyncSync, fsyncSync, openSync, writeSync } from "node:fs"
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net"
-import { opCode } from "../../src/store/request/request.ts"
+import { opCode } from "../../src/request/request.ts"
 
 /** The approximate sizes of a transaction with 100 bytes of data in a log, and of the answer to its client. */
 const entry = new Uint8Array(200).fill(1)

@@ -4,10 +4,18 @@ import type { Socket } from "node:net"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import { openAcl } from "../../src/store/tree/acl.ts"
-import type { Request } from "../../src/store/request/request.ts"
-import { findComparedApache } from "../apache.ts"
-import type { Cluster } from "./cluster.ts"
-import { closeSession, frameOf, openSession, openSessions, pingXid, type Session, tryToOpenSession } from "./connection.ts"
+import type { Request } from "../../src/request/request.ts"
+import { findComparedApache } from "../../properties/processes/tools/compared-apache.ts"
+import type { Cluster } from "../../properties/processes/tools/cluster.ts"
+import {
+  closeSession,
+  frameOf,
+  openSession,
+  openSessions,
+  pingXid,
+  type Session,
+  tryToOpenSession,
+} from "../../properties/processes/tools/connection.ts"
 
 const data = new Uint8Array(100).fill(120)
 const largeData = new Uint8Array(100_000).fill(120)

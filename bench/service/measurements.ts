@@ -1,10 +1,10 @@
 /** Measures the parts of the benchmark `service`. */
 import { percentile } from "../statistics.ts"
-import { startCluster } from "./cluster.ts"
+import { startCluster } from "../../properties/processes/tools/cluster.ts"
 import { measureLargePart } from "./large-loads.ts"
 import { failOver, fanOut, javaLatencies, newSessions, prepare } from "./load.ts"
 import { loadSteps, type Measured, measureLoads, measureSteps, singleStep, type Step, warmUp, whileRunning } from "./measured.ts"
-import type { Product } from "./product.ts"
+import type { Product } from "../../properties/processes/tools/product.ts"
 import type { LargePart, ServicePart } from "./rows.ts"
 import { handshakes, startSecured } from "./secured.ts"
 import { dataWith } from "./snapshots.ts"

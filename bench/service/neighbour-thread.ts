@@ -1,8 +1,8 @@
 /** The application that overloads the servers for neighbours.ts. It sends a message when it is prepared, and begins with the answer. */
 import { parentPort, workerData } from "node:worker_threads"
-import type { Operation } from "../../src/store/request/request.ts"
+import type { Operation } from "../../src/request/request.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
-import { frameOf, openSession, openSessions, pingXid, type Session } from "./connection.ts"
+import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/processes/tools/connection.ts"
 import { request } from "./load.ts"
 import type { NeighbourPlan } from "./neighbours.ts"
 import type { Neighbour } from "./rows.ts"

@@ -1,8 +1,8 @@
 /** Measures each load on the servers of two products in turns. The turns are short, because the speed of a shared machine changes within seconds. */
-import { type Cluster, startCluster } from "./cluster.ts"
+import { type Cluster, startCluster } from "../../properties/processes/tools/cluster.ts"
 import { type Measured, type Step, warmUp } from "./measured.ts"
 import { startRow, stepsOf } from "./measurements.ts"
-import type { Product } from "./product.ts"
+import type { Product } from "../../properties/processes/tools/product.ts"
 
 /** The parts whose loads can be repeated on running servers. */
 export const repeatedParts = ["standalone", "ensemble", "java-client"] as const

@@ -19,7 +19,7 @@ const folders = [
   "src/protocol/zookeeper/reconfiguration",
   "src/protocol/extensions",
   "src/protocol/server",
-  "src/store/service",
+  "src/service",
   "src/store/storage",
 ]
 

@@ -1,7 +1,7 @@
 /** Converts a recording to the variables of module ClientOutcomes, which describes the fields. */
 import type { PlainData, PlainState } from "../../packages/tla/src/index.ts"
 import * as Zxid from "../../src/base/zxid.ts"
-import { errorCode } from "../../src/store/request/error-code.ts"
+import { errorCode } from "../../src/request/error-code.ts"
 import type { Conversation, Exchange } from "./client.ts"
 import type { Logged, Recording } from "./run.ts"
 import { type Scenario, tickMs } from "./scenarios.ts"

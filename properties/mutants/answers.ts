@@ -14,134 +14,134 @@ const deviation =
 export const deviations: Readonly<Record<string, Deviation>> = {
   // Sessions.
   NewSessionForEnded: deviation("sessions/closed", "a client whose session has ended silently gets a new one")`
-store/service/connecting.ts
+service/connecting.ts
 -  if (request.sessionId === 0n) startSession(context, connection)
 +  if (!context.dependencies.tree().sessions.has(request.sessionId)) connection.greeting = { ...request, sessionId: 0n }
 +  if (connection.greeting.sessionId === 0n) startSession(context, connection)`,
   NoSessionResumed: deviation("sessions/resume", "every returning client silently gets a new session")`
-store/service/connecting.ts
+service/connecting.ts
 -  connection.greeting = { ...request, passwd: request.passwd.slice() }
 +  connection.greeting = { ...request, sessionId: 0n }`,
   AnyPassword: deviation("sessions/password", "a session can be resumed with any password")`
-store/service/connecting.ts
+service/connecting.ts
 -!isPassword(sessionId, passwd)
 +false`,
   FormerConnectionServed: deviation("sessions/move", "the former connection of a session is still served")`
-store/service/connecting.ts
+service/connecting.ts
 -  if (former !== undefined) closeConnection(context, former, "client_reconnect")
 +  if (former !== undefined) former.isFormer = true
-store/service/requests.ts
+service/requests.ts
 -  if (waitsFor === "commit") return write(context, connection, pending)
 +  if (connection.isFormer) return void (beginReply(context, context.dependencies.tree(), xid, errorCode.badVersion), send(context, connection))
 +  if (waitsFor === "commit") return write(context, connection, pending)`,
   NewerClientAccepted: deviation("sessions/ahead", "a client that has seen a later zxid gets a session")`
-store/service/connecting.ts
+service/connecting.ts
 -if (isClientAhead(context, request))
 +if (false)`,
   TimeoutUnlimited: deviation("sessions/timeout", "the session timeout has no maximum")`
-store/service/connecting.ts
+service/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, minSessionTimeoutMs)`,
   ReadsRenewNothing: deviation("expiry/reads", "reads do not keep a session alive")`
-store/service/service.ts
+service/service.ts
 -    const now = heard(context, connection)
 +    const now = type === opCode.exists ? dependencies.elapsedMs() : heard(context, connection)`,
   PingsRenewNothing: deviation("expiry/pings", "pings do not keep a session alive")`
-store/service/service.ts
+service/service.ts
 -    const now = heard(context, connection)
 +    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(context, connection)`,
   NoExpiry: deviation("expiry/silent", "sessions never expire")`
-store/service/service.ts
+service/service.ts
 -      expireSessions(context)
 +`,
 
   // Access control lists and logins.
   FirstEntryOnly: deviation("permissions/entries", "only the first entry of a list gives permissions")`
-store/prepare/access.ts
+request/prepare/access.ts
 -list?.some(gives) === true
 +list?.slice(0, 1).some(gives) === true`,
   LastLoginOnly: deviation("permissions/logins", "a login replaces the earlier ones")`
-store/service/authenticating.ts
+service/authenticating.ts
 -  connection.identities = all
 +  connection.identities = [...identities, ...connection.identities.filter(({ scheme }) => scheme !== "digest")]`,
   LoginOvertaken: deviation("permissions/login-in-pipeline", "a request is handled before the login that was sent just before it")`
-store/service/authenticating.ts
+service/authenticating.ts
 -  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
 +  setTimeout(() => finishLogin(context, connection, xid, proven), 200)
 +}
 +const finishLogin = (context: ServiceContext, connection: Connection, xid: number, proven: readonly Identity[] | undefined): void => {
 +  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)`,
   PasswordIgnored: deviation("permissions/wrong-password", "the scheme digest compares only the user")`
-store/prepare/access.ts
+request/prepare/access.ts
 -      return id === entry.id
 -    case "sasl":
 +      return id.split(":")[0] === entry.id.split(":")[0]
 +    case "sasl":`,
   AuthGivesAll: deviation("permissions/auth", "an entry of the scheme auth gives all permissions")`
-store/prepare/access.ts
+request/prepare/access.ts
 -({ perms: entry.perms, scheme, id })
 +({ perms: 31, scheme, id })`,
   DuplicatesKept: deviation("permissions/duplicates", "a list keeps equal entries")`
-store/prepare/access.ts
+request/prepare/access.ts
 -of unique(acl))
 +of acl)`,
   HashesShown: deviation("permissions/hidden-hash", "getACL shows password hashes to all readers")`
-store/service/reads.ts
+service/reads.ts
 -may(row, permission.admin) ? acl : maskedAcl(acl)
 +acl`,
   DeleteNeedsNothing: deviation("permissions/delete", "delete needs no permission")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -!isPermitted(draft, parent.acl, permission.delete)
 +false`,
   SetAclNeedsWrite: deviation("permissions/admin", "setACL needs the permission to write instead of ADMIN")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -node.acl, permission.admin
 +node.acl, permission.write`,
 
   // Watches.
   MultiFiresNothing: deviation("watches/multi", "a multi fires no watches")`
-store/service/watching.ts
+service/watching.ts
 -index < changeCount &&
 +index < changeCount && txn.body.type !== 14 &&`,
   FailedMultiFires: deviation("watches/failed-multi", "the setData of a failed multi fires watches")`
-store/service/watching.ts
+service/watching.ts
 -  for (let index = 0; index < changeCount
 +  for (const path of txn.failed ? (globalThis.lastSet ?? []) : []) context.watches.dataChanged(path, (one, type) => sendEvent(context, one, type, path))
 +  for (let index = 0; index < changeCount
-store/prepare/multi.ts
+request/prepare/multi.ts
 -  let failed = -1
 +  globalThis.lastSet = operations.flatMap(({ _tag, path }) => (_tag === "setData" ? [path] : []))
 +  let failed = -1`,
   SessionEndFiresNothing: deviation("watches/session-end", "the end of a session fires no watches")`
-store/service/watching.ts
+service/watching.ts
 -index < changeCount &&
 +index < changeCount && txn.body.type !== -11 &&`,
   ChildWatchesNotRestored: deviation("watches/restored-children", "setWatches drops the watches of children")`
-store/service/watching.ts
+service/watching.ts
 -of oneTimeLists)
 +of ["data", "exist"])`,
   MissedChangesIgnored: deviation("watches/missed-data", "setWatches sends no event for a missed change")`
-store/service/watching.ts
+service/watching.ts
 -!isAfter(tree.table.rows,
 +!isAfter([],`,
   MissedChildrenByMzxid: deviation("watches/missed-child", "setWatches compares the mzxid for watches of children")`
-store/service/watching.ts
+service/watching.ts
 -(list === "data" ? Row.mzxid : Row.pzxid)
 +Row.mzxid`,
   FailedReadWatches: deviation("watches/failed-read", "getData sets a watch at a missing node")`
-store/service/reads.ts
+service/reads.ts
 -watch && type === opCode.exists
 +watch`,
   DeletionSkipsChildWatches: deviation("watches/deleted", "a deletion does not fire the node's own watches of children")`
-store/service/watch/watches.ts
+service/watch/watches.ts
 -if (!here.has(watcher))
 +if (false)`,
   RemovalTakesAllKinds: deviation("watches/removed-kind", "removeWatches ignores the kind of watch")`
-store/service/reads.ts
+service/reads.ts
 -watches.remove(connection, request.path, kind)
 +watches.remove(connection, request.path, "any")`,
   RecursiveRestoredFlat: deviation("watches/restored-recursive", "setWatches restores recursive watches as persistent ones")`
-store/service/watching.ts
+service/watching.ts
 -addWatch(context, connection, path, "recursive")
 +addWatch(context, connection, path, "persistent")`,
 
@@ -159,77 +159,77 @@ store/tree/apply.ts
 -  put(rows, row + Row.mtime, layout.timeHigh, layout.timeLow)
 +`,
   AclChangesNoVersion: deviation("stats/aversion", "setACL does not count the version of the list")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -versionAfter(node.aversion)
 +node.aversion`,
   EqualLengthSameVersion: deviation("stats/version", "setData with data of the same length keeps the version")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -newVersion ?? versionAfter(node.version)
 +dataLength === node.dataLength ? node.version : versionAfter(node.version)`,
 
   // Operations and their errors.
   MultiReadFailsWhole: deviation("multi/read-errors", "a missing node fails the whole multiRead")`
-store/service/reads.ts
+service/reads.ts
 -    writePartHeader(writer, err === errorCode.ok
 +    if (err === errorCode.noNode) return err
 +    writePartHeader(writer, err === errorCode.ok`,
   MultiReadErrorKeepsType: deviation("multi/read-errors", "a failed part of a multiRead has the type of its request, and no body")`
-store/service/reads.ts
+service/reads.ts
 -err === errorCode.ok ? opCode[_tag] : opCode.error
 +opCode[_tag]
-store/service/reads.ts
+service/reads.ts
 -    } else writeInt(writer, err)
 +    }`,
   MultiReadNeedsNothing: deviation("multi/read-permissions", "multiRead needs no permission")`
-store/service/reads.ts
+service/reads.ts
 -          : errorCode.noAuth
 +          : errorCode.ok`,
   LaterPartsSucceed: deviation("errors/failed-multi", "the parts after a failed one have the error code 0")`
-store/prepare/multi.ts
+request/prepare/multi.ts
 -err : errorCode.runtimeInconsistency
 +err : errorCode.ok`,
   ShortSequenceNumbers: deviation("nodes/sequential", "sequence numbers have nine digits")`
-store/prepare/creating.ts
+request/prepare/creating.ts
 -padStart(10, "0")
 +padStart(9, "0")`,
   EphemeralParents: deviation("errors/ephemeral-parent", "ephemeral nodes can have children")`
-store/prepare/creating.ts
+request/prepare/creating.ts
 -if (isEphemeral(parent))
 +if (false)`,
   DotsInPaths: deviation("errors/invalid-path", "a path may end with two dots")`
-store/prepare/path.ts
+request/prepare/path.ts
 -to - from > 2
 +to - from > 1`,
   NullDataEmpty: deviation("nodes/null-data", "setData stores null as empty data")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -  writeBuffer(writer, data)
 +  writeBuffer(writer, data ?? new Uint8Array(0))`,
   AllEphemerals: deviation("operations/getEphemerals", "getEphemerals ignores its prefix")`
-store/service/reads.ts
+service/reads.ts
 -path.startsWith(prefix)
 +true`,
   SyncRefused: deviation("operations/sync", "sync is refused with another error than Unimplemented")`
-store/service/requests.ts
+service/requests.ts
 -    const isValid = request !== undefined && !Jute.isMalformed(request)
 +    const isValid = false`,
 
   // No case has these situations.
   CheckNeedsNothing: deviation("generated/", "a check in a multi needs no permission")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -!isPermitted(draft, node.acl, permission.read)
 +false`,
   EmptinessBeforeVersion: deviation("generated/", "delete reports the children before a wrong version")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -  if (isBadVersion(version, node.version)) return errorCode.badVersion
 -  if (node.childCount > 0) return errorCode.notEmpty
 +  if (node.childCount > 0) return errorCode.notEmpty
 +  if (isBadVersion(version, node.version)) return errorCode.badVersion`,
   NegativeVersionsMatch: deviation("generated/", "every negative version matches")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -expected !== -1 &&
 +expected >= 0 &&`,
   ChildrenWithStatSetDataWatch: deviation("generated/", "getChildren2 sets a watch of data")`
-store/service/reads.ts
+service/reads.ts
 -  [opCode.getChildren2]: "child",
 +  [opCode.getChildren2]: "data",`,
 }

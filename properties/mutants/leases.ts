@@ -3,55 +3,55 @@ import { mutant, type SourceMutants } from "./edit.ts"
 
 export const leasesMutants: SourceMutants = {
   LeaseFromAnswer: mutant("a lease begins with the answer to its probe")`
-store/service/extensions/leases/probing.ts
+service/extensions/leases/probing.ts
 -Math.max(lease.beganAtMs, sentAtMs)
 +lease.contactAtMs`,
   ReportNotRepeated: mutant("a learner that returns to its leader does not repeat the reports that may be lost")`
-store/service/extensions/leases/probing.ts
+service/extensions/leases/probing.ts
 -lease.reports.splice(0).flat()
 +lease.reports.splice(0).slice(0, 0)`,
   ProbeNotConfirmed: mutant("a leader grants leases without asking a quorum")`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ? afterExpiries : answer)
 +isCheck ? whenConfirmed(leases, afterExpiries) : answer()`,
   ExpiresWithoutPoll: mutant("a leader expires a session without asking its connected servers")`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -one.reportedUntilMs < expiresAtMs
 +!one.isConnected`,
   LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout")`
-store/service/expiring.ts
+service/expiring.ts
 -  if (mayHaveExpired) context.guard.doubt(connection)`,
   CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed")`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ?
 +whenConfirmed(leases, false ?`,
   WriteNotRepeated: mutant("a hold ends without the repetition of the unanswered requests")`
-store/service/extensions/holds/holding.ts
+service/extensions/holds/holding.ts
 -    repeatRequests(holds, connection)`,
   OpenRoundConfirms: mutant("an answer shares the confirmation that is already open")`
-store/service/extensions/leases/confirming.ts
+service/extensions/leases/confirming.ts
 -  leases.confirmations.next.push(done)
 +  ;(leases.confirmations.open ?? leases.confirmations.next).push(done)`,
   LeaderTrustsRole: mutant("a leader answers all syncs without asking a quorum", { issues: [2136] })`
-store/service/extensions/leases/confirming.ts
+service/extensions/leases/confirming.ts
 -leases.server.isQuorumWith(server)
 +true`,
   CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed")`
-server/zab-host.ts
+server/replication/zab-host.ts
 -    if (committed !== undefined) clients.committing(committed)`,
   EarlierCommitConfirms: mutant("the commit of a proposal confirms a leader for a sync that has arrived after it")`
-store/service/extensions/leases/confirming.ts
+service/extensions/leases/confirming.ts
 -Zxid.compare(answers[0].after, zxid) < 0
 +Zxid.compare(answers[0].after, zxid) <= 0`,
   LearnerSyncUnconfirmed: mutant("a leader answers the sync of a learner at its next commit, without a confirmation")`
-store/service/learner-syncs.ts
+service/learner-syncs.ts
 -isConfirmed: false
 +isConfirmed: true`,
   ExpiresEarly: mutant("a leader ends sessions after a quarter of their timeout, without a poll")`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -covering.length === 0
 +true
-store/service/session-tracker.ts
+service/session-tracker.ts
 -(nowMs + timeoutMs)
 +(nowMs + timeoutMs / 4)`,
   QuorumDraws: mutant("a leader draws the id of its ensemble while a voter is absent")`

@@ -75,7 +75,7 @@ platform/kerberos/exchange.ts
 -return signatureFailure(chosen, principal)
 +return { _tag: "Accepted", id }`,
   RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
-store/service/authenticating.ts
+service/authenticating.ts
 -  connection.pauses.add("login")
 -  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`
@@ -102,7 +102,7 @@ server/quorum-port/learner-connections.ts
 -if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
 +leave(learner, ending)`,
   TruncationStopsReading: mutant("after a truncation, a learner reads no further packets of its leader", { conditions: ["aimed"] })`
-server/incoming.ts
+server/replication/incoming.ts
 -      connection.resume()
 -    })
 +    })`,
@@ -118,7 +118,7 @@ protocol/zookeeper/peer/timers.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
-server/zab-host.ts
+server/replication/zab-host.ts
 -      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
 -      acknowledged.set(connection, packet)
 +      if (acknowledged.has(connection)) return true
@@ -189,7 +189,7 @@ protocol/extensions/bootstrap/bootstrap.ts
 -newer: { ...state.founding.newer, ...zxids }
 +newer: zxids`,
   StandaloneAnswersEarly: mutant("a standalone server answers all waiting writes as soon as the first ones are durable")`
-server/standalone-log.ts
+server/parts/standalone-log.ts
 -const { length } = done.zxids
 +const { length } = waiting`,
   CallsWithFormerKeys: mutant("a server uses renewed keys and authorities only for the connections that it accepts")`
@@ -227,7 +227,7 @@ server/administration/ok-to-stop.ts
 -isNew(processed) && areQuorum((at) => defectAt(at) === undefined)
 +areQuorum((at) => knownDefect(state, idAt(at)) === undefined)`,
   LoadForgetsSessions: mutant("a measurement of the load drops the sessions that it has merged", withOperator)`
-store/service/load.ts
+service/load.ts
 -formerSessions = sessionLines()
 +formerSessions = []`,
   DiskIsLookedAtOnce: mutant("a server looks at its free space only at its start", { conditions: ["administration"] })`
@@ -250,11 +250,11 @@ protocol/extensions/hand-over/hand-over.ts
 -view.stalledMs(awaited) >= limitMs
 +limitMs < 0`,
   PingsOvertake: mutant("a learner answers pings while a write of the client is stuck", withoutHeartbeats())`
-store/service/requests.ts
+service/requests.ts
 -if (isIdle(connection) || ordersTransactions(context)) return answerPing
 +if (connection.phase !== "closed") return answerPing`,
   KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire", withoutHeartbeats())`
-store/service/leaving.ts
+service/leaving.ts
 -silentMs <= settings.tickTimeMs
 +true`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
@@ -270,7 +270,7 @@ protocol/extensions/stalls/stalls.ts
 -if (stalls.commits.ms > syncLimitMs) return
 +if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
-store/service/own-requests.ts
+service/own-requests.ts
 -  finish(context, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
@@ -278,11 +278,11 @@ protocol/extensions/repair/learner.ts
 -if (why !== undefined) step.emit({ _tag: "Repair", task: { _tag: "SaveTree", why } })
 +void why`,
   ForgetsAddresses: mutant("a server cannot connect to its next leader without the name service", withNames)`
-server/known-hosts.ts
+server/members/known-hosts.ts
 -if (!members().includes(host)) return network.lookup
 +return network.lookup`,
   KeepsFirstAddress: mutant("a server never uses a new address of another one", withNames)`
-server/known-hosts.ts
+server/members/known-hosts.ts
 -known.set(key, found)
 +if (known.has(key)) return known.get(key)
 +known.set(key, found)`,
@@ -299,7 +299,7 @@ protocol/extensions/heartbeats/candidates.ts
 -own.isElectable && hasSilentQuorum(view)
 +false`,
   CutOffKeepsClients: mutant("a server that is cut off keeps its clients", withFailOvers)`
-store/service/extensions/trouble.ts
+service/extensions/trouble.ts
 -  if (isAtRisk === undefined) return
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`

@@ -1,4 +1,4 @@
-/** The mutants of the service for clients. Each one changes passages of `src/store/service` or `src/store/prepare`. */
+/** The mutants of the service for clients. Each one changes passages of `src/service` or `src/request/prepare`. */
 import { mutant, type SourceMutants } from "./edit.ts"
 
 /** Leases and recorded moves hide some faults, and a third of the runs with `settings` have neither. */
@@ -12,24 +12,24 @@ const withDisturbances = { conditions: ["disturbances"] } as const
 
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
-store/service/watching.ts
+service/watching.ts
 -const sendEvent = (
 +const sendEvent = (...event): void => void (event[1].late ??= []).push(() => sendLate(...event))
 +const sendLate = (
-store/service/service-context.ts
+service/service-context.ts
 -  stats.lastResponseAtMs = context.answered.wallMs
 +  stats.lastResponseAtMs = context.answered.wallMs
 +  for (const sendLate of connection.late?.splice(0) ?? []) sendLate()`,
   WatchesOnlyRegistered: mutant("after a reconnection, missed watch events are not sent")`
-store/service/watching.ts
+service/watching.ts
 -(rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)
 +false`,
   ReadAnsweredFirst: mutant("a read is answered before the preceding write")`
-store/service/requests.ts
+service/requests.ts
 -if (waitsFor === "turn" && isIdle(connection))
 +if (waitsFor === "turn")`,
   ReadOvertakesWrite: mutant("a read is executed before the preceding write, and answered after it")`
-store/service/requests.ts
+service/requests.ts
 -    create2Parts: parts,
 -  }
 +    create2Parts: parts,
@@ -39,38 +39,38 @@ store/service/requests.ts
 +  connection.transport = { ...transport, send: (answer) => (pending.early = answer.slice()) }
 +  if (reads.has(type)) answerRequest(context, connection, pending, reader)
 +  connection.transport = transport
-store/service/requests.ts
+service/requests.ts
 -    answerRequest(context, connection, next, readerOfCopy(next))
 +    if (next.early) connection.transport.send(next.early)
 +    else answerRequest(context, connection, next, readerOfCopy(next))`,
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", withoutLeases)`
-store/service/connecting.ts
+service/connecting.ts
 -  if (isClientAhead(context, request)) return refuseAhead(context, connection, request)`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
-store/service/session-registry.ts
+service/session-registry.ts
 -present === undefined || present === owner ? errorCode.ok : errorCode.sessionMoved
 +errorCode.ok`,
   ClosingAcceptsCreate: mutant("a session that is being ended may still create nodes", { issues: [1208] })`
-store/service/session-registry.ts
+service/session-registry.ts
 -if (state === "closing") return errorCode.sessionExpired
 +if (state === "closing") return errorCode.ok
-store/service/ordering.ts
+service/ordering.ts
 -sessions.tracker().stateOf(session) !== "open"
 +sessions.tracker().stateOf(session) === "unknown"`,
   ChecksApplied: mutant("a leader accepts the creation of a node that another client is already creating")`
-store/prepare/creating.ts
--import { crcOfPath, type NodeState } from "../tree/node-state.ts"
-+import { crcOfPath, type NodeState, stateAt } from "../tree/node-state.ts"
-store/prepare/creating.ts
+request/prepare/creating.ts
+-import { crcOfPath, type NodeState } from "../../store/tree/node-state.ts"
++import { crcOfPath, type NodeState, stateAt } from "../../store/tree/node-state.ts"
+request/prepare/creating.ts
 -if (nodeAt(draft, path) !== undefined)
 +if (stateAt(draft.tree, path) !== undefined)`,
   VersionIgnored: mutant("a leader executes setData although the expected version is wrong")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -  if (isBadVersion(version, node.version)) return errorCode.badVersion
 -  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft
 +  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft`,
   AnswersProposals: mutant("a leader answers its clients before the commit")`
-store/service/requests.ts
+service/requests.ts
 -  enqueue(context, connection, pending)
 -  submit(context, connection, pending)
 +  enqueue(context, connection, pending)
@@ -80,53 +80,53 @@ store/service/requests.ts
 +  writeReplyHeader(beginFrame(context), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
 +  send(context, connection)`,
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
-store/service/service.ts
+service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && !guard.keepsConnections()) answer(connection, dependencies.tree(), result)`,
   AnswersUncommitted: mutant("a server applies the rest of its log when its role ends, and answers from it", withDisturbances)`
-server/deliveries.ts
+server/extensions/holds/deliveries.ts
 -!isCommitted && isHolding()
 +false
-store/service/extensions/leases/gate.ts
+service/extensions/leases/gate.ts
 -      isShut = true`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
-store/service/service.ts
+service/service.ts
 -    sendEvents(context, result)
 +    if (!guard.keepsConnections()) sendEvents(context, result)`,
   PingWithoutRenewal: mutant("a server answers without a lease", { conditions: ["hangs"] })`
-store/service/extensions/leases/gate.ts
+service/extensions/leases/gate.ts
 - && timeOfCall(context) - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
-store/service/service.ts
+service/service.ts
 -    const pending = firstPending(connection)
 +    answerReady(context, connection)
 +    const pending = firstPending(connection)
-store/service/service.ts
+service/service.ts
 -closeConnection(context, connection, "client_closed_session")
 -    else answerReady(context, connection)
 +closeConnection(context, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader", withoutLeases)`
-store/service/service.ts
+service/service.ts
 -return sessions.takeTouched()
 +return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
-store/service/session-registry.ts
+service/session-registry.ts
 -      if (!global.touch(session, nowMs, timeoutMs)) return false
 +      if (![undefined, owner].includes(global.owner(session)) || !global.touch(session, nowMs, timeoutMs)) return false`,
   SequenceRepeats: mutant("a sequential node does not change its parent's cversion")`
-store/prepare/creating.ts
+request/prepare/creating.ts
 -(parent.cversion + 1) | 0
 +isSequential(request.flags) ? parent.cversion : (parent.cversion + 1) | 0`,
   VersionSkipped: mutant("setData increases the version twice")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -const after = newVersion ?? versionAfter(node.version)
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
-store/service/service.ts
--import { type Applied, compactChunks, sessionOf, zxidOf } from "../tree/apply.ts"
-+import { type Applied, applyBytes, compactChunks, lastZxid, sessionOf, zxidOf } from "../tree/apply.ts"
-+import { encodeTxn } from "../tree/txn-codec.ts"
-store/service/service.ts
+service/service.ts
+-import { type Applied, compactChunks, sessionOf, zxidOf } from "../store/tree/apply.ts"
++import { type Applied, applyBytes, compactChunks, lastZxid, sessionOf, zxidOf } from "../store/tree/apply.ts"
++import { encodeTxn } from "../store/tree/txn-codec.ts"
+service/service.ts
 -        ended: () =>
 -          closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
 +        ended: () => {
@@ -138,37 +138,37 @@ store/service/service.ts
 +          if (tree.ephemerals.has(session)) sendEvents(context, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })))
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
-store/service/service.ts
+service/service.ts
 -      expireSessions(context)`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
     withoutLeases,
   )`
-store/service/service.ts
+service/service.ts
 -revalidated(context, session, isValid, proposed)
 +revalidated(context, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
-store/service/learner-syncs.ts
+service/learner-syncs.ts
 -  context.learnerSyncs.push(sync)`,
   SyncNotConfirmed: mutant("a leader answers the syncs of learners without asking a quorum", { ...withZones, issues: [2136] })`
-store/service/learner-syncs.ts
+service/learner-syncs.ts
 -  context.learnerSyncs.push(sync)
 +  context.learnerSyncs.push({ ...sync, isConfirmed: true })
 +  answerLearnerSyncs(context)`,
   RefusalNotConfirmed: mutant("a leader reports an unknown session as expired without asking a quorum", withZones)`
-store/service/extensions/holds/moves.ts
+service/extensions/holds/moves.ts
 -context.guard.whenCurrent(owner, refuse)
 +refuse()`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
-store/service/connecting.ts
+service/connecting.ts
 -counter > zxidLow >>> 0
 +counter > zxidLow`,
   SignedWatchZxid: mutant("after a reconnection, changes are compared with the client's last zxid as signed numbers")`
-store/service/watching.ts
+service/watching.ts
 -(rows[at + 1] as number) >>> 0 > counter
 +(rows[at + 1] as number) > counter`,
   DeleteChecksNode: mutant("the permission DELETE is checked at the deleted node, and not at its parent")`
-store/prepare/changing.ts
+request/prepare/changing.ts
 -  if (!isPermitted(draft, parent.acl, permission.delete)) return errorCode.noAuth
 -  const node = nodeAt(draft, path)
 -  if (node === undefined) return errorCode.noNode
@@ -176,129 +176,129 @@ store/prepare/changing.ts
 +  if (node === undefined) return errorCode.noNode
 +  if (!isPermitted(draft, node.acl, permission.delete)) return errorCode.noAuth`,
   IdentitiesNotForwarded: mutant("a learner forwards writes without the identities of the client")`
-store/service/requests.ts
+service/requests.ts
 -    authinfo: pending.identities,
 +    authinfo: pending.identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
-store/service/watching.ts
+service/watching.ts
 -    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
 +    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare) && type < 0) return`,
   MissedEventsForAll: mutant("after a reconnection, clients receive watch events of nodes that they may not read")`
-store/service/watching.ts
+service/watching.ts
 -  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
 +  if (row !== Row.none)`,
   LateLoginLosesEvents: mutant("a client that authenticates after setWatches does not receive the events that it has missed")`
-store/service/authenticating.ts
+service/authenticating.ts
 -  sendWithheldEvents(context, connection)
 +  context.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
-store/service/connecting.ts
+service/connecting.ts
 -  if (context.mode === "read-only" && request.readOnly !== true)
 -    return closeConnection(context, connection, "not_read_only_client")`,
   ReadOnlySyncs: mutant("a server without a quorum answers sync, although it has no leader")`
-store/service/requests.ts
+service/requests.ts
 -if (type === opCode.sync && context.mode !== "read-only") {
 +if (type === opCode.sync) {`,
   SessionTimeoutUnlimited: mutant("maxSessionTimeout has no effect")`
-store/service/connecting.ts
+service/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, Math.min(minSessionTimeoutMs, maxSessionTimeoutMs))`,
   QuotaAllowsOneMore: mutant("a hard quota allows one node more than it should")`
-store/prepare/limits.ts
+request/prepare/limits.ts
 -used.count + count > limits.count
 +used.count >= limits.count + count`,
   UnusedNodesStay: mutant("a leader searches only once for containers and TTL nodes to remove")`
-store/service/node-removal.ts
+service/node-removal.ts
 -let from: number | undefined
 +let from: number | undefined = 0
-store/service/node-removal.ts
+service/node-removal.ts
 -      from ??= 0
 -      pathsMax
 +      pathsMax`,
   SyncAnsweredEarly: mutant("a learner answers sync without waiting for the leader")`
-store/service/requests.ts
+service/requests.ts
 -context.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
 +"turn"`,
   FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
-store/service/request-copies.ts
+service/request-copies.ts
 -      block = writerOf(copyBlockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
   LocalSessionKeepsWrites: mutant("a hold ends although the leader can still commit the writes of closed connections", withSessions)`
-store/service/extensions/holds/holding.ts
+service/extensions/holds/holding.ts
 -context.abandoned.size > 0 || `,
   RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
-store/service/extensions/holds/repeating.ts
+service/extensions/holds/repeating.ts
 -if (pending.awaits === "commit") submit(context, connection, pending)
 +if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities })`,
   ReadsWithLaterIdentities: mutant("a read that has waited has the identities that the client has added after it", withSessions)`
-store/service/requests.ts
+service/requests.ts
 -xid, type, reader, identities)
 +xid, type, reader, connection.identities)`,
   HeldCloseUnanswered: mutant("a server drops the answer to a closeSession that it applies between two roles", withSessions)`
-store/service/extensions/holds/holding.ts
+service/extensions/holds/holding.ts
 -hold.closing.push(end)
 +end(false)`,
   MoveClosesFirstHandle: mutant("the former server of a session disconnects an idle client", withSessions)`
-store/service/connecting.ts
+service/connecting.ts
 -if (awaitsCommit(connection)) closeConnection
 +closeConnection`,
   MovedHandleWrites: mutant("the former connection of a session takes the results of the new one for its own", withSessions)`
-store/service/requests.ts
+service/requests.ts
 -  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")`,
   ReturnRenewsSessions: mutant("a learner renews all its sessions each time it returns to its leader", withSessions)`
-store/service/extensions/extended-service.ts
+service/extensions/extended-service.ts
 -beginProbes(leases, isSameEpoch)
 +beginProbes(leases, false)`,
   ExpiresBeforeLapse: mutant("a leader expires the sessions of a silent server after half of its lease", withDisturbances)`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
 +one.grantedAtMs + timeoutMs / 2`,
   LeaseNeverLapses: mutant("a leader waits for ever for a server that does not answer its poll", withSessions)`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -one.grantedAtMs + timeoutMs
 +Infinity`,
   ProbesAwaitCommits: mutant("each lease waits for the commits of the proposed expiries", withDisturbances)`
-store/service/extensions/leases/granting.ts
+service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ?
 +whenConfirmed(leases, true ?`,
   RepeatsWithoutBarrier: mutant("a learner that returns to its leader repeats writes that this leader can still commit", withSessions)`
-store/service/extensions/holds/holding.ts
+service/extensions/holds/holding.ts
 -!isSameEpoch || !hasWrites
 +true`,
   TailAppliedAtOnce: mutant("a server that holds its clients applies transactions that may be truncated", withDisturbances)`
-server/deliveries.ts
+server/extensions/holds/deliveries.ts
 -!isCommitted && isHolding()
 +false`,
   LostSyncHidesWrite: mutant("a write behind a sync whose answer was lost does not get its result", withDisturbances)`
-store/service/extensions/extended-service.ts
+service/extensions/extended-service.ts
 -answerSyncsBefore(context, txn)
 +void txn`,
   SendsAwayEarly: mutant("a server in trouble disconnects its clients after a quarter of their timeout", withDisturbances)`
-store/service/extensions/trouble.ts
+service/extensions/trouble.ts
 -troubleShare = 0.6
 +troubleShare = 0.25`,
   SendsAwayLate: mutant("a server in trouble leaves its clients no time to move", withDisturbances)`
-store/service/extensions/trouble.ts
+service/extensions/trouble.ts
 -troubleShare = 0.6
 +troubleShare = 0.9`,
   NoShareOfWrites: mutant("a connection may have any amount of unanswered writes", withNeighbours)`
-store/service/admission.ts
+service/admission.ts
 -(bytes > sizes.outstandingShareBytes
 +(false`,
   RepeatsForEver: mutant("a write that ends the connection to the leader is repeated without a limit", withOverload)`
-store/service/extensions/holds/holding.ts
+service/extensions/holds/holding.ts
 -else if (hasFailedTooOften(holds, connection))
 +else if (false)`,
   SmallWritesFillWindow: mutant("small writes keep a large one out of the window", withOverload)`
-store/service/admission.ts
+service/admission.ts
 -return all.largeBytes <=
 +return all.bytes <=`,
   ReadsNeedNoRoom: mutant("a read is executed although its answer has no room", withOverload)`
-store/service/cost.ts
+service/cost.ts
 -return sum > sizes.smallWriteBytes ? sum : 0
 +return 0
-store/service/admission.ts
+service/admission.ts
 -all.unsentBytes - all.sharedBytes
 +all.unsentBytes`,
   WaitingExpires: mutant("a session expires while the server lets its request wait", withOverload)`
@@ -306,15 +306,15 @@ server/client-port/connection.ts
 -ticket.line !== undefined || job.isWaiting
 +false`,
   LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
-store/service/extensions/trouble.ts
+service/extensions/trouble.ts
 -withheldShare = 0.5
 +withheldShare = Infinity`,
   ExpiresAllAtOnce: mutant("a leader ends all expired sessions before the next write", withNeighbours)`
-store/service/expiring.ts
+service/expiring.ts
 -nodesLeft <= 0
 +false`,
   WatchesFillMemory: mutant("the memory of watches has no limit", withOverload)`
-store/service/watching.ts
+service/watching.ts
 -if (why === undefined || watches.has(connection, path, kind)) return false
 +if (bytes >= 0) return false`,
   EndlessTurns: mutant("a server answers all waiting reads before it handles packets of other servers", withNeighbours)`

@@ -2,7 +2,7 @@
 import { type Applied, apply, errorCode } from "../../src/store/tree/apply.ts"
 import { decodeTxn, encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { Tree } from "../../src/store/tree/tree.ts"
-import { isMalformed, type Malformed, readerOf } from "../../src/store/wire/jute.ts"
+import { isMalformed, type Malformed, readerOf } from "../../src/wire/jute.ts"
 
 /** The functions by which a server applies transactions. */
 export type TreeRules = {

@@ -36,7 +36,7 @@ const project = new URL("../../", import.meta.url)
 /** The code from which mutants are drawn, with the campaign and the thread that search for them. */
 const parts = {
   protocol: { folder: "src/protocol", campaign: "invariants", thread: "generated-thread.ts" },
-  service: { folder: "src/store/service", campaign: "leases", thread: "generated-leases.ts" },
+  service: { folder: "src/service", campaign: "leases", thread: "generated-leases.ts" },
 }
 
 type Part = keyof typeof parts
@@ -132,7 +132,7 @@ const command = {
   usage: "npm run mutants -- generated [options]",
   about: `Draws mutants from all changes of conditions and operators in src/protocol. The properties of npm run campaign -- invariants then search for
 each of them, without the property of the storage and without any unit test. Prints the share that they find, and the survivors.
-With --part service, the mutants are from src/store/service, and npm run campaign -- leases searches for them.`,
+With --part service, the mutants are from src/service, and npm run campaign -- leases searches for them.`,
   options: {
     seed: seedOption,
     part: oneOf("the mutated code", Object.keys(parts) as Part[], "protocol"),

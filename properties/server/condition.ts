@@ -3,7 +3,7 @@ import type { Population, PopulationOptions } from "../../src/audit/live/clients
 import type { Random } from "../../src/base/random.ts"
 import type { Gss } from "../../src/platform/kerberos/gss.ts"
 import type { System } from "../../src/server/system/system.ts"
-import type { WirePacket } from "../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import type { Stage } from "../rounds/round.ts"
 import type { CampaignName } from "./campaign-name.ts"
 import type { PropertyName, Violation } from "./checks/properties.ts"

@@ -41,7 +41,7 @@ export type Family = {
 /** All families by name. The clients of the campaigns `server` and `service` find different faults of the server process. */
 export const families = {
   server: { mutants: runtimeMutants, about: "src/server", campaigns: ["server", "service"], file: "runtime.json" },
-  service: { mutants: serviceMutants, about: "src/store/service", campaigns: ["service"], file: "service.json" },
+  service: { mutants: serviceMutants, about: "src/service", campaigns: ["service"], file: "service.json" },
   members: { mutants: membersMutants, about: "the reconfiguration", campaigns: ["members"], file: "members.json" },
   recipes: { mutants: recipesMutants, about: "src/client", campaigns: ["server"], conditions: ["recipes"], file: "recipes.json" },
 } as const satisfies Readonly<Record<string, Family>>

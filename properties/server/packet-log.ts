@@ -4,8 +4,8 @@ import { numberOf } from "../../src/audit/live/clients/history.ts"
 import { sessionText } from "../../src/audit/live/clients/recorder.ts"
 import { decodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { SubTxn, Txn } from "../../src/store/tree/txn.ts"
-import { isMalformed } from "../../src/store/wire/jute.ts"
-import type { WirePacket } from "../../src/store/wire/quorum-packet-contents.ts"
+import { isMalformed } from "../../src/wire/jute.ts"
+import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import { type Endpoint, idOf } from "./system/network.ts"
 
 /** A packet that a server sends, or that arrives at a server. */

@@ -1,5 +1,5 @@
 /** Reads the trace of a server's leases and holds, for module FailOverTrace. */
-import type { FailOverStep } from "../../src/server/fail-over-event.ts"
+import type { FailOverStep } from "../../src/server/tracing/fail-over-event.ts"
 import * as Read from "./fields.ts"
 import { type EventReader, type Header, headerFields, type TraceFile, traceFrom } from "./reading.ts"
 

@@ -1,7 +1,7 @@
 /** `zoocheck audit diff`: compares two trees, and names the transactions that caused their differences. */
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
-import { maskedAcl } from "../store/prepare/access.ts"
+import { maskedAcl } from "../request/prepare/access.ts"
 import { nodeCount } from "../store/tree/content.ts"
 import {
   type AclComparison,

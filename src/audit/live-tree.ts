@@ -7,8 +7,8 @@ import * as Zxid from "../base/zxid.ts"
 import { type Acl, writeAcl } from "../store/tree/acl.ts"
 import { readTree } from "../store/tree/snapshot-reading.ts"
 import type { Tree } from "../store/tree/tree.ts"
-import { readBytes } from "../store/wire/input.ts"
-import * as Write from "../store/wire/jute-writer.ts"
+import { readBytes } from "../wire/input.ts"
+import * as Write from "../wire/jute-writer.ts"
 import { NotAudited } from "./not-audited.ts"
 
 /** The maximum number of nodes that are read at the same time. */

@@ -10,7 +10,7 @@ import { LoggedTxns } from "../store/storage/logged-txns.ts"
 import { hashOf } from "../store/storage/txn-hash.ts"
 import { emptyBody, emptyLayout, type Layout, locate, locateSub } from "../store/tree/txn-layout.ts"
 import { txnType } from "../store/tree/txn.ts"
-import * as Jute from "../store/wire/jute.ts"
+import * as Jute from "../wire/jute.ts"
 import { HistoryBuilder, type Jump, type Place, type Segment } from "./history-hashes.ts"
 
 /** A transaction that cannot be read, although its checksum is valid. */

@@ -1,6 +1,6 @@
 /** The servers that a user names to audit a running ensemble. */
 import { type ConnectString, parseConnectString } from "../client/protocol/connect-string.ts"
-import { formatAddress } from "../store/wire/address.ts"
+import { formatAddress } from "../wire/address.ts"
 import { NotAudited } from "./not-audited.ts"
 
 /** Parses a connect string. @throws NotAudited if it is invalid, or names a server twice, which would then be compared with itself */

@@ -4,7 +4,7 @@ import * as Zxid from "../base/zxid.ts"
 import type { Loss } from "../protocol/extensions/repair/state.ts"
 import type { Membership } from "../server/config/membership.ts"
 import { certainDefect, lossOf, mayBeRestored, usableData } from "../server/disk/repair.ts"
-import { membershipOfTree } from "../server/members.ts"
+import { membershipOfTree } from "../server/members/members.ts"
 import {
   fileInput,
   type FileNames,

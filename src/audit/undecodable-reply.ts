@@ -1,6 +1,6 @@
 /** Describes a reply that cannot be decoded, with its bytes and the expected fields. */
-import type { Request } from "../store/request/request.ts"
-import type { Malformed } from "../store/wire/jute.ts"
+import type { Request } from "../request/request.ts"
+import type { Malformed } from "../wire/jute.ts"
 
 /** The maximum number of bytes that are shown. */
 const shownMax = 120

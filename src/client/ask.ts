@@ -1,6 +1,6 @@
 /** Sends requests and returns promises of their replies. Adds the chroot to paths, checks arguments, and converts failures to errors. */
-import type { OperationResult, Reply, ReplyTo } from "../store/request/reply.ts"
-import type { Request } from "../store/request/request.ts"
+import type { OperationResult, Reply, ReplyTo } from "../request/reply.ts"
+import type { Request } from "../request/request.ts"
 import { BadArguments } from "./error.ts"
 import { errorOf, type ErrorContext, operationName } from "./failure.ts"
 import { fromServer, pathProblem, toServer } from "./protocol/path.ts"

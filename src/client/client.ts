@@ -1,6 +1,6 @@
 /** The interface of a client: operations, options, results, and stats of nodes with JavaScript types. (Apache: ZooKeeper.) */
 import type { Zxid } from "../base/zxid.ts"
-import type { ClientStat } from "../store/request/reply.ts"
+import type { ClientStat } from "../request/reply.ts"
 import type { Acl } from "../store/tree/acl.ts"
 import type { Ask, Options } from "./ask.ts"
 import type { LoginOptions } from "./connect.ts"

@@ -1,5 +1,5 @@
 /** Errors of the client: one class for each common error code of ZooKeeper, and `SystemError` for all others. (Apache: KeeperException.) */
-import { errorCode } from "../store/request/error-code.ts"
+import { errorCode } from "../request/error-code.ts"
 
 /** The arguments of an error's constructor. */
 export type ErrorDetails = {

@@ -1,6 +1,6 @@
 /** Converts failures of requests to errors. */
-import { errorCode } from "../store/request/error-code.ts"
-import type { Request } from "../store/request/request.ts"
+import { errorCode } from "../request/error-code.ts"
+import type { Request } from "../request/request.ts"
 import * as errors from "./error.ts"
 import { type Ending, type Failure, isRepeatable } from "./protocol/requests.ts"
 

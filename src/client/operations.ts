@@ -1,9 +1,9 @@
 /** Operations on nodes: converts arguments to requests, and replies to results. */
 import { usualClientSizes } from "../base/sizes.ts"
-import { permission } from "../store/prepare/access.ts"
-import { errorCode } from "../store/request/error-code.ts"
-import type { OperationResult } from "../store/request/reply.ts"
-import type { CreateOp, Operation } from "../store/request/request.ts"
+import { permission } from "../request/prepare/access.ts"
+import { errorCode } from "../request/error-code.ts"
+import type { OperationResult } from "../request/reply.ts"
+import type { CreateOp, Operation } from "../request/request.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
 import { type Ask, type Options, toServerNode } from "./ask.ts"
 import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"

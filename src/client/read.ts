@@ -1,7 +1,7 @@
 /** Reads that can set one-shot watches. */
 import { deferred } from "../base/deferred.ts"
-import { errorCode } from "../store/request/error-code.ts"
-import type { Reply } from "../store/request/reply.ts"
+import { errorCode } from "../request/error-code.ts"
+import type { Reply } from "../request/reply.ts"
 import type { Ask, Options } from "./ask.ts"
 import { listenerOf } from "./events.ts"
 import type { ClientError } from "./failure.ts"

@@ -1,16 +1,16 @@
 /** Passes each output of the state machine to the parts of a member that carry it out. */
 import { standing } from "../protocol/zookeeper/election/election.ts"
 import type { Host } from "../protocol/server/executor.ts"
-import type { ExtendedService } from "../store/service/extensions/extended-service.ts"
+import type { ExtendedService } from "../service/extensions/extended-service.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
-import type { Inbox } from "./inbox.ts"
+import type { Inbox } from "./inputs/inbox.ts"
 import type { Log } from "./log/log.ts"
-import type { PeerPorts } from "./peer-ports.ts"
-import type { Reconfiguration } from "./reconfiguration.ts"
-import { clientAddress, standaloneMembers } from "./standalone-members.ts"
+import type { PeerPorts } from "./parts/peer-ports.ts"
+import type { Reconfiguration } from "./members/reconfiguration.ts"
+import { clientAddress, standaloneMembers } from "./extensions/bootstrap/standalone-members.ts"
 import type { System } from "./system/system.ts"
-import type { Timers } from "./timers.ts"
+import type { Timers } from "./inputs/timers.ts"
 
 export type Parts = Required<Pick<Host, "awaitIntact" | "handOverRefused" | "startAnew" | "readyToStop">> & {
   readonly inbox: Inbox

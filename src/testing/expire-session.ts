@@ -3,7 +3,7 @@ import { deferred } from "../base/deferred.ts"
 import type { Client } from "../client/client.ts"
 import { connect, type ConnectOptions } from "../client/connect.ts"
 import { SessionExpired } from "../client/error.ts"
-import { formatAddress } from "../store/wire/address.ts"
+import { formatAddress } from "../wire/address.ts"
 
 /**
  * Lets the session of a client expire. Resolves when the client's state has become "expired", and its server has deleted the

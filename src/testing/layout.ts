@@ -7,7 +7,7 @@ import { freePortsFrom, loopback } from "./local-layout.ts"
 import type { Links, PeerPorts } from "./proxy/links.ts"
 import { reachableAddress } from "../server/administration/word-client.ts"
 import { makeFolder } from "../server/disk/folders.ts"
-import type { Address } from "../store/wire/address.ts"
+import type { Address } from "../wire/address.ts"
 
 export type TestServerLayout = { readonly id: number; readonly folder: string; readonly configFile: string; readonly client: Address }
 

@@ -6,8 +6,8 @@ import { connect } from "node:net"
 import { nobody } from "../../src/base/ensemble.ts"
 import { none } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
-import { decodeNotification, encodeNotification, frame, takeFrame } from "../../src/store/wire/notification.ts"
-import { encodeHandshake } from "../../src/store/wire/handshake.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../src/wire/notification.ts"
+import { encodeHandshake } from "../../src/wire/handshake.ts"
 
 /**
  * The id of the next observer. It is higher than all server ids, so that the server keeps the connection instead of opening one itself. Each query

@@ -1,6 +1,6 @@
 /** Plays one side of a quorum port's connection, packet by packet. */
 import { expect } from "vitest"
-import type { WirePacket } from "../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import type { OpenConnections } from "../server/quorum-port/connections-harness.ts"
 
 /** The server that the test plays. */

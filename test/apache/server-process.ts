@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { launch, type LaunchOptions } from "../../properties/processes/real/launch.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
-import { apacheWith, type Installation } from "./installation.ts"
+import { apacheWith, type Installation } from "../../properties/processes/tools/installation.ts"
 
 /** A running process. */
 export type ServerProcess = {

@@ -11,7 +11,7 @@ import { authenticationOf } from "../../src/server/client-port/authentication.ts
 import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
 import { findText } from "../../src/store/tree/reading.ts"
 import { cversion } from "../../src/store/tree/row.ts"
-import { alone, settings, type Talk } from "../store/service/alone.ts"
+import { alone, settings, type Talk } from "../service/alone.ts"
 
 const tickTimeMs = 500
 /** The default session timeout. */

@@ -4,10 +4,10 @@ import { expect, it, vi } from "vitest"
 import { PathMap } from "../../src/base/path-map.ts"
 import { hashOf, TextMap } from "../../src/base/text-map.ts"
 import { watchesOf as clientWatches } from "../../src/client/protocol/watches.ts"
-import { eventType } from "../../src/store/request/reply.ts"
-import { watchesOf } from "../../src/store/service/watch/watches.ts"
+import { eventType } from "../../src/request/reply.ts"
+import { watchesOf } from "../../src/service/watch/watches.ts"
 import { largestTree } from "../../src/store/tree/limits.ts"
-import { creating, entry, type Leader, leaderWith } from "./prepare/leader.ts"
+import { creating, entry, type Leader, leaderWith } from "../request/prepare/leader.ts"
 
 /** The characters of all keys that `run` looks up in maps, and the entries that it lists. */
 const workOf = (run: () => void): number => {

@@ -2,7 +2,6 @@
 import { availableParallelism, cpus, loadavg } from "node:os"
 import { compare, measureParallel, type Comparison } from "./comparison.ts"
 import { benchModels } from "./models.ts"
-import { measureMutants } from "./mutants.ts"
 import { measureOracle } from "./oracle.ts"
 import { failures, ratesOf, reportLines, type Report } from "./report.ts"
 import { findTlc } from "./tlc.ts"
@@ -17,6 +16,8 @@ export type TlaBenchOptions = {
   readonly rounds: number
   readonly seed: number
   readonly json: boolean
+  /** Measures the time until the engine finds seeded faults. */
+  readonly measureMutants: () => Promise<Report["mutants"]>
 }
 
 const load = (): number => loadavg()[0] ?? 0
@@ -38,7 +39,7 @@ export const benchTla = async (options: TlaBenchOptions): Promise<number> => {
   if (wants("parallel")) printStep("several models in parallel")
   const parallel = wants("parallel") ? await measureParallel(chosen) : null
   if (wants("mutants")) printStep("mutants")
-  const mutants = wants("mutants") ? await measureMutants() : []
+  const mutants = wants("mutants") ? await options.measureMutants() : []
   const report: Report = {
     machine: {
       cpu: cpus()[0]?.model.trim() ?? "unknown processor",

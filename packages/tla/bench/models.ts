@@ -1,6 +1,6 @@
 /** The models of the benchmark. Their specifications have different styles, and each has more than 100,000 distinct states. */
 import { fileURLToPath } from "node:url"
-import { specSearchPath } from "../../../src/cli/spec/files.ts"
+import { specSearchPath } from "./library.ts"
 
 const file = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url))
 

@@ -1,8 +1,16 @@
 /** Formats the report of the benchmark `tla`. */
 import type { Comparison, Parallel } from "./comparison.ts"
 import type { Measurement } from "./measurement.ts"
-import type { MutantMeasurement } from "./mutants.ts"
 import type { OracleMeasurement } from "./oracle.ts"
+
+export type MutantMeasurement = {
+  readonly model: string
+  readonly expected: string
+  readonly found: string
+  readonly states: number
+  /** From the start of the process to the counterexample. */
+  readonly seconds: number
+}
 
 /** All measurements. Parts that were not selected are null or empty. */
 export type Report = {

@@ -1,19 +1,12 @@
 /** A connection between a client and a server whose messages a liar can change. */
 import { lengthBytes, requestFrames } from "../../../src/client/protocol/requests.ts"
-import { readConnectResponse, writeConnectResponse } from "../../../src/store/request/connect.ts"
-import {
-  readReply,
-  readReplyHeader,
-  readWatchEvent,
-  writeReply,
-  writeReplyHeader,
-  writeWatchEvent,
-} from "../../../src/store/request/reply.ts"
-import { readRequest } from "../../../src/store/request/reading.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import { readConnectResponse, writeConnectResponse } from "../../../src/request/connect.ts"
+import { readReply, readReplyHeader, readWatchEvent, writeReply, writeReplyHeader, writeWatchEvent } from "../../../src/request/reply.ts"
+import { readRequest } from "../../../src/request/reading.ts"
+import type { Request } from "../../../src/request/request.ts"
 import { special } from "../../../src/client/protocol/reply-handler.ts"
-import * as Jute from "../../../src/store/wire/jute.ts"
-import * as Write from "../../../src/store/wire/jute-writer.ts"
+import * as Jute from "../../../src/wire/jute.ts"
+import * as Write from "../../../src/wire/jute-writer.ts"
 import type { Answer, Asked, Connection, Instead, Liar, Told } from "./lie.ts"
 import type { Memory } from "./memory.ts"
 

@@ -3,9 +3,9 @@
  * a lie, so the audit must find each of them.
  */
 import type { Zxid } from "../../../src/base/zxid.ts"
-import type { ConnectResponse } from "../../../src/store/request/connect.ts"
-import type { Reply, WatchEvent } from "../../../src/store/request/reply.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import type { ConnectResponse } from "../../../src/request/connect.ts"
+import type { Reply, WatchEvent } from "../../../src/request/reply.ts"
+import type { Request } from "../../../src/request/request.ts"
 import type { Guarantee } from "../../../src/audit/live/judging/verdict.ts"
 import type { Memory } from "./memory.ts"
 

@@ -1,8 +1,8 @@
 /** The messages that clients have received, so that a lie can contradict them. */
 import { compare, type Zxid, zero } from "../../../src/base/zxid.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { ClientStat, OperationResult, Reply } from "../../../src/store/request/reply.ts"
-import type { Operation, Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { ClientStat, OperationResult, Reply } from "../../../src/request/reply.ts"
+import type { Operation, Request } from "../../../src/request/request.ts"
 import type { Answer, Connection } from "./lie.ts"
 
 /** A request, and the answer that its client has received. */

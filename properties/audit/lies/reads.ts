@@ -1,7 +1,7 @@
 /** Lies about the results of reads, about the order of zxids, and about the final tree. */
 import { compare, type Zxid } from "../../../src/base/zxid.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { ClientStat, Reply } from "../../../src/store/request/reply.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { ClientStat, Reply } from "../../../src/request/reply.ts"
 import { type Answer, type Asked, changeAnswer, type Connection, type Lie, violating } from "./lie.ts"
 import type { Memory } from "./memory.ts"
 

@@ -1,6 +1,6 @@
 /** Lies about watch events, and about the order and the format of messages. */
 import { compare } from "../../../src/base/zxid.ts"
-import { eventType } from "../../../src/store/request/reply.ts"
+import { eventType } from "../../../src/request/reply.ts"
 import { type Answer, changeAnswer, type Connection, handleRequest, type Lie, requestOf, type Told, violating } from "./lie.ts"
 
 type Matches = (told: Told) => boolean

@@ -1,8 +1,8 @@
 /** Lies about writes. */
 import { compare, zero } from "../../../src/base/zxid.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { OperationResult } from "../../../src/store/request/reply.ts"
-import type { Operation, Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { OperationResult } from "../../../src/request/reply.ts"
+import type { Operation, Request } from "../../../src/request/request.ts"
 import { newStat } from "../../../src/audit/live/old-servers.ts"
 import {
   acknowledge,

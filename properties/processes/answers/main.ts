@@ -1,5 +1,5 @@
 /** `npm run campaign -- answers`: runs the suite of `zoocheck audit answers` against Apache ZooKeeper, zoocheck, and ensembles of both. */
-import { apache } from "../../../bench/service/product.ts"
+import { apache } from "../tools/product.ts"
 import { allAreas } from "../../../src/audit/answers/cases.ts"
 import { decoded } from "../../../src/audit/answers/encoding.ts"
 import { generated } from "../../../src/audit/answers/generator.ts"

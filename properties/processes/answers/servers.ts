@@ -1,7 +1,7 @@
 /** Starts the servers that the campaign compares with the reference. */
 import { join } from "node:path"
-import { startMixed } from "../../../bench/service/cluster.ts"
-import { apache, type Product, zoocheck } from "../../../bench/service/product.ts"
+import { startMixed } from "../tools/cluster.ts"
+import { apache, type Product, zoocheck } from "../tools/product.ts"
 import type { Exclusion } from "../../../src/audit/answers/features.ts"
 import { type Profile, type ProfileName, profiles } from "../../../src/audit/answers/profiles.ts"
 import { ask } from "../../../src/audit/live/clients/status.ts"

@@ -1,7 +1,7 @@
 /** Loads of healthy clients that can grow on running servers. `campaign memory` demands one amount, and `bench capacity` finds the largest. */
 import { setTimeout as pause } from "node:timers/promises"
-import { frameOf } from "../../../bench/service/connection.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { frameOf } from "../tools/connection.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import { type Answer, errorName, type HealthyClient } from "./healthy-client.ts"
 
 /** The servers under a load. They are numbered from 0, and of three servers, this one is a follower. */

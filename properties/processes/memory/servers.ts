@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { ask } from "../../../src/audit/live/clients/status.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { loopback } from "../../../src/testing/local-layout.ts"
-import { realm, section, startKdc } from "../../../test/kerberos/kdc.ts"
+import { realm, section, startKdc } from "../tools/kdc.ts"
 import { peakMibOf, processFile } from "./container.ts"
 
 /** The differences from the usual ensemble of three servers. */

@@ -2,8 +2,8 @@
  * Checks that a server answers clients only while it can know that their sessions are alive. Each answer lets a client believe for two thirds
  * of its timeout that it holds its locks. The check reads the frames of all client connections, and knows when servers hear from each other.
  */
-import { opCode } from "../../../src/store/request/request.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { opCode } from "../../../src/request/request.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { countJudged } from "../../exemptions.ts"
 import { isClientPort, isQuorumPort } from "../addresses.ts"
 import type { SimulatedEnsemble } from "../ensemble.ts"

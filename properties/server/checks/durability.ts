@@ -2,7 +2,7 @@
 import { readEpoch, type EpochFile } from "../../../src/store/storage/number-file.ts"
 import { type Progress, visitEntries } from "../../../src/store/storage/log-scan.ts"
 import { headerBytes } from "../../../src/store/storage/log-entry.ts"
-import type { Input } from "../../../src/store/wire/input.ts"
+import type { Input } from "../../../src/wire/input.ts"
 import type { File, Folder } from "../system/disk.ts"
 import type { FileTree } from "../system/file-tree.ts"
 

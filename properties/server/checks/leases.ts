@@ -6,9 +6,9 @@
  * after this server has heard it, so later frames promise nothing.
  */
 import { zxidText, numberOf } from "../../../src/audit/live/clients/history.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { countJudged, isExempt } from "../../exemptions.ts"
 import { seconds } from "../troubles.ts"
 import type { Violation } from "./properties.ts"

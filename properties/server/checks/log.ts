@@ -5,14 +5,14 @@ import type { Violation } from "./properties.ts"
 
 /** Words of each sentence, and the file in `src` that has them. */
 export const sentences = {
-  anotherHistory: ["the leader has another history", "server/fingerprints.ts"],
+  anotherHistory: ["the leader has another history", "server/extensions/identity/fingerprints.ts"],
   committedLost: [", which was committed", "store/storage/lost-changes.ts"],
   diskFills: ["the disk fills", "server/disk/disk-space.ts"],
   handsOver: ["hands over to server ", "protocol/server/step-text.ts"],
   newestLogMissing: ["the newest log is missing", "store/storage/log-record.ts"],
   serverMissing: ["is missing", "protocol/extensions/repair/texts.ts"],
   shortage: ["too few intact servers exist for a quorum", "protocol/extensions/repair/texts.ts"],
-  standaloneAwaited: [" runs in standalone mode at ", "server/standalone-members.ts"],
+  standaloneAwaited: [" runs in standalone mode at ", "server/extensions/bootstrap/standalone-members.ts"],
   successorUnreachable: ["cannot connect or log in", "protocol/extensions/hand-over/trial.ts"],
   treeSaved: ["its tree is saved in ", "server/disk/setting-aside.ts"],
 } as const

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { zero } from "../../../src/base/zxid.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { countJudged } from "../../exemptions.ts"
 import type { SimulatedEnsemble } from "../ensemble.ts"

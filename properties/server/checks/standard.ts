@@ -1,5 +1,5 @@
 /** The checks that judge every run, whatever its conditions are, and the facts that they share with these. */
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { folderOf, hostOf, isElectionPort } from "../addresses.ts"
 import type { SimulatedEnsemble, Simulation } from "../ensemble.ts"
 import type { Observed } from "../events.ts"

@@ -6,9 +6,9 @@
 import { authenticationIn } from "../../../src/audit/wire/readers.ts"
 import { compare, isMarker, type Zxid, zero } from "../../../src/base/zxid.ts"
 import type { Random } from "../../../src/base/random.ts"
-import { type PacketStream, packetStream } from "../../../src/store/wire/packet-stream.ts"
-import { defaultLimits } from "../../../src/store/wire/quorum-packet.ts"
-import { encodePacket, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { type PacketStream, packetStream } from "../../../src/wire/packet-stream.ts"
+import { defaultLimits } from "../../../src/wire/quorum-packet.ts"
+import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import type { Endpoint, SendLater } from "../system/network.ts"
 
 /** Changes the bytes between leaders and learners. Returns the bytes to send instead of the given ones. */

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { zero } from "../../../src/base/zxid.ts"
 import { txnType } from "../../../src/store/tree/txn.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { type EndFault, type FaultKind, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
 import { typeAt } from "../checks/quorum-traffic.ts"

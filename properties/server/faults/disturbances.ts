@@ -7,8 +7,8 @@
  *   connection to the leader, it does so within two seconds.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { Request } from "../../../src/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { isExempt } from "../../exemptions.ts"
 import type { EndFault } from "../../rounds/faults.ts"

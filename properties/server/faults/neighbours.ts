@@ -5,8 +5,8 @@
  * The values are too small to fill a link, so the wait for other writes is also counted in transactions.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { Request } from "../../../src/request/request.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Handle } from "../service/clients/handle.ts"
 import { largeValueBytes } from "../system/constants.ts"

@@ -5,8 +5,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../../src/base/random.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { Request } from "../../../src/request/request.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { memoryProblem } from "../checks/memory.ts"
 import type { SimulatedMember, Simulation } from "../ensemble.ts"

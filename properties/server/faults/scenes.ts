@@ -1,8 +1,8 @@
 /** Faults that have clients of their own. Each request of these clients has only one correct answer. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../../src/base/random.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
-import type { Request } from "../../../src/store/request/request.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
+import type { Request } from "../../../src/request/request.ts"
 import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"

@@ -4,7 +4,7 @@
  * has only one correct answer, and they leave no node behind.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { stop } from "../../rounds/faults.ts"

@@ -1,5 +1,5 @@
 /**
- * Loads the simulation from the archive of an installed package, which has no source files; see rolldown.simulation.ts. The archive contains the
+ * Loads the simulation from the archive of an installed package, which has no source files; see tools/build/rolldown.simulation.ts. The archive contains the
  * modules of the simulation in the format of CommonJS.
  */
 import { readFileSync } from "node:fs"

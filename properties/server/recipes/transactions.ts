@@ -9,7 +9,7 @@ import { BadArguments, BadVersion, NodeExists, NoNode } from "../../../src/clien
 import { counter, lock, queue, type Task } from "../../../src/client/recipes/index.ts"
 import { unless } from "../../../src/client/recipes/retry.ts"
 import { ensurePath } from "../../../src/client/recipes/parents.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import { pick } from "../../campaign/ensembles.ts"
 import { digitOf, paths, type SharedCall } from "./judging.ts"
 import { type Activities, type Activity, insist, isLegal, isUnclear, pause, type Worker } from "./worker.ts"

@@ -1,6 +1,6 @@
 /** Situations that the campaign `service` must reach sometimes. If one never occurs, the campaign no longer tests it, and fails. */
 import { epochOf, type History, numberOf } from "../../../src/audit/live/clients/history.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 import type { TxnRecord } from "../../../src/store/tree/txn.ts"
 
 export const sometimes = {

@@ -10,7 +10,7 @@ import { logsIn, snapshotName } from "../../../src/store/storage/directory.ts"
 import { scanLog } from "../../../src/store/storage/log-scan.ts"
 import type { TxnRecord } from "../../../src/store/tree/txn.ts"
 import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { isMalformed } from "../../../src/store/wire/jute.ts"
+import { isMalformed } from "../../../src/wire/jute.ts"
 import { situationsIn } from "./sometimes.ts"
 
 /** The transactions in the logs of a server. */

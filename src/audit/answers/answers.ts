@@ -4,9 +4,9 @@
  */
 import { crc32 } from "node:zlib"
 import { compare, equal, zero, type Zxid } from "../../base/zxid.ts"
-import { errorCode } from "../../store/request/error-code.ts"
-import { type ClientStat, eventType, type OperationResult, type Reply } from "../../store/request/reply.ts"
-import type { Request } from "../../store/request/request.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { type ClientStat, eventType, type OperationResult, type Reply } from "../../request/reply.ts"
+import type { Request } from "../../request/request.ts"
 import type { Connection, Received } from "./connection.ts"
 import { dataText, entryText, jsonText } from "./descriptions.ts"
 

@@ -1,5 +1,5 @@
 /** The named cases: short conversations that show one statement about the protocol each. Simple ones come first. */
-import type { Operation, Request } from "../../store/request/request.ts"
+import type { Operation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import type { Guarantee } from "../live/judging/violation.ts"
 import { digestLogin } from "./connection.ts"

@@ -2,11 +2,11 @@
 import { zero } from "../../base/zxid.ts"
 import { special } from "../../client/protocol/reply-handler.ts"
 import { requestFrames } from "../../client/protocol/requests.ts"
-import { type ConnectRequest, type ConnectResponse, readConnectResponse } from "../../store/request/connect.ts"
-import { errorCode } from "../../store/request/error-code.ts"
-import { readReply, readReplyHeader, readWatchEvent, type Reply, type ReplyHeader, type WatchEvent } from "../../store/request/reply.ts"
-import type { Request } from "../../store/request/request.ts"
-import * as Jute from "../../store/wire/jute.ts"
+import { type ConnectRequest, type ConnectResponse, readConnectResponse } from "../../request/connect.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { readReply, readReplyHeader, readWatchEvent, type Reply, type ReplyHeader, type WatchEvent } from "../../request/reply.ts"
+import type { Request } from "../../request/request.ts"
+import * as Jute from "../../wire/jute.ts"
 import { undecodableReply } from "../undecodable-reply.ts"
 
 /** The reason why a connection is of no further use. Its message counts as the server's answer. */

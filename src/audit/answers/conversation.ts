@@ -1,5 +1,5 @@
 /** Conversations: the steps of several clients. */
-import type { Request } from "../../store/request/request.ts"
+import type { Request } from "../../request/request.ts"
 
 /** The steps that are no single request, with their descriptions. */
 export const actions = {

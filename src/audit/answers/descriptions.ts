@@ -1,5 +1,5 @@
 /** Describes the steps of conversations for people. */
-import type { Operation, ReadOperation, Request } from "../../store/request/request.ts"
+import type { Operation, ReadOperation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import { actions, type Conversation, isInPipeline, pathBelow, type Step } from "./conversation.ts"
 

@@ -2,10 +2,10 @@
  * The form of conversations for command lines and files. Steps are separated by commas. Each has its client, and then `:` and an action,
  * or `=` and a request in ZooKeeper's format and in Base64. A pipelined request has `+` instead.
  */
-import { readRequest } from "../../store/request/reading.ts"
-import { opOf, writeRequest } from "../../store/request/writing.ts"
-import * as Jute from "../../store/wire/jute.ts"
-import { writeInt, writerOf, writtenView } from "../../store/wire/jute-writer.ts"
+import { readRequest } from "../../request/reading.ts"
+import { opOf, writeRequest } from "../../request/writing.ts"
+import * as Jute from "../../wire/jute.ts"
+import { writeInt, writerOf, writtenView } from "../../wire/jute-writer.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Action, actions, clientCount, type Conversation, type Step } from "./conversation.ts"
 

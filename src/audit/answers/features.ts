@@ -3,9 +3,9 @@
  * go on with everything else.
  */
 import { isDeepStrictEqual } from "node:util"
-import { permission } from "../../store/prepare/access.ts"
-import { isPath } from "../../store/prepare/path.ts"
-import type { Operation, Request } from "../../store/request/request.ts"
+import { permission } from "../../request/prepare/access.ts"
+import { isPath } from "../../request/prepare/path.ts"
+import type { Operation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import { type Answer, ok } from "./answers.ts"
 import { type Conversation, isInPipeline, ofQuota, pathBelow, type Step } from "./conversation.ts"

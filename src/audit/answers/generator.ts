@@ -1,6 +1,6 @@
 /** Generates conversations with fast-check. They use few nodes, so that the requests of different clients conflict. */
 import * as fc from "fast-check"
-import type { Operation, Request } from "../../store/request/request.ts"
+import type { Operation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import { digestLogin } from "./connection.ts"
 import { type Action, asItIs, clientCount, type Conversation, ofQuota, type Step, users } from "./conversation.ts"

@@ -1,9 +1,9 @@
 /** Plays a conversation on a server, or on the reference. */
 import { isDeepStrictEqual } from "node:util"
 import { zero, type Zxid } from "../../base/zxid.ts"
-import type { ConnectRequest, ConnectResponse } from "../../store/request/connect.ts"
-import { errorCode } from "../../store/request/error-code.ts"
-import type { Request } from "../../store/request/request.ts"
+import type { ConnectRequest, ConnectResponse } from "../../request/connect.ts"
+import { errorCode } from "../../request/error-code.ts"
+import type { Request } from "../../request/request.ts"
 import { openAcl } from "../../store/tree/acl.ts"
 import { type Answer, answersBelow, type Fields, type Notification, ok, resultOf } from "./answers.ts"
 import { Broken, closedText, closeSession, type Connection, connectTo, openSession, type Target, unlessBroken } from "./connection.ts"

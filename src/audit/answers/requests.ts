@@ -1,6 +1,6 @@
 /** Short forms for the requests of cases and of the generator. */
 import { zero } from "../../base/zxid.ts"
-import type { Operation, ReadOperation, Request } from "../../store/request/request.ts"
+import type { Operation, ReadOperation, Request } from "../../request/request.ts"
 import { type Acl, openAcl } from "../../store/tree/acl.ts"
 import { users } from "./conversation.ts"
 

@@ -1,6 +1,6 @@
 /** Creates and removes the root of a conversation. */
 import type { Zxid } from "../../base/zxid.ts"
-import { errorCode } from "../../store/request/error-code.ts"
+import { errorCode } from "../../request/error-code.ts"
 import { openAcl } from "../../store/tree/acl.ts"
 import { NotAudited } from "../not-audited.ts"
 import { resultOf } from "./answers.ts"

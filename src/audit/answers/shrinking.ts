@@ -1,6 +1,6 @@
 /** Shrinks conversations. Needs nothing from the generator, so that it also works for cases. */
 import * as fc from "fast-check"
-import type { Operation, Request } from "../../store/request/request.ts"
+import type { Operation, Request } from "../../request/request.ts"
 import { openAcl } from "../../store/tree/acl.ts"
 import { type Conversation } from "./conversation.ts"
 import { encoded } from "./encoding.ts"

@@ -1,5 +1,5 @@
 /** Counts the situations in a history that can violate each guarantee. A guarantee with too few of them is undecided. */
-import { errorCode } from "../../store/request/error-code.ts"
+import { errorCode } from "../../request/error-code.ts"
 import type { Answered, History } from "./clients/history.ts"
 import type { JepsenOperation } from "./jepsen-operations.ts"
 import type { Guarantee } from "./judging/violation.ts"

@@ -1,5 +1,5 @@
 /** Explains a violation with a diagram of the requests that contradict each other. */
-import { errorCode } from "../../store/request/error-code.ts"
+import { errorCode } from "../../request/error-code.ts"
 import { type Answered, type Asked, type Change, type Entry, type History, type Node, zxidText } from "./clients/history.ts"
 import { diagram, type Shown } from "./diagram.ts"
 import type { LastTree } from "./judging/evidence.ts"

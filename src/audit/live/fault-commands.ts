@@ -1,5 +1,5 @@
 /** Faults as pairs of shell commands: one begins the fault at a server, the other ends it. */
-import type { Address } from "../../store/wire/address.ts"
+import type { Address } from "../../wire/address.ts"
 
 /** The commands of all faults. Each is optional, but some need their counterpart. */
 export type FaultCommands = Readonly<Partial<Record<FaultCommand, string>>>

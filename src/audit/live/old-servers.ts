@@ -4,9 +4,9 @@
  */
 import { requestFrames } from "../../client/protocol/requests.ts"
 import type { Transport } from "../../client/transport.ts"
-import { readConnectResponse } from "../../store/request/connect.ts"
-import { errorCode } from "../../store/request/error-code.ts"
-import { readRequest } from "../../store/request/reading.ts"
+import { readConnectResponse } from "../../request/connect.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { readRequest } from "../../request/reading.ts"
 import {
   type ClientStat,
   readReply,
@@ -15,11 +15,11 @@ import {
   type ReplyHeader,
   writeReply,
   writeReplyHeader,
-} from "../../store/request/reply.ts"
-import type { Operation, Request } from "../../store/request/request.ts"
+} from "../../request/reply.ts"
+import type { Operation, Request } from "../../request/request.ts"
 import { openAcl } from "../../store/tree/acl.ts"
-import * as Jute from "../../store/wire/jute.ts"
-import * as Write from "../../store/wire/jute-writer.ts"
+import * as Jute from "../../wire/jute.ts"
+import * as Write from "../../wire/jute-writer.ts"
 
 const lengthBytes = 4
 const ephemeralModes: readonly number[] = [1, 3]

@@ -1,6 +1,6 @@
 /** The reports of an audit and of a saved history, as text and as JSON. */
 import { counted } from "../../base/plural.ts"
-import { formatAddress } from "../../store/wire/address.ts"
+import { formatAddress } from "../../wire/address.ts"
 import { type Exercise, extentOf } from "./exercise.ts"
 import { explain } from "./explanation.ts"
 import type { Guarantee, Judgement, Violation } from "./judging/verdict.ts"

@@ -1,7 +1,7 @@
 /** The ids and roles of the audited servers. */
 import { askWord } from "../../server/administration/word-client.ts"
 import { nodeSystem } from "../../server/system/system.ts"
-import { type Address, parseAddress } from "../../store/wire/address.ts"
+import { type Address, parseAddress } from "../../wire/address.ts"
 import { type Access } from "./access.ts"
 import type { Target } from "./fault-commands.ts"
 

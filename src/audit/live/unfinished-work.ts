@@ -1,7 +1,7 @@
 /** Finds requests of the workload that servers never execute. Without them, a history says little about the guarantees. */
 import { nounFor } from "../../base/plural.ts"
 import { refusalOf } from "../../client/failure.ts"
-import { errorCode } from "../../store/request/error-code.ts"
+import { errorCode } from "../../request/error-code.ts"
 import type { Answered, Asked, Entry, History } from "./clients/history.ts"
 
 /** The errors that the workload causes, and those of servers that are busy. */

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { deferred } from "../../base/deferred.ts"
 import { type ServerLine } from "../../server/config/server-line.ts"
 import type { Ending } from "../../server/quorum-port/connection.ts"
-import { formatAddress } from "../../store/wire/address.ts"
+import { formatAddress } from "../../wire/address.ts"
 import { NotAudited } from "../not-audited.ts"
 import { follow, type Following } from "./following.ts"
 

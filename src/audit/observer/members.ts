@@ -2,7 +2,7 @@
 import type { Client } from "../../client/client.ts"
 import { isClientError } from "../../client/failure.ts"
 import { readServerLine, type ServerLine } from "../../server/config/server-line.ts"
-import { type Address, formatAddress, isWildcard } from "../../store/wire/address.ts"
+import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
 import { NotAudited } from "../not-audited.ts"
 
 const configPath = "/zookeeper/config"

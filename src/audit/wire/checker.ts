@@ -4,8 +4,8 @@
  */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import type { PacketSender } from "../../store/wire/quorum-packet.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { PacketSender } from "../../wire/quorum-packet.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { lastMessages, nameOf, notificationText, type ObservedConnection, packetText } from "./observed-connection.ts"
 import type { RunRecorder } from "./observed-run.ts"
 import { quorumConnection } from "./quorum-connection.ts"

@@ -4,7 +4,7 @@
  *     ACTION TYPE[,TYPE…] [from ID[,ID…]] [to ID[,ID…]] [epoch N] [after N] [count N] [for TIME | until TYPE [from ID] [to ID]]
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { packetTypes } from "../../store/wire/quorum-packet.ts"
+import { packetTypes } from "../../wire/quorum-packet.ts"
 
 /** A set of messages. An undefined field matches every message. */
 export type Pattern = {

@@ -1,7 +1,7 @@
 /** Applies the rules that disturb the traffic between servers to messages, and ends faults after their time. */
 import type { ServerId } from "../../base/ensemble.ts"
 import { processClock } from "../../client/clock.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { FaultRule, Pattern } from "./fault-rules.ts"
 import type { Message } from "./observed-connection.ts"
 

@@ -1,8 +1,8 @@
 /** The connections between servers as the audit sees them, and their packets and notifications as lines of text. */
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import type { Handshake } from "../../store/wire/handshake.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { Handshake } from "../../wire/handshake.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
 
 /** A message between two servers. An id is undefined until that server has introduced itself. */

@@ -1,7 +1,7 @@
 /** Records the packets that matter for the specification, in the order in which they pass. */
 import type { ServerId } from "../../base/ensemble.ts"
-import type { PacketSender } from "../../store/wire/quorum-packet.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { PacketSender } from "../../wire/quorum-packet.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { nameOf, packetText } from "./observed-connection.ts"
 
 /** A connection between a learner and a leader. */

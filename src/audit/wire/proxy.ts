@@ -1,6 +1,6 @@
 /** The proxy between the servers of an ensemble. Each server has two ports here: one for its quorum port, and one for its election port. */
 import { createServer, type Server } from "node:net"
-import type { Address } from "../../store/wire/address.ts"
+import type { Address } from "../../wire/address.ts"
 import { NotAudited } from "../not-audited.ts"
 import type { Checker } from "./checker.ts"
 import type { WirePlan } from "./configuration.ts"

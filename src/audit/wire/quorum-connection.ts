@@ -5,9 +5,9 @@
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { fillerVersion } from "../../protocol/extensions/messages.ts"
-import { fingerprintIn } from "../../server/fingerprints.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
-import type { PacketSender } from "../../store/wire/quorum-packet.ts"
+import { fingerprintIn } from "../../server/extensions/identity/fingerprints.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import type { PacketSender } from "../../wire/quorum-packet.ts"
 import { numberOf, zxidText } from "../live/clients/history.ts"
 import { follows, isMarker, markerOf, type Term, type Terms } from "./terms.ts"
 import type { Transactions } from "./transactions.ts"

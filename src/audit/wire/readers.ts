@@ -1,13 +1,13 @@
 /** Reads the bytes between servers as handshakes, packets and notifications. */
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import { type Decoding, type StreamDecoding, viewOf } from "../../store/wire/decoding.ts"
-import { type Handshake, takeHandshake } from "../../store/wire/handshake.ts"
-import { isHeartbeat } from "../../store/wire/heartbeat.ts"
-import { decodeNotification, takeFrame } from "../../store/wire/notification.ts"
-import { snapshotScanner } from "../../store/wire/packet-stream-snapshot.ts"
-import type { PacketSender } from "../../store/wire/quorum-packet.ts"
-import { frequentPacketAt, readContents, type WirePacket } from "../../store/wire/quorum-packet-contents.ts"
-import { takeRawPacket } from "../../store/wire/quorum-packet-reading.ts"
+import { type Decoding, type StreamDecoding, viewOf } from "../../wire/decoding.ts"
+import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
+import { isHeartbeat } from "../../wire/heartbeat.ts"
+import { decodeNotification, takeFrame } from "../../wire/notification.ts"
+import { snapshotScanner } from "../../wire/packet-stream-snapshot.ts"
+import type { PacketSender } from "../../wire/quorum-packet.ts"
+import { frequentPacketAt, readContents, type WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { takeRawPacket } from "../../wire/quorum-packet-reading.ts"
 import { packetLimits } from "../packet-limits.ts"
 
 /** The result of reading a piece: undefined, or the reason why the stream cannot be read from here on. */

@@ -1,7 +1,7 @@
 /** Forwards a connection between two servers, and passes its bytes to the checks. */
 import { type Socket } from "node:net"
 import { open, quorumAttempts, withProxyAddress } from "../../testing/proxy/calls.ts"
-import type { Address } from "../../store/wire/address.ts"
+import type { Address } from "../../wire/address.ts"
 import type { Faults } from "./faults.ts"
 import { type Lane, laneOf } from "./lane.ts"
 import type { ObservedConnection } from "./observed-connection.ts"

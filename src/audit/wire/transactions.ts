@@ -2,7 +2,7 @@
 import { fifoOf } from "../../client/protocol/fifo.ts"
 import { emptyBody, emptyLayout, locate, locateSub } from "../../store/tree/txn-layout.ts"
 import { txnType } from "../../store/tree/txn.ts"
-import { readerOf } from "../../store/wire/jute.ts"
+import { readerOf } from "../../wire/jute.ts"
 import { zxidText } from "../live/clients/history.ts"
 import { type Problem, problem } from "./violation.ts"
 

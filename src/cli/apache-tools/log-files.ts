@@ -11,7 +11,7 @@ import { inLog } from "../../store/storage/file-step.ts"
 import { endMark, entryHeadBytes, headerBytes, logMagic } from "../../store/storage/log-entry.ts"
 import { txnBytesMax } from "../../store/storage/log-scan.ts"
 import { isZero } from "../../store/storage/torn-tail.ts"
-import type { Input, Reading } from "../../store/wire/input.ts"
+import type { Input, Reading } from "../../wire/input.ts"
 import type { Console } from "./console.ts"
 import { invalidInvocation, ToolFailure, unexpectedError } from "./tool.ts"
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs"
 import type { FileReading, FileRequest } from "../../store/storage/directory.ts"
 import { headerBytes, readMark } from "../../store/storage/log-entry.ts"
-import type { Input } from "../../store/wire/input.ts"
+import type { Input } from "../../wire/input.ts"
 import { dateFormat, localeOf } from "../java-date.ts"
 import { type Console, ignoringClosedOutput } from "./console.ts"
 import { chopLog, repairedLog } from "./log-copies.ts"

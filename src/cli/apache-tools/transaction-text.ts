@@ -4,7 +4,7 @@ import type { Acl } from "../../store/tree/acl.ts"
 import type { Txn } from "../../store/tree/txn.ts"
 import { decodeTxn } from "../../store/tree/txn-codec.ts"
 import { emptyLayout, locate } from "../../store/tree/txn-layout.ts"
-import * as Jute from "../../store/wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 
 const hex = (number: bigint): string => BigInt.asUintN(64, number).toString(16)
 

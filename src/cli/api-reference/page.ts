@@ -41,7 +41,7 @@ const emitDeclarations = async (folder: string): Promise<void> => {
     promisify(execFile)(process.execPath, ["node_modules/typescript/bin/tsc", "-p", project, "--noCheck", "--outDir", outDir], {
       cwd: root,
     })
-  await Promise.all([compile("tsconfig.build.json", folder), compile("packages/tla/tsconfig.build.json", join(folder, "tla"))])
+  await Promise.all([compile("tools/build/tsconfig.build.json", folder), compile("packages/tla/tsconfig.build.json", join(folder, "tla"))])
 }
 
 const codeBlock = async (declarations: readonly string[]): Promise<string> => {

@@ -1,6 +1,6 @@
 /** Error messages of the shell. */
 import * as errors from "../../client/error.ts"
-import { errorCode } from "../../store/request/error-code.ts"
+import { errorCode } from "../../request/error-code.ts"
 
 /** zkCli's messages for common errors. Scripts search for them. (Apache: CliWrapperException.) */
 const errorMessages = [

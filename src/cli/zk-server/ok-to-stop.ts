@@ -6,8 +6,8 @@ import * as Zxid from "../../base/zxid.ts"
 import { indispensableAnswer, standaloneAnswer } from "../../server/administration/ok-to-stop.ts"
 import type { StopAnswer } from "../../server/administration/server-status.ts"
 import type { ClientAddress } from "../../server/config/client-address.ts"
-import { clientAddress } from "../../server/standalone-members.ts"
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { clientAddress } from "../../server/extensions/bootstrap/standalone-members.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import type { CommandContext } from "./control.ts"
 
 /** Returns the answer of a server to a word; empty if there is none. */

@@ -1,8 +1,8 @@
 /** Authenticates a client at each server that it connects to, with credentials or by SASL. */
-import { errorCode } from "../../store/request/error-code.ts"
-import { readReply, readReplyHeader } from "../../store/request/reply.ts"
-import type { Request } from "../../store/request/request.ts"
-import * as Jute from "../../store/wire/jute.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { readReply, readReplyHeader } from "../../request/reply.ts"
+import type { Request } from "../../request/request.ts"
+import * as Jute from "../../wire/jute.ts"
 import { fifoOf } from "./fifo.ts"
 import type { Outcome } from "./requests.ts"
 import type { Endpoint, Login, LoginAnswer } from "./session-types.ts"

@@ -1,5 +1,5 @@
 /** Connect strings: `host:port,host:port/chroot`. (Apache: client.ConnectStringParser.) */
-import { type Address, parseAddress } from "../../store/wire/address.ts"
+import { type Address, parseAddress } from "../../wire/address.ts"
 import { pathProblem } from "./path.ts"
 
 /** The parts of a connect string. */

@@ -4,7 +4,7 @@
  *
  *     waiting ─→ resolving ─→ dialing ─→ idle
  */
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import type { HostProvider } from "./host-provider.ts"
 import type { Endpoint, SessionDependencies } from "./session-types.ts"
 

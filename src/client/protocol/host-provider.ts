@@ -2,7 +2,7 @@
  * Chooses the next server for a connection attempt, the address of its host, and the time limits. All random choices use `random`, so that
  * simulations can repeat them. (Apache: client.StaticHostProvider.)
  */
-import type { Address } from "../../store/wire/address.ts"
+import type { Address } from "../../wire/address.ts"
 
 /** A copy of the elements in a random order. `random` returns numbers in [0, 1). */
 const shuffled = <A>(elements: readonly A[], random: () => number): readonly A[] => {

@@ -1,8 +1,8 @@
 /** Handles the replies and watch events that a client receives when its session is open. (Apache: ClientCnxn.SendThread.readResponse.) */
 import { compare, type Zxid, zero } from "../../base/zxid.ts"
-import { errorCode } from "../../store/request/error-code.ts"
-import { readReply, readReplyHeader, readWatchEvent } from "../../store/request/reply.ts"
-import * as Jute from "../../store/wire/jute.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { readReply, readReplyHeader, readWatchEvent } from "../../request/reply.ts"
+import * as Jute from "../../wire/jute.ts"
 import type { Credentials } from "./authentication.ts"
 import type { Liveness } from "./liveness.ts"
 import type { Ending, Requests } from "./requests.ts"

@@ -1,9 +1,9 @@
 /** Requests: their outcomes, their frames, and the queues in which they wait. */
-import { type ConnectRequest, writeConnectRequest } from "../../store/request/connect.ts"
-import type { Reply } from "../../store/request/reply.ts"
-import type { Request } from "../../store/request/request.ts"
-import { opOf, writeRequest } from "../../store/request/writing.ts"
-import { clear, writeInt, type Writer, writerOf, writtenView } from "../../store/wire/jute-writer.ts"
+import { type ConnectRequest, writeConnectRequest } from "../../request/connect.ts"
+import type { Reply } from "../../request/reply.ts"
+import type { Request } from "../../request/request.ts"
+import { opOf, writeRequest } from "../../request/writing.ts"
+import { clear, writeInt, type Writer, writerOf, writtenView } from "../../wire/jute-writer.ts"
 import { fifoOf } from "./fifo.ts"
 
 /** The reason for the end of a session: it expired, the server refused the authentication, or the client closed it. */

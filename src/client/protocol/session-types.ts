@@ -1,8 +1,8 @@
 /** The interface of the session's state machine: settings, dependencies and functions. */
 import type { ClientSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import type { Request } from "../../store/request/request.ts"
-import type { Address } from "../../store/wire/address.ts"
+import type { Request } from "../../request/request.ts"
+import type { Address } from "../../wire/address.ts"
 import type { Ending, Outcome } from "./requests.ts"
 import type { PersistentKind } from "./watches.ts"
 

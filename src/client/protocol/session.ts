@@ -7,10 +7,10 @@
  *
  * With `renews`, an expired session also leads back to dialing, and the next server creates a new one.
  */
-import { readConnectResponse } from "../../store/request/connect.ts"
-import type { Request } from "../../store/request/request.ts"
-import type { Address } from "../../store/wire/address.ts"
-import * as Jute from "../../store/wire/jute.ts"
+import { readConnectResponse } from "../../request/connect.ts"
+import type { Request } from "../../request/request.ts"
+import type { Address } from "../../wire/address.ts"
+import * as Jute from "../../wire/jute.ts"
 import { credentialsOf, saslLoginOf } from "./authentication.ts"
 import { dialerOf } from "./dialer.ts"
 import { hostProviderOf } from "./host-provider.ts"

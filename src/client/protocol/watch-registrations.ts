@@ -4,7 +4,7 @@
  */
 import { usualClientSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import type { Request } from "../../store/request/request.ts"
+import type { Request } from "../../request/request.ts"
 import { fifoOf } from "./fifo.ts"
 import { isPersistent, kinds, type PersistentKind, type Watches } from "./watches.ts"
 

@@ -9,7 +9,7 @@
  * child that the client may not read. But they keep several registrations, so watches of children are also registered beside a recursive one.
  */
 import { PathMap } from "../../base/path-map.ts"
-import { eventType } from "../../store/request/reply.ts"
+import { eventType } from "../../request/reply.ts"
 import { parentOf } from "./path.ts"
 
 /** A change of a node. "missed": the client may have missed changes, for example while the connection was lost, so read the nodes again. */

@@ -2,7 +2,7 @@
 import type { Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import { secureArrivals } from "../client-port/secure-arrivals.ts"
 import { openRenewals } from "../tls/renewal.ts"
 import { revocationCheckOf } from "../tls/revocation.ts"

@@ -3,8 +3,8 @@
  * (Apache: Commands.SnapshotCommand, RestoreCommand.)
  */
 import { format, type Zxid } from "../../base/zxid.ts"
-import { type AccessSettings, hasPermissionAt, type Identity, permission } from "../../store/prepare/access.ts"
-import type { Authentication } from "../../store/service/dependencies.ts"
+import { type AccessSettings, hasPermissionAt, type Identity, permission } from "../../request/prepare/access.ts"
+import type { Authentication } from "../../service/dependencies.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { identitiesOf } from "../client-port/authentication.ts"
 import type { AuthenticationSettings, HttpSettings } from "../config/service-settings.ts"

@@ -1,7 +1,7 @@
 /** The answer of the word and the command `load`, from which `zoocheck top` draws its screen. */
 import type { Clock } from "../../platform/clock.ts"
-import type { Load } from "../../store/service/load.ts"
-import type { Service } from "../../store/service/service.ts"
+import type { Load } from "../../service/load.ts"
+import type { Service } from "../../service/service.ts"
 import type { ServerStatus } from "./server-status.ts"
 
 /** The length of a measurement, in ms. */

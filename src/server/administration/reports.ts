@@ -4,9 +4,9 @@
  */
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
-import type { ConnectionStats, ServiceStatus } from "../../store/service/statistics.ts"
+import type { ConnectionStats, ServiceStatus } from "../../service/statistics.ts"
 import { ephemeralPaths } from "../../store/tree/reading.ts"
-import { formatAddress } from "../../store/wire/address.ts"
+import { formatAddress } from "../../wire/address.ts"
 import { configurationText } from "../config/membership.ts"
 import { parseProperties } from "../config/properties.ts"
 import { foldersOf } from "../disk/folders.ts"

@@ -5,8 +5,8 @@
  */
 import { createHash, type X509Certificate } from "node:crypto"
 import type { Randomness } from "../../platform/randomness.ts"
-import type { Identity } from "../../store/prepare/access.ts"
-import type { Authentication, SaslAnswer, SaslExchange } from "../../store/service/dependencies.ts"
+import type { Identity } from "../../request/prepare/access.ts"
+import type { Authentication, SaslAnswer, SaslExchange } from "../../service/dependencies.ts"
 import type { AuthenticationSettings } from "../config/service-settings.ts"
 import type { AcceptorExchange } from "../../platform/kerberos/exchange.ts"
 import {

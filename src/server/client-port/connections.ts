@@ -1,10 +1,10 @@
 /** Tracks and counts all client connections until they are completely closed. */
 import type { Socket } from "node:net"
-import type { Identity } from "../../store/prepare/access.ts"
+import type { Identity } from "../../request/prepare/access.ts"
 import type { ClientPortSettings } from "../config/service-settings.ts"
 import { type Remote, remoteOf } from "../../platform/host-addresses.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
-import { admissionOf, measureRoom, review, reviewMs, usedBytes } from "../../store/service/admission.ts"
+import { admissionOf, measureRoom, review, reviewMs, usedBytes } from "../../service/admission.ts"
 import { clientRefusal, type Pool, roomBytes } from "../../store/tree/pool.ts"
 import type { System } from "../system/system.ts"
 import { type Connection, connectionOver, type Serving } from "./connection.ts"

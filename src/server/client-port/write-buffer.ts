@@ -3,7 +3,7 @@
  * system does not accept more data for it. Its requests then wait until it has read its answers.
  */
 import type { Socket } from "node:net"
-import { progressed, type Ticket, unsent } from "../../store/service/admission.ts"
+import { progressed, type Ticket, unsent } from "../../service/admission.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 
 /** A pool of buffers for answers that wait to be written. Reusing buffers is faster than allocating new ones. */

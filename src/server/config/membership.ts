@@ -2,7 +2,7 @@
 import { type Ensemble, ensembleOf } from "../../base/ensemble.ts"
 import { shown } from "../../base/printable.ts"
 import type { ReadFile } from "../../platform/small-files.ts"
-import { configurationBytesMax } from "../../store/wire/notification.ts"
+import { configurationBytesMax } from "../../wire/notification.ts"
 import { supportOf } from "./keys.ts"
 import { type Entry, parseProperties } from "./properties.ts"
 import { readServerLine, type ServerLine } from "./server-line.ts"

@@ -3,7 +3,7 @@
  * QuorumPeerConfig.parseDynamicConfig.)
  */
 import type { Ensemble } from "../../base/ensemble.ts"
-import type { ReconfigRequest } from "../../store/prepare/draft.ts"
+import type { ReconfigRequest } from "../../request/prepare/draft.ts"
 import { configurationText, isMembershipKey, type Membership, readMembership } from "./membership.ts"
 import { type Entry, parseProperties } from "./properties.ts"
 import { problemLine } from "./settings-reader.ts"

@@ -1,6 +1,6 @@
 /** Reads the keys for clients and administration. (Apache: QuorumPeerConfig, and other classes that read Java properties.) */
 import { shown } from "../../base/printable.ts"
-import type { ThrottleSettings } from "../../store/service/throttle.ts"
+import type { ThrottleSettings } from "../../service/throttle.ts"
 import type { PurgeSettings } from "../disk/autopurge.ts"
 import type { ReadKey } from "./keys.ts"
 import type { Properties } from "./login-config.ts"

@@ -2,7 +2,7 @@
  * The settings for clients and administration. Each type contains the settings for one part of the server. The defaults are ZooKeeper's.
  */
 import type { KerberosSettings } from "../../platform/kerberos/settings.ts"
-import { noThrottle, type ThrottleSettings } from "../../store/service/throttle.ts"
+import { noThrottle, type ThrottleSettings } from "../../service/throttle.ts"
 import type { PurgeSettings } from "../disk/autopurge.ts"
 import type { Address } from "./server-line.ts"
 

@@ -2,7 +2,7 @@
  * Reads the handshakes of incoming connections. Closes a connection if its handshake takes too long, or if too many handshakes are
  * incomplete. (Apache: QuorumCnxManager.Listener, receiveConnection.)
  */
-import { type Handshake, takeHandshake } from "../../store/wire/handshake.ts"
+import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
 import type { AcceptedLogins } from "../config/security-keys.ts"
 import { accepted as isAccepted, type LoginAnswer, loginExchange } from "../peer-security/login.ts"
 import type { Connection } from "./connection.ts"

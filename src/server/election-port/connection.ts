@@ -3,7 +3,7 @@
  * the current phase.
  */
 import type { Socket } from "node:net"
-import { formatAddress } from "../../store/wire/address.ts"
+import { formatAddress } from "../../wire/address.ts"
 import { handshakeFailure } from "../client-port/secure-arrivals.ts"
 import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
 import { receiveBuffer } from "../../platform/receive-buffer.ts"

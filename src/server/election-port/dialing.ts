@@ -4,7 +4,7 @@
  */
 import { isIP, type Socket } from "node:net"
 import { findAddresses } from "../../platform/host-addresses.ts"
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import type { System } from "../system/system.ts"
 

@@ -1,7 +1,7 @@
 /** The events and counters of an election port, for logs, metrics, traces and tests. The counters only grow. */
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import { type Refusal, refusals } from "../../store/wire/decoding.ts"
+import { type Refusal, refusals } from "../../wire/decoding.ts"
 
 /** An event. Unknown callers can cause any number of `Rejected` events. */
 export type ElectionPortEvent =

@@ -5,7 +5,7 @@
 import type { AddressInfo, Server, ServerOpts, Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
-import { type Address, isWildcard } from "../../store/wire/address.ts"
+import { type Address, isWildcard } from "../../wire/address.ts"
 import type { System } from "../system/system.ts"
 
 type ListenerOptions<Failure> = {

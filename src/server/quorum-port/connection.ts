@@ -1,7 +1,7 @@
 /** A connection between leader and learner as the server sees it: the reasons for its end, its counters, and its events. */
 import type { Member, ServerId } from "../../base/ensemble.ts"
-import { type PacketViolation, packetViolations } from "../../store/wire/quorum-packet.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import { type PacketViolation, packetViolations } from "../../wire/quorum-packet.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { SnapshotPieces } from "./send-queue.ts"
 
 const otherEndings = [

@@ -1,9 +1,9 @@
 /** The connection of a learner to its leader. Packets wait until the leader is reached. (Apache: Learner.connectToLeader.) */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import { findAddresses } from "../../platform/host-addresses.ts"
-import type { WirePacket } from "../../store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import { type Channel, channelOver } from "./channel.ts"
 import type { ChannelCounters, Connection, ConnectionEvent, EndingReason } from "./connection.ts"
 import { type Settings, tcpOptions } from "./settings.ts"

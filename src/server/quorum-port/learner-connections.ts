@@ -4,8 +4,8 @@
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
-import type { Arrival } from "../../store/wire/packet-stream.ts"
-import { learnerInfoBytesMax } from "../../store/wire/quorum-packet-data.ts"
+import type { Arrival } from "../../wire/packet-stream.ts"
+import { learnerInfoBytesMax } from "../../wire/quorum-packet-data.ts"
 import { extensionOf } from "../../protocol/extensions/messages.ts"
 import { type Channel, channelOver, remoteOf } from "./channel.ts"
 import type { ChannelCounters, Connection, ConnectionEvent, Ending, EndingReason } from "./connection.ts"

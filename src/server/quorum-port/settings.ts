@@ -1,5 +1,5 @@
 /** Timeouts and limits of a quorum port. */
-import { defaultLimits, type PacketLimits } from "../../store/wire/quorum-packet.ts"
+import { defaultLimits, type PacketLimits } from "../../wire/quorum-packet.ts"
 import type { PeerSecurity } from "../peer-security/peer-security.ts"
 import type { System } from "../system/system.ts"
 

@@ -1,7 +1,7 @@
 /** Tries a connection to the quorum port of a server that is to become leader, with TLS and login, and closes it without a packet. */
 import type { Socket } from "node:net"
 import { trialMs } from "../../protocol/extensions/hand-over/trial.ts"
-import { type Address, formatAddress } from "../../store/wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import { dial } from "../election-port/dialing.ts"
 import type { Settings } from "./settings.ts"
 

@@ -1,6 +1,6 @@
 /** Reads keys and certificates from key stores in the formats PEM, PKCS#12 and JKS. */
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "node:crypto"
-import * as Jute from "../../store/wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 import { elementsIn } from "../../platform/der.ts"
 import { type Parsed, value, wrong } from "../config/settings-reader.ts"
 

@@ -3,7 +3,7 @@
  * their number to the operator.
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { type Input, type Reading } from "../wire/input.ts"
+import { type Input, type Reading } from "../../wire/input.ts"
 import { adler32 } from "./adler32.ts"
 import { endMark, entryHeadBytes, txnHeaderBytes } from "./log-entry.ts"
 import { type Progress, type Visit, visitEntries } from "./log-scan.ts"

@@ -3,7 +3,7 @@
  * disk. (Apache: persistence.Util, FileSnap, FileTxnLog.)
  */
 import * as Zxid from "../../base/zxid.ts"
-import { type Input, inputFrom, type Reading } from "../wire/input.ts"
+import { type Input, inputFrom, type Reading } from "../../wire/input.ts"
 import type { FileName, Folder } from "./file-step.ts"
 
 /** The compression of a snapshot, from its file name. */

@@ -9,7 +9,7 @@ import { crcBegin, crcEnd, crcOfBytes } from "../tree/crc32.ts"
 import type { Tree } from "../tree/tree.ts"
 import { emptyLayout, locate } from "../tree/txn-layout.ts"
 import { digestVersion } from "../tree/txn.ts"
-import { readerOf } from "../wire/jute.ts"
+import { readerOf } from "../../wire/jute.ts"
 import { isFailedRequest } from "./log-entry.ts"
 import type { LoggedTxn } from "./window.ts"
 

@@ -2,7 +2,7 @@
  * Reads the entries of a log, and reports the position and the reason of their end. (Apache: FileTxnLog.FileTxnIterator.) Accepts any
  * bytes: the first invalid entry ends the log, and the result describes its defect.
  */
-import { type Input, readBytes, type Reading } from "../wire/input.ts"
+import { type Input, readBytes, type Reading } from "../../wire/input.ts"
 import { adler32 } from "./adler32.ts"
 import {
   endMark,

@@ -4,7 +4,7 @@
  * (Property: AdvertisedIsDurable.)
  */
 import * as Zxid from "../../base/zxid.ts"
-import { joined } from "../wire/input.ts"
+import { joined } from "../../wire/input.ts"
 import {
   type FileNames,
   logName,

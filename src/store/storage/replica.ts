@@ -20,7 +20,7 @@ import { beginSnapshot } from "../tree/snapshot.ts"
 import { emptyTree, type Tree } from "../tree/tree.ts"
 import { digestVersion } from "../tree/txn.ts"
 import { encodeTxn } from "../tree/txn-codec.ts"
-import * as Jute from "../wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 import type { ReadBody, SnapshotDigest } from "./snapshot-frame.ts"
 
 /** A state machine with states of type `S`. Recovery changes only states that it has created itself. */

@@ -1,6 +1,6 @@
 /** Reads a snapshot file, compressed or not. (Apache: SnapStream, FileSnap.deserialize.) */
 import * as Zxid from "../../base/zxid.ts"
-import type { Reading } from "../wire/input.ts"
+import type { Reading } from "../../wire/input.ts"
 import { type FileReading, type FileRequest, Incomplete, type SnapshotName, Unreadable } from "./directory.ts"
 import { inData } from "./file-step.ts"
 import { decompressSnappy } from "./snappy.ts"

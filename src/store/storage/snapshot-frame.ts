@@ -9,7 +9,7 @@
  *     sections of newer versions
  */
 import type { Zxid } from "../../base/zxid.ts"
-import { Input, joined, type Reading } from "../wire/input.ts"
+import { Input, joined, type Reading } from "../../wire/input.ts"
 import { resumedAdler32 } from "./adler32.ts"
 
 /** "ZKSN". */

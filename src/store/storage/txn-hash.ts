@@ -2,7 +2,7 @@
 import { crcBegin, crcOfBytes } from "../tree/crc32.ts"
 import { txnType } from "../tree/txn.ts"
 import { emptyLayout, type Layout, locate } from "../tree/txn-layout.ts"
-import * as Jute from "../wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 import { checksumBefore, txnHeaderBytes } from "./log-entry.ts"
 
 /** The size of the digest at the end of a transaction. */

@@ -5,7 +5,7 @@
  * A list that no node uses is removed. Its id is not used again in this cache.
  */
 import { usualSizes } from "../../base/sizes.ts"
-import * as Jute from "../wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 import { type Acl, openAcl, readAcl } from "./acl.ts"
 import { type Address, allocate, type ByteHeap, chunkAt, emptyHeap, fill, none, offsetOf, release } from "./byte-heap.ts"
 import { crcBegin, crcOfBytes } from "./crc32.ts"

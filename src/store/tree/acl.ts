@@ -1,6 +1,6 @@
 /** Access control lists: the permissions of clients for a znode. (zookeeper.jute: Id, ACL. Apache: ZooDefs.Ids.) */
-import * as Jute from "../wire/jute.ts"
-import * as Write from "../wire/jute-writer.ts"
+import * as Jute from "../../wire/jute.ts"
+import * as Write from "../../wire/jute-writer.ts"
 
 /** One entry: permissions for the clients that match `id` in an authentication scheme. */
 export type Acl = {

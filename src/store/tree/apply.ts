@@ -18,8 +18,8 @@
  */
 import { intAt } from "../../base/int-bytes.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import * as Jute from "../wire/jute.ts"
-import { clear, type Writer, writerOf } from "../wire/jute-writer.ts"
+import * as Jute from "../../wire/jute.ts"
+import { clear, type Writer, writerOf } from "../../wire/jute-writer.ts"
 import * as Acl from "./acl-cache.ts"
 import { isCompacting, needsCompaction, none } from "./byte-heap.ts"
 import { crcBegin, crcOfBytes } from "./crc32.ts"

@@ -1,6 +1,6 @@
 /** The content of a tree as immutable values, for tests and tools. */
 import { type Zxid } from "../../base/zxid.ts"
-import { encodeUtf8 } from "../wire/utf8.ts"
+import { encodeUtf8 } from "../../wire/utf8.ts"
 import type { Acl } from "./acl.ts"
 import { parsedAt } from "./acl-cache.ts"
 import { digestOf, lastZxid } from "./apply.ts"

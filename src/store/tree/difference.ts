@@ -7,7 +7,7 @@ import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { find } from "./node-table.ts"
 import { nextBelow, pathTextAt } from "./reading.ts"
 import * as Row from "./row.ts"
-import { encodeUtf8 } from "../wire/utf8.ts"
+import { encodeUtf8 } from "../../wire/utf8.ts"
 import { pathView, type Tree } from "./tree.ts"
 
 /** The fields that are compared as numbers: the name of each field, its index in a row, and its length in 32-bit numbers. */

@@ -2,8 +2,8 @@
  * Reads the tree: finds nodes by the bytes of a path, writes their fields directly into responses, and lists them. A node's row, which is
  * its index in the tree's table, is valid until the tree changes. (Apache: DataTree.getNode, DataNode.copyStat.)
  */
-import * as Jute from "../wire/jute.ts"
-import { clear, writeBytes, writeHalves, writeInt, type Writer, writerOf, writeText } from "../wire/jute-writer.ts"
+import * as Jute from "../../wire/jute.ts"
+import { clear, writeBytes, writeHalves, writeInt, type Writer, writerOf, writeText } from "../../wire/jute-writer.ts"
 import type { Acl } from "./acl.ts"
 import { type ParsedAcl, parsedAt } from "./acl-cache.ts"
 import { chunkAt, offsetOf } from "./byte-heap.ts"

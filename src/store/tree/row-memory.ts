@@ -7,7 +7,7 @@
 type Memory = { readonly buffer: SharedArrayBuffer; readonly grow: (pages: number) => number }
 type MemoryOptions = { readonly initial: number; readonly maximum: number; readonly shared: true }
 
-/** The global object WebAssembly. It is declared here, because `tsconfig.core.json` includes only the types of the JavaScript language. */
+/** The global object WebAssembly. It is declared here, because `tools/build/tsconfig.core.json` includes only the types of the JavaScript language. */
 declare const WebAssembly: { readonly Memory: new (options: MemoryOptions) => Memory } | undefined
 
 /**

@@ -1,8 +1,8 @@
 /** Reads a tree from a snapshot. (Apache: SerializeUtils.deserializeSnapshot, DataTree.deserialize.) */
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import type { Input, Reading } from "../wire/input.ts"
-import * as Jute from "../wire/jute.ts"
+import type { Input, Reading } from "../../wire/input.ts"
+import * as Jute from "../../wire/jute.ts"
 import { skipAcl } from "./acl.ts"
 import { purge, restore, useId } from "./acl-cache.ts"
 import { noteSession } from "./apply.ts"

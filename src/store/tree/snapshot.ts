@@ -3,7 +3,7 @@
  * learner both use this format. (Apache: SerializeUtils.serializeSnapshot, DataTree.serialize.)
  */
 import type { Zxid } from "../../base/zxid.ts"
-import * as Write from "../wire/jute-writer.ts"
+import * as Write from "../../wire/jute-writer.ts"
 import { bytesAt, idAt, indexesOf } from "./acl-cache.ts"
 import { lastZxid } from "./apply.ts"
 import { type Numbering, presentRow } from "./node-table.ts"

@@ -11,7 +11,7 @@
 import { PathMap } from "../../base/path-map.ts"
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import { writerOf, written } from "../wire/jute-writer.ts"
+import { writerOf, written } from "../../wire/jute-writer.ts"
 import { readOnlyAcl, writeAcl } from "./acl.ts"
 import * as Acl from "./acl-cache.ts"
 import { allocate, type ByteHeap, chunkAt, emptyHeap, fill, none as noBlock, offsetOf, release, sizeAt, sizeFor } from "./byte-heap.ts"

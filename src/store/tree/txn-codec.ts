@@ -1,7 +1,7 @@
 /** The binary form of transactions, as in log entries, PROPOSAL and INFORM. (Apache: SerializeUtils, Util.marshallTxnEntry.) */
 import { assert } from "../../base/assert.ts"
-import * as Jute from "../wire/jute.ts"
-import * as Write from "../wire/jute-writer.ts"
+import * as Jute from "../../wire/jute.ts"
+import * as Write from "../../wire/jute-writer.ts"
 import { type Acl, readAcl, writeAcl } from "./acl.ts"
 import { type Body, emptyBody, emptyLayout, type Layout, locate, locateSub } from "./txn-layout.ts"
 import { type SubTxn, type Txn, type TxnRecord, txnType } from "./txn.ts"

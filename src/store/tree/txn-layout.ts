@@ -3,7 +3,7 @@
  * them, so that applying a transaction allocates no memory. (Apache: SerializeUtils.deserializeTxn.)
  */
 import { intAt } from "../../base/int-bytes.ts"
-import * as Jute from "../wire/jute.ts"
+import * as Jute from "../../wire/jute.ts"
 import { skipAcl } from "./acl.ts"
 import { txnType } from "./txn.ts"
 

@@ -1,8 +1,8 @@
 /** The beginning of a connection through a proxy between two servers: the call to the target, and the handshake of an election port. */
 import { connect, type Socket } from "node:net"
 import { processClock } from "../../client/clock.ts"
-import type { Address } from "../../store/wire/address.ts"
-import { encodeHandshake, handshakeBytesMax, takeHandshake } from "../../store/wire/handshake.ts"
+import type { Address } from "../../wire/address.ts"
+import { encodeHandshake, handshakeBytesMax, takeHandshake } from "../../wire/handshake.ts"
 
 /**
  * The number of attempts to connect to a quorum port. A learner can call its leader before the leader listens. Without the proxy, the

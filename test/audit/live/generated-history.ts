@@ -5,7 +5,7 @@
 import type { Answered, Asked, Change, Entry, Node, Sight } from "../../../src/audit/live/clients/history.ts"
 import type { Recorded } from "../../../src/audit/live/judging/evidence.ts"
 import { Random } from "../../../src/base/random.ts"
-import { errorCode } from "../../../src/store/request/error-code.ts"
+import { errorCode } from "../../../src/request/error-code.ts"
 
 export type GeneratedOptions = { readonly clients: number; readonly operations: number; readonly seed: number }
 

@@ -1,7 +1,7 @@
 /** Writes captures with the packets of a conversation. */
-import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
-import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
-import { encodePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { encodeHandshake } from "../../../src/wire/handshake.ts"
+import { encodeNotification, frame } from "../../../src/wire/notification.ts"
+import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import type { Line } from "./conversation.ts"
 
 /** The format of a capture file. */

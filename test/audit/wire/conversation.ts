@@ -4,9 +4,9 @@ import type { Zxid } from "../../../src/base/zxid.ts"
 import { wireChecker } from "../../../src/audit/wire/checker.ts"
 import type { WireRule, WireViolation } from "../../../src/audit/wire/violation.ts"
 import { notificationOf } from "../../../src/protocol/zookeeper/election/vote.ts"
-import { encodeHandshake } from "../../../src/store/wire/handshake.ts"
-import { encodeNotification, frame } from "../../../src/store/wire/notification.ts"
-import { encodePacket, type WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import { encodeHandshake } from "../../../src/wire/handshake.ts"
+import { encodeNotification, frame } from "../../../src/wire/notification.ts"
+import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 
 /** A packet on the connection between a leader and a learner. */
 export type Line = { readonly leader: number; readonly learner: number; readonly isFromLearner: boolean; readonly packet: WirePacket }

@@ -5,7 +5,7 @@ import type { Event } from "../../../properties/protocol/zab/world/step.ts"
 import type { World } from "../../../properties/protocol/zab/world/world.ts"
 import { type ObservedRun, runRecorder } from "../../../src/audit/wire/observed-run.ts"
 import type { Ensemble } from "../../../src/base/ensemble.ts"
-import type { WirePacket } from "../../../src/store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import { findings } from "../../properties/protocol/zab/runs.ts"
 
 export type PlayedRun = { readonly mutant?: string; readonly constants: Constants; readonly events: readonly Event[] }

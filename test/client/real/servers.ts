@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { connect } from "../../../src/client/index.ts"
 import { standalone } from "../../../src/testing/index.ts"
-import { findApache } from "../../apache/installation.ts"
+import { findApache } from "../../../properties/processes/tools/installation.ts"
 import { freePorts } from "../../../properties/processes/real/ports.ts"
 import { startApache } from "../../apache/server-process.ts"
 

@@ -1,5 +1,5 @@
 /** Runs kazoo's own tests with Apache's servers, then with zoocheck's, and prints the differences. */
-import { findApache } from "../../apache/installation.ts"
+import { findApache } from "../../../properties/processes/tools/installation.ts"
 import { freePortsInRow } from "../../../properties/processes/real/ports.ts"
 import { findPython, modules, type Outcome, portsPerRun, runSuite, type Servers } from "./suite.ts"
 

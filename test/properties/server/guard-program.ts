@@ -1,4 +1,4 @@
-/** The program of the thread in guard.test.ts. */
+/** The program of the thread in guard.slow.test.ts. */
 import { fileTree } from "../../../properties/server/system/file-tree.ts"
 import type { EnterWorld } from "../../../properties/server/system/install.ts"
 import { networkOf } from "../../../properties/server/system/network.ts"

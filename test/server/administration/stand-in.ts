@@ -20,7 +20,7 @@ import { server as protocolServer } from "../../../src/protocol/server/server.ts
 import type { State } from "../../../src/protocol/server/state.ts"
 import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
-import { type ConnectionStats, type Mode, noCounters, noLatency, type ServiceStatus } from "../../../src/store/service/statistics.ts"
+import { type ConnectionStats, type Mode, noCounters, noLatency, type ServiceStatus } from "../../../src/service/statistics.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { roleSettings } from "../../protocol/server/role-settings.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"

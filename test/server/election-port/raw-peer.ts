@@ -2,8 +2,8 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import type { ServerId } from "../../../src/base/ensemble.ts"
-import { decodeNotification, encodeNotification, frame, takeFrame } from "../../../src/store/wire/notification.ts"
-import { encodeHandshake, type Handshake, takeHandshake } from "../../../src/store/wire/handshake.ts"
+import { decodeNotification, encodeNotification, frame, takeFrame } from "../../../src/wire/notification.ts"
+import { encodeHandshake, type Handshake, takeHandshake } from "../../../src/wire/handshake.ts"
 import { journal } from "./journal.ts"
 
 export type RawPeer = {

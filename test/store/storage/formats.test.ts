@@ -19,7 +19,7 @@ import {
 } from "../../../src/store/storage/snapshot-frame.ts"
 import { reachOf, readSeals, readSnapshotFile } from "../../../src/store/storage/snapshot-file.ts"
 import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { readWith } from "../../../src/store/wire/input.ts"
+import { readWith } from "../../../src/wire/input.ts"
 import { filesIn, gunzip, recordedFile, recordings } from "./recorded-directories.ts"
 
 const zxid = (text: string): Zxid => parse(text) ?? expect.fail(`${text} is no zxid`)

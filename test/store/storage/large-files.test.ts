@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { entriesAfter } from "../../../src/store/storage/after-damage.ts"
 import { durableMark, durableMarkAt, entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
 import { type LogEnd, scanEntries } from "../../../src/store/storage/log-scan.ts"
-import { type Input, inputFrom, type Reading, readWith } from "../../../src/store/wire/input.ts"
+import { type Input, inputFrom, type Reading, readWith } from "../../../src/wire/input.ts"
 import { contentOf, logs, logWith } from "../../../properties/audit/files.ts"
 import { filesIn } from "./recorded-directories.ts"
 

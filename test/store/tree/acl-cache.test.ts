@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { type Acl, readOnlyAcl, writeAcl } from "../../../src/store/tree/acl.ts"
 import { bytesAt, drop, emptyAclCache, idAt, parsedAt, indexesOf, use } from "../../../src/store/tree/acl-cache.ts"
-import { writerOf, written } from "../../../src/store/wire/jute-writer.ts"
+import { writerOf, written } from "../../../src/wire/jute-writer.ts"
 
 const bytesOf = (acl: readonly Acl[]): Uint8Array => {
   const writer = writerOf()

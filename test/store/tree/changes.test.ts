@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest"
-import { readClientStat } from "../../../src/store/request/reply.ts"
+import { readClientStat } from "../../../src/request/reply.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { type Applied, apply, emptyApplied, pathOf } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { removableNodes } from "../../../src/store/tree/reading.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { SubTxn, Txn } from "../../../src/store/tree/txn.ts"
-import { left, readerOf } from "../../../src/store/wire/jute.ts"
-import { written } from "../../../src/store/wire/jute-writer.ts"
+import { left, readerOf } from "../../../src/wire/jute.ts"
+import { written } from "../../../src/wire/jute-writer.ts"
 
 /** All transactions fill the same result, as in a server. */
 const result = emptyApplied()

@@ -5,7 +5,7 @@ import { apply, type Applied, digestOf, expectDigest } from "../../../src/store/
 import { clientStat, contentOf } from "../../../src/store/tree/content.ts"
 import { beginSnapshot } from "../../../src/store/tree/snapshot.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
-import * as Jute from "../../../src/store/wire/jute.ts"
+import * as Jute from "../../../src/wire/jute.ts"
 import { contentText } from "./content-text.ts"
 import { type Directory, directories, filesOf, transactionsOf, unpacked, zxidIn } from "./golden-data.ts"
 import { treeIn } from "./tree-in.ts"

@@ -3,7 +3,7 @@
  * of no owner.
  */
 import { describe, expect, it } from "vitest"
-import { readClientStat } from "../../../src/store/request/reply.ts"
+import { readClientStat } from "../../../src/request/reply.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { childrenOf } from "../../../src/store/tree/content.ts"
@@ -14,8 +14,8 @@ import { kind, kindOf } from "../../../src/store/tree/owner.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { treeIn } from "./tree-in.ts"
-import { readerOf } from "../../../src/store/wire/jute.ts"
-import { writerOf, written } from "../../../src/store/wire/jute-writer.ts"
+import { readerOf } from "../../../src/wire/jute.ts"
+import { writerOf, written } from "../../../src/wire/jute-writer.ts"
 
 /** A session id of Apache's server 255, four minutes after the start of its machine. */
 const session = BigInt.asIntN(64, 0xff00_0003_a980_0001n)

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { readClientStat } from "../../../src/store/request/reply.ts"
+import { readClientStat } from "../../../src/request/reply.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { childrenOf, clientStat, contentOf, nodeCount } from "../../../src/store/tree/content.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
@@ -17,8 +17,8 @@ import {
   writeStatAt,
 } from "../../../src/store/tree/reading.ts"
 import * as Row from "../../../src/store/tree/row.ts"
-import { readBuffer, readerOf, readPresentText, readVector } from "../../../src/store/wire/jute.ts"
-import { writerOf, written } from "../../../src/store/wire/jute-writer.ts"
+import { readBuffer, readerOf, readPresentText, readVector } from "../../../src/wire/jute.ts"
+import { writerOf, written } from "../../../src/wire/jute-writer.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"
 
 const treeOf = (choices: Parameters<typeof historyOf>[0]): Tree => {

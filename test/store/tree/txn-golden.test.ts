@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { isMalformed } from "../../../src/store/wire/jute.ts"
+import { isMalformed } from "../../../src/wire/jute.ts"
 import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { directories, transactionsOf } from "./golden-data.ts"
 

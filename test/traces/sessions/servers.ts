@@ -3,13 +3,13 @@
  * all servers. Each server applies them in order, at its own speed.
  */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { opCode } from "../../../src/store/request/request.ts"
-import { type Service, serviceOf } from "../../../src/store/service/service.ts"
-import type { ServiceDependencies, Settings } from "../../../src/store/service/dependencies.ts"
+import { opCode } from "../../../src/request/request.ts"
+import { type Service, serviceOf } from "../../../src/service/service.ts"
+import type { ServiceDependencies, Settings } from "../../../src/service/dependencies.ts"
 import { type Applied, applyBytes } from "../../../src/store/tree/apply.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
-import type { ForwardedRequest, SessionTimeout } from "../../../src/store/wire/quorum-packet-data.ts"
-import { settings } from "../../store/service/alone.ts"
+import type { ForwardedRequest, SessionTimeout } from "../../../src/wire/quorum-packet-data.ts"
+import { settings } from "../../service/alone.ts"
 
 type Make = (zxid: Zxid.Zxid) => Uint8Array
 

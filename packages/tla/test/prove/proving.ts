@@ -7,12 +7,13 @@ import { loadModules } from "../../src/model/load.ts"
 import { readTheory, type Theory } from "../../src/prove/obligations.ts"
 import type { Solver } from "../../src/prove/solver.ts"
 import type { ResolvedSpec } from "../../src/resolve/resolution.ts"
-import { moduleFile, specSearchPath } from "../../../../src/cli/spec/files.ts"
+import { specSearchPath } from "../../bench/library.ts"
 
 /** A module of `specs`, or of the specification. */
 export const textOfModule = (name: string): string => {
   const own = new URL(`specs/${name}.tla`, import.meta.url)
-  return readFileSync(existsSync(own) ? own : moduleFile(name), "utf8")
+  const files = [own, ...specSearchPath().map((folder) => `${folder}/${name}.tla`)]
+  return readFileSync(files.find((file) => existsSync(file)) ?? own, "utf8")
 }
 
 /** Reads a module. `replaced` has the texts of modules that differ from those in `spec`. */

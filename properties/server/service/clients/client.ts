@@ -1,16 +1,16 @@
 /**
  * Clients with the state of Apache's client: session, last zxid, outstanding requests, and watches. Unlike `src/client`, they can send any
- * request at any time, and they record everything. They use the codecs of `src/store/request`. (Apache: ClientCnxn.)
+ * request at any time, and they record everything. They use the codecs of `src/request`. (Apache: ClientCnxn.)
  */
 import type { ClientSizes } from "../../../../src/base/sizes.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { setWatchesOf } from "../../../../src/client/protocol/watch-registrations.ts"
-import { readConnectResponse } from "../../../../src/store/request/connect.ts"
-import { errorCode } from "../../../../src/store/request/error-code.ts"
-import { readReply, readReplyHeader, readWatchEvent } from "../../../../src/store/request/reply.ts"
-import type { Request } from "../../../../src/store/request/request.ts"
-import * as Jute from "../../../../src/store/wire/jute.ts"
-import { encodeUtf8 } from "../../../../src/store/wire/utf8.ts"
+import { readConnectResponse } from "../../../../src/request/connect.ts"
+import { errorCode } from "../../../../src/request/error-code.ts"
+import { readReply, readReplyHeader, readWatchEvent } from "../../../../src/request/reply.ts"
+import type { Request } from "../../../../src/request/request.ts"
+import * as Jute from "../../../../src/wire/jute.ts"
+import { encodeUtf8 } from "../../../../src/wire/utf8.ts"
 import type { Asked, Entry, Sent } from "../../../../src/audit/live/clients/history.ts"
 import { answerTo, askedOf, eventNames, sessionText } from "../../../../src/audit/live/clients/recorder.ts"
 import { connectFrame, type Connection, type Identity, openConnection, requestFrame } from "./connection.ts"

@@ -3,7 +3,7 @@ import { connect } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Zxid } from "../../../../src/base/zxid.ts"
 import { lengthBytes, requestFrames } from "../../../../src/client/protocol/requests.ts"
-import type { Request } from "../../../../src/store/request/request.ts"
+import type { Request } from "../../../../src/request/request.ts"
 
 /** A session id and its password. */
 export type Identity = { readonly sessionId: bigint; readonly passwd: Uint8Array }

@@ -1,11 +1,11 @@
 /** One connection of a client library, for clients that know the correct answer to each request. It numbers its requests from 1, as kazoo does. */
 import { zero } from "../../../../src/base/zxid.ts"
-import { readConnectResponse } from "../../../../src/store/request/connect.ts"
-import { errorCode } from "../../../../src/store/request/error-code.ts"
-import { readReply, readReplyHeader, type Reply } from "../../../../src/store/request/reply.ts"
-import type { Request } from "../../../../src/store/request/request.ts"
-import * as Jute from "../../../../src/store/wire/jute.ts"
-import { encodeUtf8 } from "../../../../src/store/wire/utf8.ts"
+import { readConnectResponse } from "../../../../src/request/connect.ts"
+import { errorCode } from "../../../../src/request/error-code.ts"
+import { readReply, readReplyHeader, type Reply } from "../../../../src/request/reply.ts"
+import type { Request } from "../../../../src/request/request.ts"
+import * as Jute from "../../../../src/wire/jute.ts"
+import { encodeUtf8 } from "../../../../src/wire/utf8.ts"
 import { connectFrame, type Connection, type Identity, openConnection, requestFrame } from "./connection.ts"
 import type { Credentials } from "./users.ts"
 

@@ -1,7 +1,7 @@
 /** The nodes that the clients of a run know from their replies. Other clients may have changed them since. */
-import { errorCode } from "../../../../src/store/request/error-code.ts"
-import type { OperationResult, Reply } from "../../../../src/store/request/reply.ts"
-import type { Request } from "../../../../src/store/request/request.ts"
+import { errorCode } from "../../../../src/request/error-code.ts"
+import type { OperationResult, Reply } from "../../../../src/request/reply.ts"
+import type { Request } from "../../../../src/request/request.ts"
 import { nameOf, parentOf } from "../../../../src/client/protocol/path.ts"
 
 export type KnownNode = { readonly version: number; readonly children: readonly string[] }

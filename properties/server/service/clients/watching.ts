@@ -1,8 +1,8 @@
 /** The watches of a client, which it registers again after a reconnection. (Apache: ZKWatchManager, ClientCnxn.SendThread.primeConnection.) */
 import type { WatchKind } from "../../../../src/client/protocol/watches.ts"
-import { errorCode } from "../../../../src/store/request/error-code.ts"
-import { eventType, type WatchEvent } from "../../../../src/store/request/reply.ts"
-import type { Request } from "../../../../src/store/request/request.ts"
+import { errorCode } from "../../../../src/request/error-code.ts"
+import { eventType, type WatchEvent } from "../../../../src/request/reply.ts"
+import type { Request } from "../../../../src/request/request.ts"
 
 /** The watched paths of each kind. `exist` has paths of missing nodes. */
 export type Watched = Readonly<Record<WatchKind, Set<string>>>

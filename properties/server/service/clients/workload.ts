@@ -1,9 +1,9 @@
 /** Draws the requests of clients. They use few paths, so that their writes conflict, and mostly valid versions. */
 import { pick } from "../../../campaign/ensembles.ts"
 import type { Random } from "../../../../src/base/random.ts"
-import type { Operation, Request } from "../../../../src/store/request/request.ts"
+import type { Operation, Request } from "../../../../src/request/request.ts"
 import { openAcl } from "../../../../src/store/tree/acl.ts"
-import { encodeUtf8 } from "../../../../src/store/wire/utf8.ts"
+import { encodeUtf8 } from "../../../../src/wire/utf8.ts"
 import type { KnownNodes } from "./known-nodes.ts"
 import { aclIn } from "./users.ts"
 

@@ -4,8 +4,8 @@
  * for epochs below 2^21.
  */
 import type { Zxid } from "../../../base/zxid.ts"
-import type { Reply } from "../../../store/request/reply.ts"
-import type { Request } from "../../../store/request/request.ts"
+import type { Reply } from "../../../request/reply.ts"
+import type { Request } from "../../../request/request.ts"
 
 const counters = 2 ** 32
 

@@ -3,9 +3,9 @@ import type { Zxid } from "../../../base/zxid.ts"
 import { fromServer } from "../../../client/protocol/path.ts"
 import type { Session } from "../../../client/protocol/session-types.ts"
 import type { Transport } from "../../../client/transport.ts"
-import { readConnectResponse } from "../../../store/request/connect.ts"
-import { errorCode } from "../../../store/request/error-code.ts"
-import { readRequest } from "../../../store/request/reading.ts"
+import { readConnectResponse } from "../../../request/connect.ts"
+import { errorCode } from "../../../request/error-code.ts"
+import { readRequest } from "../../../request/reading.ts"
 import {
   type ClientStat,
   eventType,
@@ -14,9 +14,9 @@ import {
   readReplyHeader,
   readWatchEvent,
   type Reply,
-} from "../../../store/request/reply.ts"
-import type { Operation, Request } from "../../../store/request/request.ts"
-import * as Jute from "../../../store/wire/jute.ts"
+} from "../../../request/reply.ts"
+import type { Operation, Request } from "../../../request/request.ts"
+import * as Jute from "../../../wire/jute.ts"
 import { undecodableReply } from "../../undecodable-reply.ts"
 import { freezable } from "./freezing.ts"
 import {

@@ -1,9 +1,9 @@
 /** Checks a history against the committed transactions, if they are known. */
 import { isDeepStrictEqual } from "node:util"
 import { format } from "../../../base/zxid.ts"
-import { errorCode } from "../../../store/request/error-code.ts"
-import type { OperationResult, Reply } from "../../../store/request/reply.ts"
-import type { Operation, Request } from "../../../store/request/request.ts"
+import { errorCode } from "../../../request/error-code.ts"
+import type { OperationResult, Reply } from "../../../request/reply.ts"
+import type { Operation, Request } from "../../../request/request.ts"
 import type { SubTxn, Txn, TxnRecord } from "../../../store/tree/txn.ts"
 import { type Answered, type History, numberOf, type Sent, zxidText } from "../clients/history.ts"
 import { sessionText } from "../clients/recorder.ts"

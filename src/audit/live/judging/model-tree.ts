@@ -1,7 +1,7 @@
 /** A simple model of the tree with all its versions. Transactions and replies are compared with it. */
 import type { Zxid } from "../../../base/zxid.ts"
 import { nameOf, parentOf } from "../../../client/protocol/path.ts"
-import type { ClientStat } from "../../../store/request/reply.ts"
+import type { ClientStat } from "../../../request/reply.ts"
 import { type Acl, openAcl } from "../../../store/tree/acl.ts"
 import { numberOf } from "../clients/history.ts"
 import type { TreeChange } from "./watch-events.ts"

@@ -1,9 +1,9 @@
 /** A simple model of ZooKeeper's operations, with the effect and the reply of each request. It assumes valid paths. */
 import type { Zxid } from "../../../base/zxid.ts"
 import { parentOf } from "../../../client/protocol/path.ts"
-import { errorCode } from "../../../store/request/error-code.ts"
-import type { ClientStat } from "../../../store/request/reply.ts"
-import type { Operation, Request } from "../../../store/request/request.ts"
+import { errorCode } from "../../../request/error-code.ts"
+import type { ClientStat } from "../../../request/reply.ts"
+import type { Operation, Request } from "../../../request/request.ts"
 import { isEphemeral, isSequential } from "../clients/recorder.ts"
 import { aclText, allows, type Identities, perms, storedAcl } from "./model-acl.ts"
 import { createNode, type Draft, ownerOf, remove, setAcl, setData, type View } from "./model-tree.ts"

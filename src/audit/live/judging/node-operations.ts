@@ -1,5 +1,5 @@
 /** Divides the histories of clients into the operations on each node, for the search for an order. */
-import { errorCode } from "../../../store/request/error-code.ts"
+import { errorCode } from "../../../request/error-code.ts"
 import type { Answered, Asked, Change, Entry, History, Node } from "../clients/history.ts"
 import { type Known, withoutNumber } from "./evidence.ts"
 import { type Operation } from "./linearizability.ts"

@@ -3,7 +3,7 @@
  * or does not exist. The zxid of a refusal identifies the state that it describes, like that of a read.
  */
 import { parentOf } from "../../../client/protocol/path.ts"
-import { errorCode } from "../../../store/request/error-code.ts"
+import { errorCode } from "../../../request/error-code.ts"
 import { type Answered, type Change, type History, type Node, zxidText } from "../clients/history.ts"
 import { firstIndex, type Known, withoutNumber } from "./evidence.ts"
 import type { Sighting, Stories } from "./nodes.ts"

@@ -5,7 +5,7 @@
 import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
 import { isMembershipKey, type Membership, readMembership } from "../../../server/config/membership.ts"
 import { parseProperties } from "../../../server/config/properties.ts"
-import type { WirePacket } from "../../../store/wire/quorum-packet-contents.ts"
+import type { WirePacket } from "../../../wire/quorum-packet-contents.ts"
 import { electionReader, isTls, quorumReader, type StreamReader } from "../readers.ts"
 import { type Segment } from "./segments.ts"
 import { type TcpConnection, tcpStreams } from "./tcp.ts"

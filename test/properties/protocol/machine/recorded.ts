@@ -8,7 +8,7 @@ import { first, protocol, stageOf } from "../../../../properties/protocol/machin
 import { rules } from "../../../../src/protocol/server/rules.ts"
 import { createServer, createZab } from "../../../../src/protocol/server/server.ts"
 import type { Recovered, Server, Settings, Step } from "../../../../src/protocol/server/state.ts"
-import { tracingOf, zabTracingOf } from "../../../../src/server/tracing.ts"
+import { tracingOf, zabTracingOf } from "../../../../src/server/tracing/tracing.ts"
 import type { Loose } from "../../../traces/traces.ts"
 
 /** The lines of both traces of a server. */

@@ -8,7 +8,7 @@ import { boundNamed, boundNames, settingOf } from "../../../../properties/protoc
 import { protocol, stageOf } from "../../../../properties/protocol/machine/world.ts"
 import { usualSizes } from "../../../../src/base/sizes.ts"
 import { loadServerConfig } from "../../../../src/server/config/load.ts"
-import { stateMachineSettings } from "../../../../src/server/part-settings.ts"
+import { stateMachineSettings } from "../../../../src/server/parts/part-settings.ts"
 import { membersAtStart } from "../../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import { nodeLayer } from "../../../../src/server/system/services.ts"
 

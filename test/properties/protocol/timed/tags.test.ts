@@ -14,7 +14,7 @@ const declaredTags = (): readonly string[] => {
   const config = join(folder, "tsconfig.json")
   writeFileSync(
     config,
-    JSON.stringify({ extends: join(import.meta.dirname, "../../../../tsconfig.core.json"), files: [file], include: [] }),
+    JSON.stringify({ extends: join(import.meta.dirname, "../../../../tools/build/tsconfig.core.json"), files: [file], include: [] }),
   )
   const api = new API({ cwd: folder })
   try {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../../src/base/ensemble.ts"
 import { format, zero, type Zxid } from "../../../../src/base/zxid.ts"
-import { withCompleteSnapshot } from "../../../../src/server/incoming.ts"
+import { withCompleteSnapshot } from "../../../../src/server/replication/incoming.ts"
 import { type ReplayedTree, treeReplica } from "../../../../src/store/storage/replica.ts"
 import { openAcl } from "../../../../src/store/tree/acl.ts"
 import { contentOf, znodeAt } from "../../../../src/store/tree/content.ts"
@@ -10,7 +10,7 @@ import { encodeTxn } from "../../../../src/store/tree/txn-codec.ts"
 import { arrival, type HeldSnapshot } from "../../../../src/protocol/zookeeper/zab/arrival.ts"
 import { initial, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import type { LeaderPacket, Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
-import { readBytes } from "../../../../src/store/wire/input.ts"
+import { readBytes } from "../../../../src/wire/input.ts"
 
 const at = (counter: number): Zxid => ({ epoch: 2, counter })
 

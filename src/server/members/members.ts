@@ -1,0 +1,96 @@
+/** Reads configurations of the ensemble from transactions, the tree and notifications, and adds the addresses of the members. */
+import {
+  committedConfiguration,
+  type Members as Known,
+  type VersionedConfiguration,
+} from "../../protocol/zookeeper/reconfiguration/membership.ts"
+import { findText } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import { dataView, type Tree } from "../../store/tree/tree.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { decodeTxn } from "../../store/tree/txn-codec.ts"
+import { isWildcard } from "../../wire/address.ts"
+import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
+import { configurationText, isMembershipKey, type Membership, readMembership } from "../config/membership.ts"
+import { parseProperties } from "../config/properties.ts"
+import type { ServerLine } from "../config/server-line.ts"
+
+/** The node that contains the configuration. (ZooDefs.CONFIG_NODE) */
+const configPath = "/zookeeper/config"
+
+/** Parses a text in the format of `configurationText`; undefined if the text is invalid, or if no participant has a positive weight. */
+export const membershipIn = (text: string): Membership | undefined => {
+  const { entries, bad } = parseProperties(text)
+  const version = entries.find(({ key }) => key === "version")?.value ?? ""
+  if (bad.length > 0 || !/^[0-9a-f]{1,16}$/i.test(version)) return undefined
+  const members = entries.filter(({ key }) => isMembershipKey(key))
+  const { membership } = readMembership({ file: configPath, version: BigInt(`0x${version}`), entries: members })
+  return membership === undefined || membership.ensemble.groups.length === 0 ? undefined : membership
+}
+
+/** The offset of the transaction type, a 4-byte integer, in the payload. */
+const typeAt = 28
+
+/** The members after a reconfiguration; undefined for every other transaction. */
+export const membershipAfter = ({ payload }: Txn): Membership | undefined => {
+  const bytes = payload as Uint8Array
+  if (bytes[typeAt + 3] !== txnType.reconfig || bytes[typeAt] !== 0) return undefined
+  const decoded = decodeTxn(bytes)
+  return "txn" in decoded && decoded.txn._tag === "reconfig" ? membershipIn(Buffer.from(decoded.txn.data ?? []).toString()) : undefined
+}
+
+/** The members in the tree's node `/zookeeper/config`; undefined if it does not exist or is invalid. */
+export const membershipOfTree = (tree: Tree): Membership | undefined => {
+  const row = findText(tree, configPath)
+  return row === Row.none ? undefined : membershipIn(Buffer.from(dataView(tree, row) ?? []).toString())
+}
+
+/** A configuration as src/protocol/server uses it, with the addresses of the members. */
+type FullConfiguration = VersionedConfiguration & { readonly membership: Membership }
+
+/** `needsRestart` is true if this server must restart to use its addresses in `membership`. */
+export const configurationOf = (membership: Membership, needsRestart = false): FullConfiguration => ({
+  ensemble: membership.ensemble,
+  text: configurationText(membership),
+  version: membership.version,
+  needsRestart,
+  membership,
+})
+
+/** The members in a configuration that `configurationOf` has created. */
+const membershipOf = (configuration: VersionedConfiguration): Membership => (configuration as FullConfiguration).membership
+
+/** Returns the same members and addresses with another version. */
+export const withVersion = (configuration: VersionedConfiguration, version: bigint): FullConfiguration =>
+  configurationOf({ ...membershipOf(configuration), version }, configuration.needsRestart)
+
+/** True if the line of a server contains a wildcard address such as 0.0.0.0, at which other servers cannot reach it. */
+export const hasWildcard = (configuration: VersionedConfiguration): boolean =>
+  membershipOf(configuration).servers.some(({ host }) => isWildcard(host))
+
+/** True if two valid texts give no server different addresses. A wildcard, which a server can have in its own line, stands for any host. */
+export const haveSameAddresses = (text: string, otherText: string): boolean => {
+  const [one, other] = [membershipIn(text), membershipIn(otherText)]
+  if (one === undefined || other === undefined) return false
+  return one.servers.every(({ id, host, electionPort }) => {
+    const line = other.servers.find((server) => server.id === id)
+    return line === undefined || (line.electionPort === electionPort && (line.host === host || isWildcard(line.host) || isWildcard(host)))
+  })
+}
+
+/** The members in the last configuration of the log, or in the files if these are newer. */
+export const lastMembers = ({ last }: Known): Membership => membershipOf(last)
+
+/** The members in the last committed configuration of a server that leads or follows in an established epoch. */
+export const committedMembers = (known: Known): Membership => membershipOf(committedConfiguration(known))
+
+/**
+ * The addresses of all servers that this server may need to reach. If several configurations contain the same server, its address comes from
+ * the newest one. The configuration in the tree counts as well, because a later, uncommitted one in the log may not contain the leader.
+ */
+export const reachableServers = ({ inFiles, inTree, last, borrowed, foundWith }: Known): readonly ServerLine[] => {
+  const oldestFirst = [inFiles, inTree, last, borrowed ?? foundWith]
+    .flatMap((one) => (one === undefined ? [] : membershipOf(one)))
+    .sort((a, b) => (a.version < b.version ? -1 : Number(a.version > b.version)))
+  return [...new Map(oldestFirst.flatMap(({ servers }) => servers).map((line) => [line.id, line])).values()]
+}

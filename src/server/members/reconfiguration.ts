@@ -1,0 +1,278 @@
+/**
+ * Reconfiguration: a leader converts `reconfig` requests to configurations, and every server adopts those that are committed. (Apache:
+ * PrepRequestProcessor, case reconfig; QuorumPeer.processReconfig.)
+ */
+import type { Zxid } from "../../base/zxid.ts"
+import type { Files } from "../../platform/files.ts"
+import {
+  type ConfigurationReader,
+  isInitial,
+  type Members as Known,
+  membersAtStart,
+  newest,
+  type VersionedConfiguration,
+} from "../../protocol/zookeeper/reconfiguration/membership.ts"
+import { nextMembers, observersAmong, turnOf } from "../../protocol/zookeeper/reconfiguration/plan.ts"
+import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
+import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
+import type { ReconfigRequest, Reconfigure } from "../../request/prepare/draft.ts"
+import { isStep } from "../../request/prepare/reconfiguring.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { setConfiguration, type Tree } from "../../store/tree/tree.ts"
+import { isWildcard } from "../../wire/address.ts"
+import type { ServerConfig } from "../config/load.ts"
+import { writeMembers } from "../config/member-files.ts"
+import { configurationText, lengthProblem, type Membership } from "../config/membership.ts"
+import { membersAfter, membersBetween } from "../config/reconfiguring.ts"
+import type { Address, ServerLine } from "../config/server-line.ts"
+import type { Log } from "../log/log.ts"
+import {
+  committedMembers,
+  configurationOf,
+  lastMembers,
+  membershipAfter,
+  membershipIn,
+  membershipOfTree,
+  reachableServers,
+  hasWildcard,
+  haveSameAddresses,
+  withVersion,
+} from "./members.ts"
+
+export type ReconfigurationOptions = {
+  readonly files: Files
+  readonly config: ServerConfig
+  readonly tree: () => Tree
+  readonly log: Log
+  readonly zab: () => ZabState
+  /** The configurations that the state machine knows; undefined before its first step, and if the members never change. */
+  readonly known: () => Known | undefined
+  /** Called when the configuration file contains new addresses for this server. */
+  readonly moved: () => void
+}
+
+export type Reconfiguration = {
+  /** The configurations that the server knows when it starts. */
+  readonly first: Known
+  /** Reads configurations for the state machine. */
+  readonly reader: ConfigurationReader
+  /** The last configuration of the log after it was truncated or replaced. */
+  readonly inTree: () => VersionedConfiguration | undefined
+  /** The members in the last configuration of the log, or in the files if these are newer. */
+  readonly members: () => Membership
+  /** The server's configuration. Its list of members, and the `server.N` line of this server in `own`, are always current. */
+  readonly config: ServerConfig
+  /** All servers whose addresses are known, and this server, even if it is not a member. */
+  readonly servers: () => readonly ServerLine[]
+  /** Describes the role of this server for the log. */
+  readonly roleText: () => string
+  /** Computes the configuration that results from a request; undefined if `reconfigEnabled` is false. */
+  readonly reconfigure: Reconfigure | undefined
+  /** Writes the members into the node `/zookeeper/config`. Must be called before the server serves clients. */
+  readonly begins: (timeMs: bigint) => void
+  /** Must be called for each transaction that was applied to the tree. */
+  readonly delivered: (txn: Txn, isCommitted: boolean) => void
+  /** Must be called when this server leads or follows in an established epoch. */
+  readonly established: (members: Known | undefined) => void
+}
+
+const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
+const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
+
+const idsText = ({ servers }: Membership): string =>
+  servers.map(({ id, role }) => (role === "observer" ? `${id} (observer)` : id)).join(", ")
+
+/** The remedy if a leader has no quorum of the requested members. */
+const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
+  const observers = observersAmong(leader, ensemble)
+  if (observers.length === 0) return "start more of these servers first"
+  return `observers cannot acknowledge this change: remove server ${observers.join(", ")}, and then repeat the request`
+}
+
+/** Creates the part of a server that handles reconfigurations. */
+export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownNow, moved }: ReconfigurationOptions): Reconfiguration => {
+  const { settings, own, file } = config
+  const { reconfigEnabled } = settings
+  const self = own.id
+  const lineIn = ({ servers }: Membership): ServerLine | undefined => servers.find(({ id }) => id === self)
+
+  /** True if this server listens on all addresses of its machine. A new host in its `server.N` line then needs no restart. */
+  const listensEverywhere = settings.quorumListenOnAllIPs || isWildcard(own.host)
+  /** The addresses of a line, for comparisons. In lower case, because zkCli.sh converts host names to lower case. */
+  const addressesText = ({ host, quorumPort, electionPort }: ServerLine, client: Address | null): string =>
+    JSON.stringify([listensEverywhere ? null : host, quorumPort, electionPort, client?.host, client?.port]).toLowerCase()
+
+  const clientAddress = settings.service.clientPort.plain
+  /** True if this line contains an address on which this server does not listen yet. The server must then restart. */
+  const hasNewAddresses = (line: ServerLine | undefined): boolean =>
+    line !== undefined && addressesText(line, line.client ?? clientAddress) !== addressesText(own, clientAddress)
+
+  const read = (membership: Membership | undefined): VersionedConfiguration | undefined =>
+    membership === undefined ? undefined : configurationOf(membership, hasNewAddresses(lineIn(membership)))
+  const inTree = (): VersionedConfiguration | undefined => (reconfigEnabled ? read(membershipOfTree(tree())) : undefined)
+  const first = membersAtStart(own, configurationOf(settings), inTree())
+  const known = (): Known => knownNow() ?? first
+  const members = (): Membership => lastMembers(known())
+
+  /**
+   * Warns if `reconfigEnabled` is false, although other servers have reconfigured the ensemble. This server then uses the old members in
+   * its files, so the ensemble can have two leaders.
+   */
+  const warnOfNewerMembers = (inLog: Membership | undefined): void => {
+    if (
+      reconfigEnabled ||
+      inLog === undefined ||
+      isInitial(inLog) ||
+      inLog.version <= settings.version ||
+      idsText(inLog) === idsText(settings)
+    )
+      return
+    const remedy = "set reconfigEnabled=true in the configuration of every server"
+    log(
+      "WARN",
+      `the transaction log contains newer members, ${idsText(inLog)}; this server still uses those in ${settings.file}; ${remedy}`,
+    )
+  }
+  warnOfNewerMembers(membershipOfTree(tree()))
+
+  /**
+   * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts). `from` contains the members before the
+   * request. `version` is the version of the last configuration that was proposed.
+   */
+  let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined
+
+  const reconfigure: Reconfigure = (request, zxid, isPermitted) => {
+    const leader = zab()
+    const before = members()
+    const turn = turnOf(request, leader, before.version, unfinished, (txn) => membershipAfter(txn) !== undefined)
+    const continues = turn === "next"
+    const refuse = (code: number, why: string): number => {
+      const what = continues ? `a reconfiguration ended halfway, with the members ${idsText(before)}` : "refused a reconfiguration"
+      if (isPermitted) log("WARN", `${what}: ${why}`)
+      if (continues) unfinished = undefined
+      return code
+    }
+    if (turn === "blocked") return refuse(errorCode.reconfigInProgress, "the previous one is not committed yet")
+    if (!continues && request.curConfigId !== -1n && request.curConfigId !== before.version) {
+      const [current, expected] = [before.version, request.curConfigId].map((version) => version.toString(16))
+      return refuse(
+        errorCode.badVersion,
+        `the request is for version ${expected} of the configuration, but the current version is ${current}`,
+      )
+    }
+    const from = continues ? (unfinished?.from ?? before) : before
+    const after = membersAfter(from, request, versionOf(zxid))
+    if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
+    const participantsMin = settings.standaloneEnabled ? 2 : 1
+    const next = nextMembers(leader, { before: before.ensemble, after: after.ensemble, participantsMin })
+    switch (next) {
+      case "too few":
+        return refuse(errorCode.badArguments, `the ensemble needs at least ${participantsMin} participants`)
+      case "disjoint quorums":
+        return refuse(errorCode.badArguments, "the weights change too much for one request; use smaller weights with the same ratios")
+      case "no quorum":
+        return refuse(errorCode.newConfigNoQuorum, `no quorum of ${idsText(after)} follows this leader; ${quorumRemedy(leader, after)}`)
+      default: {
+        const isLast = next === after.ensemble
+        const proposed = isLast ? after : membersBetween(before, after, next)
+        const tooLong = lengthProblem(proposed)
+        if (tooLong !== undefined) return refuse(errorCode.badArguments, tooLong)
+        unfinished = isLast ? undefined : { request, from, version: after.version }
+        const text = Buffer.from(configurationText(proposed))
+        return isLast ? text : { step: text }
+      }
+    }
+  }
+
+  let writing: Promise<void> = Promise.resolve()
+  const write = async (membership: Membership): Promise<void> => {
+    await writing
+    const line = lineIn(membership)
+    // A removed server keeps its old files, with which it can start. All other servers write a committed configuration to their files even
+    // if the log already contains a later one: the later one may never be committed.
+    if (line === undefined) return
+    try {
+      await writeMembers(file, membership, line, files)
+      if (hasNewAddresses(line)) moved()
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error)
+      const result = isInitial(membership)
+        ? `the version ${membership.version.toString(16)} of the configuration may change after a restart of all servers`
+        : "this server uses them anyway, because they are in the transaction log"
+      log("WARN", `cannot write the ${isInitial(membership) ? "" : "new "}members to ${file}: ${why}; ${result}`)
+    }
+  }
+
+  let announced = settings.version
+  const announce = (membership: Membership): void => {
+    announced = membership.version
+    log(
+      "INFO",
+      `the new members are ${idsText(membership)}, in version ${membership.version.toString(16)} of the configuration`,
+      "Server",
+      {
+        _tag: "MembersCommitted",
+        voters: membership.servers.flatMap(({ id, role }) => (role === "observer" ? [] : id)),
+        version: membership.version,
+      },
+    )
+  }
+
+  /** The last result of `config.settings`. */
+  let cached: { readonly membership: Membership; readonly settings: ServerConfig["settings"] } | undefined
+  return {
+    first,
+    reader: {
+      inTxn: (txn) => read(membershipAfter(txn)),
+      inText: (text) => read(membershipIn(text)),
+      withVersion,
+      haveSameAddresses,
+      isForAll: (configuration) => !hasWildcard(configuration),
+    },
+    inTree,
+    members,
+    config: {
+      ...config,
+      get own() {
+        return lineIn(members()) ?? own
+      },
+      get settings() {
+        const membership = members()
+        if (cached?.membership !== membership) cached = { membership, settings: { ...settings, ...membership } }
+        return cached.settings
+      },
+    },
+    // This server's own addresses come from its files, so that users can correct them there.
+    servers: () => [...reachableServers(known()).filter(({ id }) => id !== self), own],
+    roleText: () => {
+      const { servers, file: source } = members()
+      const line = lineIn(members())
+      return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
+    },
+    reconfigure: reconfigEnabled ? reconfigure : undefined,
+    begins: (timeMs) => {
+      const { inFiles } = known()
+      const written = inTree()
+      // A reconfiguration has written the node already.
+      if (newest(inFiles, written) === written) return
+      setConfiguration(tree(), Buffer.from(inFiles.text), zxidOf(inFiles.version), timeMs)
+    },
+    delivered: (txn, isCommitted) => {
+      const membership = membershipAfter(txn)
+      if (membership === undefined) return
+      warnOfNewerMembers(membership)
+      if (!reconfigEnabled || !isCommitted) return
+      announce(membership)
+      // Writes the configuration file only after the last step of a reconfiguration. Writing it can make this server restart, and the
+      // remaining steps may need this server.
+      if (!isStep(txn.payload as Uint8Array)) writing = write(membership)
+    },
+    established: (now) => {
+      if (now === undefined) return
+      // The ensemble may have been reconfigured while this server was not connected, or the new epoch commits a change of an earlier one.
+      const committed = committedMembers(now)
+      if (reconfigEnabled && committed.version > announced && !isInitial(committed)) announce(committed)
+      if (committed.version > settings.version) writing = write(committed)
+    },
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * ZooKeeper's service with leases and holds. The two extensions do not know each other: this file
+ * calls them in a fixed order, and passes facts between them.
+ *
+ *     server ──► extended service ──► plain service ──► guard
+ *                       └──────► leases, holds ◄──────────┘
+ */
+import { usualSizes } from "../../base/sizes.ts"
+import * as Zxid from "../../base/zxid.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import type { ServiceDependencies, Settings } from "../dependencies.ts"
+import type { Guard } from "../guard.ts"
+import { endRole } from "../leaving.ts"
+import { contextOf, type Service, serviceOf, serviceOver } from "../service.ts"
+import { ordersTransactions, type ServiceContext } from "../service-context.ts"
+import { entryPoints, readTime } from "../time.ts"
+import { afterHold, beginHold, closeUnfit, endHold, giveUp } from "./holds/holding.ts"
+import { type HoldDependencies, type Holds, holdsOf } from "./holds/holds.ts"
+import { answerMove, beginMoves, endMoves, releaseMoves } from "./holds/moves.ts"
+import { answerSyncsBefore } from "./holds/repeating.ts"
+import { committing, leadConfirmed, whenCurrent } from "./leases/confirming.ts"
+import {
+  answerProbe,
+  grantLease,
+  holderLeft,
+  noteHolder,
+  permitExpiry,
+  pollAnswered,
+  sessionEnded,
+} from "./leases/granting.ts"
+import { endLeaseRole, type LeaseDependencies, type Leases, leasesOf } from "./leases/leases.ts"
+import {
+  awaitedSinceMs,
+  beginProbes,
+  checkSession,
+  isProbe,
+  probeAnswered,
+  probeSession,
+  recountTimeouts,
+  renewLease,
+  requireLease,
+  takeReport,
+} from "./leases/probing.ts"
+import { refusesClients, sendAway } from "./trouble.ts"
+
+/** The functions of the surrounding server that the extensions need. */
+export type FailOver = LeaseDependencies & HoldDependencies
+
+export type ExtendedDependencies = ServiceDependencies & {
+  /** Undefined on a standalone server, and with `keepConnections=false`. */
+  readonly failOver?: FailOver | undefined
+}
+
+export type ExtendedService = Service & {
+  /** Ends the role, but holds the connections for the next one if that is possible. */
+  readonly suspend: () => void
+  /** Notes that heartbeats show this server without a working leader, or no longer. */
+  readonly cutOff: (isCutOff: boolean) => void
+  /** True while connections wait for the next role. */
+  readonly isHolding: () => boolean
+  /**
+   * Must be called before the tree is rebuilt or replaced, because the held connections would then
+   * get wrong answers, and miss events.
+   */
+  readonly treeReplaced: () => void
+  /** On a leader: handles the answer to `confirmLead`. */
+  readonly leadConfirmed: () => void
+  /** On a leader: must be called before a commit is sent to a learner, and before it is applied. */
+  readonly committing: (zxid: Zxid.Zxid) => void
+  /** Must be called with each transaction before it is applied to the tree. */
+  readonly applying: (txn: Uint8Array) => void
+  /** On a leader: must be called after `touched` if that report has answered a poll. */
+  readonly polled: (learner: number) => void
+}
+
+const guardOf = (leases: Leases, holds: Holds): Guard => ({
+  send: leases.gate.send,
+  close: (connection, last, close) => {
+    const end = (isAnswered: boolean): void => {
+      leases.gate.forget(connection, isAnswered)
+      close()
+    }
+    if (last === "answer") afterHold(holds, end)
+    else end(last === "refusal")
+  },
+  waitingBytes: leases.gate.withheldBytes,
+  keepsConnections: () => holds.hold !== undefined,
+  attach: (connection, isResumed) => requireLease(leases, connection, isResumed),
+  doubt: (connection) => checkSession(leases, connection),
+  applied: (txn, session) => {
+    releaseMoves(holds, txn, session)
+    if (txn.body.type === txnType.closeSession) sessionEnded(leases, session)
+  },
+  trustsRole: false,
+  whenCurrent: (server, done) => whenCurrent(leases, server, done),
+  answerMove: (move, answer) => answerMove(holds, move, answer),
+  servedBy: (learner, sessions) => noteHolder(leases, learner, sessions),
+  permitExpiry: (expire) => permitExpiry(leases, expire),
+})
+
+const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): ExtendedService => {
+  const plain = serviceOver(context)
+  const { lease, gate } = leases
+  const leaveRole = (): void => {
+    endMoves(holds)
+    endLeaseRole(leases)
+    endRole(context)
+  }
+  const stop = (): void => {
+    context.mode = undefined
+    giveUp(holds)
+    leaveRole()
+  }
+  return {
+    ...plain,
+    accept: (transport) => (refusesClients(leases, holds) ? undefined : plain.accept(transport)),
+    serve: (mode, epoch) => {
+      const isSameEpoch = epoch === context.epoch
+      closeUnfit(holds, mode, epoch)
+      beginMoves(holds, mode)
+      // The registry forgets the sessions that were heard since the last report.
+      takeReport(leases)
+      plain.serve(mode, epoch)
+      beginProbes(leases, isSameEpoch)
+      endHold(holds, isSameEpoch)
+    },
+    stop,
+    suspend: () => {
+      if (context.mode === undefined) return
+      if (!holds.recordsMoves) return stop()
+      beginHold(holds, awaitedSinceMs(lease))
+      leaveRole()
+    },
+    owesAnswers: () =>
+      plain.owesAnswers() ||
+      (context.mode !== undefined && [...context.connections].some((one) => gate.of(one).withheld?.hasAnswer === true)),
+    cutOff: (isCutOff) => {
+      lease.cutOffUntilMs = isCutOff ? Number.POSITIVE_INFINITY : readTime(context)
+    },
+    isHolding: context.guard.keepsConnections,
+    treeReplaced: () => (holds.hold === undefined ? undefined : giveUp(holds)),
+    leadConfirmed: () => leadConfirmed(leases),
+    committing: (zxid) => committing(leases, zxid),
+    applying: (txn) => answerSyncsBefore(context, txn),
+    applied: (result) => {
+      if (context.mode !== undefined) lease.contactAtMs = readTime(context)
+      plain.applied(result)
+    },
+    tick: () => {
+      plain.tick()
+      recountTimeouts(leases)
+    },
+    learnerLeft: (learner) => {
+      plain.learnerLeft(learner)
+      holderLeft(leases, learner)
+    },
+    polled: (learner) => pollAnswered(leases, learner),
+    revalidate: (learner, session, respond) => {
+      if (!isProbe(session.sessionId) || !ordersTransactions(context))
+        return plain.revalidate(learner, session, respond)
+      grantLease(leases, learner, session.timeoutMs)
+      answerProbe(leases, session.sessionId === probeSession, () => respond(true, Zxid.zero))
+    },
+    revalidated: (session, isValid, proposed) =>
+      isProbe(session) ? probeAnswered(leases, session, isValid) : plain.revalidated(session, isValid, proposed),
+    takeTouched: () => takeReport(leases),
+    review: () => {
+      sendAway(leases, holds)
+      renewLease(leases)
+    },
+  }
+}
+
+const ignore = (): void => undefined
+
+const withoutExtensions = (plain: Service): ExtendedService => ({
+  ...plain,
+  suspend: plain.stop,
+  isHolding: () => false,
+  cutOff: ignore,
+  treeReplaced: ignore,
+  leadConfirmed: ignore,
+  committing: ignore,
+  applying: ignore,
+  polled: ignore,
+  // The probes of other servers must not count as resumed sessions.
+  revalidate: (learner, session, respond) =>
+    isProbe(session.sessionId) ? respond(false, Zxid.zero) : plain.revalidate(learner, session, respond),
+})
+
+/** Creates a service that does not serve clients yet. Without `failOver`, it is the plain one. */
+export const extendedServiceOf = (
+  settings: Settings,
+  dependencies: ExtendedDependencies,
+  sizes = usualSizes,
+): ExtendedService => {
+  const { failOver } = dependencies
+  if (failOver === undefined) return withoutExtensions(serviceOf(settings, dependencies, sizes))
+  const context = contextOf(settings, dependencies, sizes)
+  // A leader that answers a check as valid also records moves.
+  const leases = leasesOf(context, failOver, (isValid) => void (holds.recordsMoves = isValid))
+  const { shut, open, of } = leases.gate
+  const holds: Holds = holdsOf(context, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
+  context.guard = guardOf(leases, holds)
+  const service = withExtensions(context, leases, holds)
+  const entries = entryPoints(context, service)
+  return {
+    ...entries,
+    // A trace asks this within other calls, which must not cause further readings of the clock.
+    isHolding: service.isHolding,
+    // Each write causes several of these calls, and they rarely have work.
+    committing: (zxid) => (leases.confirmations.answers.length === 0 ? undefined : entries.committing(zxid)),
+    applying: (txn) => (holds.hold === undefined ? undefined : entries.applying(txn)),
+  }
+}

@@ -1,0 +1,358 @@
+/**
+ * Counters of the service and its connections, shown by srvr, stat, cons and mntr.
+ * (Apache: ServerStats, ServerCnxn.) Times are in milliseconds; wall-clock times count from 1970.
+ */
+import { type Sizes, usualSizes } from "../base/sizes.ts"
+import { opCode } from "../request/request.ts"
+import { txnType } from "../store/tree/txn.ts"
+import { type Body, emptyBody, locateSub } from "../store/tree/txn-layout.ts"
+import * as Jute from "../wire/jute.ts"
+import type { ServiceContext } from "./service-context.ts"
+
+/** The server's role towards clients. */
+export type Mode = "standalone" | "leader" | "follower" | "observer" | "read-only"
+
+/** Response times. `count` is the number of responses; `min` is 0 before the first response. */
+export type Latency = {
+  min: number
+  max: number
+  total: number
+  count: number
+  last: number
+  /**
+   * A ring buffer of the latest response times, for percentiles. Response number n is at n modulo
+   * the length. Undefined where no percentiles are needed.
+   */
+  readonly recent: Float64Array | undefined
+}
+
+/** A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there. */
+type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
+
+/**
+ * The sizes of reads or changes by child of the root. `byHash` has the last used child for each
+ * hash of a name.
+ */
+type Traffic = {
+  readonly childrenMax: number
+  readonly byName: Map<string, ChildTraffic>
+  readonly byHash: (ChildTraffic | undefined)[]
+}
+
+/** The statistics of one client connection. */
+export type ConnectionStats = {
+  readonly address: string
+  readonly port: number
+  /** The wall-clock time of the connection's start. */
+  readonly establishedAtMs: number
+  /** 0 before the session is known. */
+  session: bigint
+  timeoutMs: number
+  received: number
+  sent: number
+  /** The number of unanswered requests. */
+  outstanding: number
+  /** The last operation as cons shows it, such as GETD; NA before the first. */
+  lastOperation: string
+  lastCxid: number
+  /** The high and low halves of the zxid in the last response. */
+  lastZxidHigh: number
+  lastZxidLow: number
+  /** The wall-clock time of the last response. */
+  lastResponseAtMs: number
+  readonly latency: Latency
+}
+
+/** Counters since the server's start, or since they were last reset. */
+export type Counters = {
+  received: number
+  sent: number
+  readonly latency: Latency
+  /** Latency of reads and of writes, for metrics. */
+  readonly readLatency: Latency
+  readonly updateLatency: Latency
+  /** The number of closed connections for each reason. */
+  readonly closed: Map<string, number>
+  /**
+   * The number of requests that exceeded a quota while this server led, by the first name of their
+   * path.
+   */
+  readonly quotaErrors: Map<string, number>
+  readonly readTraffic: Traffic
+  readonly writeTraffic: Traffic
+  requests: number
+  /** The number of requests to create or resume a session. */
+  connectRequests: number
+  /** The number of those that resume a session. */
+  resumeRequests: number
+  /** The number of resumed sessions about which learners asked this server. */
+  revalidations: number
+  sessionsExpired: number
+  bytesReceived: number
+  bytesSent: number
+  authFailed: number
+  /** The sizes of the transactions that this server proposed; -1 before the first. */
+  lastProposalBytes: number
+  minProposalBytes: number
+  maxProposalBytes: number
+  /** The sizes of the frames sent to clients, without the length prefix; -1 before the first. */
+  lastResponseBytes: number
+  minResponseBytes: number
+  maxResponseBytes: number
+}
+
+/**
+ * Creates an empty record of response times. It keeps the latest `recentMax` response times for
+ * percentiles.
+ */
+export const noLatency = (recentMax = 0): Latency => ({
+  min: 0,
+  max: 0,
+  total: 0,
+  count: 0,
+  last: 0,
+  recent: recentMax === 0 ? undefined : new Float64Array(recentMax),
+})
+
+/** Records a response time. */
+export const countLatency = (latency: Latency, tookMs: number): void => {
+  if (latency.recent !== undefined) latency.recent[latency.count % latency.recent.length] = tookMs
+  latency.last = tookMs
+  latency.min = latency.count === 0 ? tookMs : Math.min(latency.min, tookMs)
+  latency.max = Math.max(latency.max, tookMs)
+  latency.total += tookMs
+  latency.count += 1
+}
+
+/** Resets a record of response times. */
+const resetLatency = (latency: Latency): void => void Object.assign(latency, { ...noLatency(), recent: latency.recent })
+
+/** Records the size of a frame sent to a client, without the length prefix. */
+export const countResponse = (counters: Counters, bytes: number): void => {
+  counters.lastResponseBytes = bytes
+  if (bytes < counters.minResponseBytes || counters.minResponseBytes === -1) counters.minResponseBytes = bytes
+  if (bytes > counters.maxResponseBytes) counters.maxResponseBytes = bytes
+}
+
+/** The number of different hashes of names; a power of two. */
+const hashes = 256
+
+const noTraffic = (childrenMax: number): Traffic => ({
+  childrenMax,
+  byName: new Map(),
+  byHash: Array.from({ length: hashes }, () => undefined),
+})
+
+/** Creates the counters of a server that has not received anything yet. */
+export const noCounters = ({ latenciesMax, countedChildrenMax } = usualSizes.service): Counters => ({
+  received: 0,
+  sent: 0,
+  latency: noLatency(),
+  readLatency: noLatency(latenciesMax),
+  updateLatency: noLatency(latenciesMax),
+  closed: new Map(),
+  quotaErrors: new Map(),
+  readTraffic: noTraffic(countedChildrenMax),
+  writeTraffic: noTraffic(countedChildrenMax),
+  requests: 0,
+  connectRequests: 0,
+  resumeRequests: 0,
+  revalidations: 0,
+  sessionsExpired: 0,
+  bytesReceived: 0,
+  bytesSent: 0,
+  authFailed: 0,
+  lastProposalBytes: -1,
+  minProposalBytes: -1,
+  maxProposalBytes: -1,
+  lastResponseBytes: -1,
+  minResponseBytes: -1,
+  maxResponseBytes: -1,
+})
+
+/** Resets all counters except the numbers of closed connections, and the sizes by child of the root. */
+const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
+  const { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic } = counters
+  for (const name of quotaErrors.keys()) quotaErrors.set(name, 0)
+  for (const one of [latency, readLatency, updateLatency]) resetLatency(one)
+  Object.assign(counters, noCounters(sizes), {
+    closed,
+    quotaErrors,
+    latency,
+    readLatency,
+    updateLatency,
+    readTraffic,
+    writeTraffic,
+  })
+}
+
+/** The status of a running service. Functions that return an array create a new one at each call. */
+export type ServiceStatus = {
+  /** Undefined while no clients are served. */
+  readonly mode: () => Mode | undefined
+  readonly counters: Counters
+  readonly connections: () => readonly ConnectionStats[]
+  /** The number of unanswered requests on all connections. */
+  readonly outstanding: () => number
+  /**
+   * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a
+   * learner, because only the leader expires global sessions.
+   */
+  readonly sessionBuckets: () => readonly { readonly expiresAtMs: number; readonly sessions: readonly bigint[] }[]
+  /** All global sessions with their timeouts, from the tree. */
+  readonly sessions: () => ReadonlyMap<bigint, number>
+  readonly localSessions: () => number
+  readonly localSessionBuckets: ServiceStatus["sessionBuckets"]
+  /** The number of learners' syncs that wait for a commit on this leader. */
+  readonly pendingSyncs: () => number
+  /**
+   * `watches` is the number of watches for nodes and their data. `paths` and `connections` are the
+   * numbers of their paths and connections. `childWatches` is the number of watches for children.
+   * Persistent and recursive watches count in both numbers.
+   */
+  readonly watches: () => {
+    readonly connections: number
+    readonly paths: number
+    readonly watches: number
+    readonly childWatches: number
+  }
+  /** The watched paths of each session. The iterator produces entries on demand. */
+  readonly watchesBySession: () => Iterable<readonly [session: bigint, paths: Iterable<string>]>
+  /** The sessions that watch each path. The iterator produces entries on demand. */
+  readonly watchesByPath: () => Iterable<readonly [path: string, sessions: readonly bigint[]]>
+  /** Resets the counters of the server (srst). */
+  readonly resetCounters: () => void
+  /** Resets the counters of all connections (crst). */
+  readonly resetConnections: () => void
+}
+
+/**
+ * Children with longer names are not counted. A name stays in memory after its node is deleted, and
+ * `mntr` repeats it in ten lines.
+ */
+const nameBytesMax = 255
+
+const slash = 0x2f
+
+const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: number): boolean => {
+  if (name.length !== to - from) return false
+  for (let at = 0; at < name.length; at += 1) if (name[at] !== bytes[from + at]) return false
+  return true
+}
+
+/**
+ * Counts an access to the path in these bytes. The root itself does not count.
+ * (Apache: DataTree.updateReadStat, updateWriteStat.)
+ */
+export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
+  let end = from + 1
+  let hash = 0
+  for (; end < to && bytes[end] !== slash; end += 1) hash = (31 * hash + (bytes[end] as number)) & (hashes - 1)
+  if (end <= from + 1 || end - (from + 1) > nameBytesMax) return
+  // Decoding the name is slow, and applications use few children, so most accesses find theirs by
+  // the hash.
+  let child = traffic.byHash[hash]
+  if (child === undefined || !isAt(child, bytes, from + 1, end)) {
+    const name = Jute.textOf(bytes, from + 1, end)
+    if (typeof name !== "string") return
+    child = traffic.byName.get(name)
+    if (child === undefined) {
+      if (traffic.byName.size >= traffic.childrenMax) return
+      child = { name: bytes.slice(from + 1, end), sizes: noLatency() }
+      traffic.byName.set(name, child)
+    }
+    traffic.byHash[hash] = child
+  }
+  countLatency(child.sizes, size + to - from)
+}
+
+const countChange = (traffic: Traffic, bytes: Uint8Array, { type, pathFrom, pathTo, dataFrom, dataTo }: Body): void => {
+  switch (type) {
+    case txnType.create:
+    case txnType.create2:
+    case txnType.createContainer:
+    case txnType.createTTL:
+    case txnType.setData:
+      return countTraffic(traffic, bytes, pathFrom, pathTo, dataFrom === -1 ? 0 : dataTo - dataFrom)
+    case txnType.delete:
+    case txnType.deleteContainer:
+      return countTraffic(traffic, bytes, pathFrom, pathTo, 0)
+    default:
+  }
+}
+
+const part = emptyBody()
+
+/** Counts the changes of a transaction. `failed` is true for a multi without effect. */
+export const countChanges = (traffic: Traffic, bytes: Uint8Array, body: Body, failed: boolean): void => {
+  if (body.type !== txnType.multi) return countChange(traffic, bytes, body)
+  if (failed) return
+  const reader = Jute.readerOf(bytes, body.listFrom)
+  for (let left = body.listCount; left > 0; left -= 1) {
+    locateSub(reader, part)
+    countChange(traffic, bytes, part)
+  }
+}
+
+/** The names of operations in the output of cons and stat. (Apache: Request.op2String, shortened.) */
+export const shortNames: Readonly<Record<number, string>> = {
+  [opCode.create]: "CREA",
+  [opCode.create2]: "CRE2",
+  [opCode.createTTL]: "CRET",
+  [opCode.createContainer]: "CREC",
+  [opCode.delete]: "DELE",
+  [opCode.exists]: "EXIS",
+  [opCode.getData]: "GETD",
+  [opCode.setData]: "SETD",
+  [opCode.sync]: "SYNC",
+  [opCode.ping]: "PING",
+  [opCode.getChildren]: "GETC",
+  [opCode.getChildren2]: "GETC",
+  [opCode.getAllChildrenNumber]: "GETACN",
+  [opCode.getEphemerals]: "GETE",
+  [opCode.getACL]: "GETA",
+  [opCode.setACL]: "SETA",
+  [opCode.multi]: "MULT",
+  [opCode.multiRead]: "MLTR",
+  [opCode.reconfig]: "RECO",
+  [opCode.setWatches]: "SETW",
+  [opCode.setWatches2]: "STW2",
+  [opCode.addWatch]: "ADDW",
+  [opCode.checkWatches]: "CHKW",
+  [opCode.removeWatches]: "REMW",
+  [opCode.whoAmI]: "HOMI",
+  [opCode.closeSession]: "CLOS",
+}
+
+/** Creates the status interface. Each call returns current values. */
+export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
+  mode: () => context.mode,
+  counters: context.counters,
+  connections: () => Array.from(context.connections, ({ stats }) => stats),
+  outstanding: () => context.outstanding,
+  sessionBuckets: () => context.sessions.tracker().buckets(),
+  sessions: () => context.dependencies.tree().sessions,
+  localSessions: () => context.sessions.localTracker().size,
+  localSessionBuckets: () => context.sessions.localTracker().buckets(),
+  pendingSyncs: () => context.learnerSyncs.length,
+  watches: () => context.watches.counts(),
+  *watchesBySession() {
+    for (const [{ session }, paths] of context.watches.byWatcher()) yield [session, paths]
+  },
+  *watchesByPath() {
+    for (const [path, watchers] of context.watches.byPath()) yield [path, watchers.map(({ session }) => session)]
+  },
+  resetCounters: () => resetCounters(context.counters, context.sizes),
+  resetConnections: () => {
+    for (const { stats } of context.connections) {
+      stats.received = 0
+      stats.sent = 0
+      stats.lastOperation = "NA"
+      stats.lastCxid = -1
+      stats.lastZxidHigh = -1
+      stats.lastZxidLow = -1
+      stats.lastResponseAtMs = 0
+      resetLatency(stats.latency)
+    }
+  },
+})

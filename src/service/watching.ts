@@ -1,0 +1,172 @@
+/**
+ * Watches. The events of a transaction are sent as soon as it is applied, before any response that
+ * shows the change. (Apache: DataTree's watch managers, NIOServerCnxn.process.)
+ */
+import type { Zxid } from "../base/zxid.ts"
+import { hasPermission, hasPermissionAt, permission } from "../request/prepare/access.ts"
+import { eventType, writeReplyHeader, writeWatchEvent } from "../request/reply.ts"
+import type { ReadRequest } from "../request/request.ts"
+import { type OneTimeList, oneTimeLists, type WatchKind } from "./watch/watches.ts"
+import { type Applied, type Change, pathOf } from "../store/tree/apply.ts"
+import { findText } from "../store/tree/reading.ts"
+import * as Row from "../store/tree/row.ts"
+import type { Tree } from "../store/tree/tree.ts"
+import type { Layout } from "../store/tree/txn-layout.ts"
+import type { Connection } from "./connection.ts"
+import { beginFrame, closeConnection, type ServiceContext, send } from "./service-context.ts"
+import { clientRefusal, type Need } from "../store/tree/pool.ts"
+
+/** KeeperState.SyncConnected, the only state in events from a server. */
+const connected = 3
+
+/** The xid of watch events. */
+const eventXid = -1
+
+/**
+ * Sends an event. The zxid is that of the transaction that caused it, or -1 (both halves) if it is
+ * unknown.
+ */
+const sendEvent = (
+  context: ServiceContext,
+  connection: Connection,
+  type: number,
+  path: string,
+  zxidHigh = -1,
+  zxidLow = -1,
+): void => {
+  const writer = beginFrame(context)
+  writeReplyHeader(writer, eventXid, zxidHigh, zxidLow, 0)
+  writeWatchEvent(writer, { type, state: connected, path })
+  send(context, connection, false)
+}
+
+/**
+ * Fires the watches of one change. A client that may not read a node gets no event for it, as in
+ * ZooKeeper since 3.8.4.
+ */
+const fireWatches = (context: ServiceContext, change: Change, { zxidHigh, zxidLow }: Layout): void =>
+  context.watches[change.type](pathOf(change), (connection, type, path) => {
+    const acl = (type === eventType.childrenChanged ? change.parentAcl : undefined) ?? change.acl
+    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
+    sendEvent(context, connection, type, path, zxidHigh, zxidLow)
+  })
+
+/** Sends the watch events for the changes of a transaction. */
+export const sendEvents = (context: ServiceContext, { txn, changes, changeCount }: Applied): void => {
+  for (let index = 0; index < changeCount && !context.watches.isEmpty; index += 1)
+    fireWatches(context, changes[index] as Change, txn)
+}
+
+/**
+ * Closes the connections with the most watches, while the pool is overfull. That happens on a
+ * learner, because it cannot refuse the growth of its tree.
+ */
+export const limitWatches = (context: ServiceContext): void => {
+  const { watches, settings, sizes } = context
+  const { pool } = settings.prepare
+  if (clientRefusal(pool, "survival") === undefined) return
+  for (const watcher of watches.largestFirst()) {
+    const why = clientRefusal(pool, "survival")
+    if (why === undefined || watches.bytesFor(watcher) <= sizes.fewWatchesBytes) return
+    closeConnection(context, watcher, "too_many_watches", why)
+  }
+}
+
+/** A client must leave this share of its watches' memory free, so that a single one cannot fill the pool. */
+const leftShare = 1 / 8
+
+const watchRefusal = ({ watches, settings }: ServiceContext, connection: Connection, need: Need): string | undefined =>
+  clientRefusal(settings.prepare.pool, need, leftShare * watches.bytesFor(connection))
+
+/** True if the pool has no room for this watch. Its request must then fail. Logs the reason. */
+export const refusesWatch = (
+  context: ServiceContext,
+  connection: Connection,
+  path: string,
+  kind: WatchKind,
+): boolean => {
+  const { watches, settings, sizes } = context
+  const bytes = watches.bytesFor(connection)
+  // A client that waits for a lock needs a watch.
+  const why = watchRefusal(context, connection, bytes + path.length <= sizes.fewWatchesBytes ? "return" : "growth")
+  if (why === undefined || watches.has(connection, path, kind)) return false
+  settings.prepare.refused(
+    `too_many_watches: a client at ${connection.stats.address} has watches of ${bytes} bytes, and ${why}`,
+  )
+  return true
+}
+
+/** Adds a watch. */
+export const addWatch = (context: ServiceContext, connection: Connection, path: string, kind: WatchKind): void => {
+  // The answer or an event can have ended the connection.
+  if (connection.phase !== "closed") context.watches.add(connection, path, kind)
+}
+
+const isAfter = (rows: Int32Array, at: number, { epoch, counter }: Zxid): boolean =>
+  (rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)
+
+/** The event for a change that a watch has missed, if the node exists. */
+const missedEvents = {
+  data: eventType.dataChanged,
+  exist: eventType.created,
+  child: eventType.childrenChanged,
+} as const
+
+/**
+ * Restores a one-time watch, or fires it if it has missed a change after `since`. Without `since`,
+ * it has missed one. A missing node has no access control list, and `exists` shows every client
+ * that it is missing. So every client gets the event for its deletion.
+ */
+const restore = (
+  context: ServiceContext,
+  connection: Connection,
+  tree: Tree,
+  list: OneTimeList,
+  path: string,
+  since?: Zxid,
+): void => {
+  if (connection.phase === "closed") return
+  const row = findText(tree, path)
+  if (row === Row.none)
+    return list === "exist"
+      ? addWatch(context, connection, path, "data")
+      : sendEvent(context, connection, eventType.deleted, path)
+  if (
+    list !== "exist" &&
+    since !== undefined &&
+    !isAfter(tree.table.rows, row + (list === "data" ? Row.mzxid : Row.pzxid), since)
+  )
+    return addWatch(context, connection, path, list)
+  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
+    return sendEvent(context, connection, missedEvents[list], path)
+  context.watches.withhold(connection, path, list)
+}
+
+/**
+ * Restores the watches of a client's earlier connection. (Apache: DataTree.setWatches, which checks
+ * permissions since 3.9.6.)
+ */
+export const setWatches = (
+  context: ServiceContext,
+  connection: Connection,
+  tree: Tree,
+  request: Extract<ReadRequest, { readonly _tag: "setWatches" }>,
+): void => {
+  for (const list of oneTimeLists)
+    for (const path of request[list]) restore(context, connection, tree, list, path, request.relativeZxid)
+  for (const path of request.persistent) addWatch(context, connection, path, "persistent")
+  for (const path of request.persistentRecursive) addWatch(context, connection, path, "recursive")
+  // Clients ignore an error of this request, and would wait for their events in vain.
+  const why = watchRefusal(context, connection, "return")
+  if (why !== undefined) closeConnection(context, connection, "too_many_watches", why)
+}
+
+/**
+ * Sends the events that setWatches has withheld, if a new identity permits them. A client may send
+ * its credentials after its watches. ZooKeeper handles the two requests in different threads, so
+ * such a client can get the events there, too.
+ */
+export const sendWithheldEvents = (context: ServiceContext, connection: Connection): void => {
+  for (const [list, path] of context.watches.takeWithheld(connection))
+    restore(context, connection, context.dependencies.tree(), list, path)
+}

@@ -1,0 +1,68 @@
+/**
+ * The encoding of heartbeats. They share the frames of the election port with notifications, which begin with a state instead of the mark.
+ * The next line shows each field after its offset in bytes. Later versions can add flags, and fields at the end.
+ *
+ *     0 mark | 4 state | 5 asks | 6 flags | 8 silentBeats | 12 busyMs | 16 epoch | 20 peerEpoch | 24 zxid | 32 ensembleId
+ *
+ * The three bits above the six flags are the availability, counted from 1.
+ */
+import { availabilities, type Heartbeat, statusFlags } from "../protocol/extensions/messages.ts"
+import { decoded, type Decoding, readZxid, refused, viewOf, writeZxid } from "./decoding.ts"
+import { serverStates } from "./notification.ts"
+
+/** The letters "beat". */
+const mark = 0x6265_6174
+
+/** The length without the id of the ensemble, which earlier versions do not send. */
+const heartbeatBytes = 32
+const idBytes = 4
+
+/** True if a message of the election port is a heartbeat. */
+export const isHeartbeat = (bytes: Uint8Array): boolean => bytes.length >= 4 && viewOf(bytes).getInt32(0) === mark
+
+/** Encodes a heartbeat. */
+export const encodeHeartbeat = (heartbeat: Heartbeat): Uint8Array => {
+  const bytes = new Uint8Array(heartbeatBytes + (heartbeat.ensembleId === undefined ? 0 : idBytes))
+  const view = viewOf(bytes)
+  const flags = statusFlags.reduce((all, flag, bit) => all | (Number(heartbeat[flag]) << bit), 0)
+  view.setInt32(0, mark)
+  view.setUint8(4, serverStates.indexOf(heartbeat.state))
+  view.setUint8(5, Number(heartbeat.asks))
+  const availability = heartbeat.availability === undefined ? 0 : availabilities.indexOf(heartbeat.availability) + 1
+  view.setUint16(6, flags | (availability << statusFlags.length))
+  view.setUint32(8, heartbeat.silentBeats)
+  view.setUint32(12, heartbeat.busyMs)
+  view.setInt32(16, heartbeat.epoch)
+  view.setInt32(20, heartbeat.peerEpoch)
+  writeZxid(view, 24, heartbeat.zxid)
+  if (heartbeat.ensembleId !== undefined) view.setUint32(heartbeatBytes, heartbeat.ensembleId)
+  return bytes
+}
+
+/** Decodes a message for which `isHeartbeat` is true. */
+export const decodeHeartbeat = (bytes: Uint8Array): Decoding<Heartbeat> => {
+  if (bytes.length < heartbeatBytes)
+    return refused("notification-length", `a heartbeat has ${heartbeatBytes} or more bytes, not ${bytes.length}`)
+  const view = viewOf(bytes)
+  const state = serverStates[view.getUint8(4)]
+  if (state === undefined) return refused("notification-state", `the server state is ${view.getUint8(4)}; it must be between 0 and 3`)
+  const has = (flag: (typeof statusFlags)[number]): boolean => ((view.getUint16(6) >> statusFlags.indexOf(flag)) & 1) === 1
+  const availability = availabilities[((view.getUint16(6) >> statusFlags.length) & 0b111) - 1]
+  return decoded({
+    state,
+    asks: view.getUint8(5) !== 0,
+    isIntact: has("isIntact"),
+    doubts: has("doubts"),
+    isFree: has("isFree"),
+    isReady: has("isReady"),
+    isFit: has("isFit"),
+    isAppointed: has("isAppointed"),
+    silentBeats: view.getUint32(8),
+    busyMs: view.getUint32(12),
+    epoch: view.getInt32(16),
+    peerEpoch: view.getInt32(20),
+    zxid: readZxid(view, 24),
+    ...(availability && { availability }),
+    ...(bytes.length >= heartbeatBytes + idBytes && { ensembleId: view.getUint32(heartbeatBytes) }),
+  })
+}

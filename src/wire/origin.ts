@@ -1,0 +1,49 @@
+/**
+ * The encoding of the origin of a notification. It follows the configuration, where Apache's servers and earlier versions ignore it. The next line
+ * shows each field after its offset in bytes. Later versions can add flags, and fields at the end.
+ *
+ *     0 id | 4 files | 5 isEmpty | 6 number of voters | 8 peerEpoch of the restored history | 12 its zxid, or 0 | 20 voters
+ */
+import * as Zxid from "../base/zxid.ts"
+import { heartbeatVersion, type Origin, originVersion } from "../protocol/extensions/messages.ts"
+import { readLong, readZxid, viewOf, writeLong, writeZxid } from "./decoding.ts"
+import { headerBytes, messageBytesMax } from "./notification.ts"
+
+const states: readonly Origin["files"][] = ["intact", "unrecorded", "unproven", "lost"]
+
+const fixedBytes = 20
+const voterBytes = 8
+
+/** Appends an origin to an encoded notification, unless the result would not fit into a frame. */
+export const withOrigin = (notification: Uint8Array, { id, files, isEmpty, restored, voters }: Origin): Uint8Array => {
+  const length = notification.length + fixedBytes + voters.length * voterBytes
+  if (length > messageBytesMax) return notification
+  const bytes = new Uint8Array(length)
+  bytes.set(notification)
+  const view = viewOf(bytes.subarray(notification.length))
+  view.setUint32(0, id)
+  view.setUint8(4, states.indexOf(files))
+  view.setUint8(5, Number(isEmpty))
+  view.setUint16(6, voters.length)
+  view.setInt32(8, restored?.peerEpoch ?? 0)
+  writeZxid(view, 12, restored?.zxid ?? Zxid.zero)
+  for (const [at, voter] of voters.entries()) writeLong(view, fixedBytes + at * voterBytes, voter)
+  return bytes
+}
+
+/** The origin in a valid notification of this version; undefined if there is none, or if it is incomplete. */
+export const originIn = (notification: Uint8Array, version: number): Origin | undefined => {
+  if (version !== heartbeatVersion && version !== originVersion) return undefined
+  const bytes = notification.subarray(headerBytes + viewOf(notification).getInt32(headerBytes - 4))
+  if (bytes.length < fixedBytes) return undefined
+  const view = viewOf(bytes)
+  const [files, count, zxid] = [states[view.getUint8(4)], view.getUint16(6), readZxid(view, 12)]
+  if (files === undefined || bytes.length < fixedBytes + count * voterBytes) return undefined
+  return {
+    id: view.getUint32(0),
+    files,
+    isEmpty: (view.getUint8(5) & 1) === 1,
+    restored: Zxid.equal(zxid, Zxid.zero) ? undefined : { peerEpoch: view.getInt32(8), zxid },
+    voters: Array.from({ length: count }, (_, at) => readLong(view, fixedBytes + at * voterBytes) ?? []).flat(),
+  }
+}

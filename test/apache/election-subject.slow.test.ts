@@ -1,0 +1,33 @@
+// Apache's unchanged election class, as the subject in examples: it keeps all properties, and the specification allows each of its steps.
+import { fileURLToPath } from "node:url"
+import { afterEach, expect, it, vi } from "vitest"
+import { closeSubject, openSubject } from "../../properties/host/subject.ts"
+import { emptyTally, firstFinding } from "../properties/protocol/elections/runs.ts"
+import { apacheIsRequired, findApache, findLaterApache } from "../../properties/processes/tools/installation.ts"
+
+const subject = fileURLToPath(new URL("../../examples/ApacheElection.java", import.meta.url))
+
+afterEach(() => {
+  closeSubject(subject)
+  vi.unstubAllEnvs()
+})
+
+it.for([
+  ["the installed release", findApache(), apacheIsRequired()],
+  ["a later release", findLaterApache(), false],
+] as const)(
+  "FastLeaderElection of %s takes only steps of the specification",
+  { timeout: 300_000 },
+  async ([, apache, isRequired], { skip }) => {
+    if (typeof apache === "string") return isRequired ? expect.fail(apache) : skip(apache)
+    vi.stubEnv("CLASSPATH", apache.classPath)
+    await openSubject(subject)
+    const tally = emptyTally()
+    expect(
+      await firstFinding(8, { subject, minServers: 3, courses: 2, validate: 1, equalSteps: true, shrinkSeconds: 0 }, tally),
+    ).toBeUndefined()
+    expect(tally.validatedSteps).toBe(tally.steps)
+    for (const situation of ["observer finds its place", "rejoins by hearing", "second election"] as const)
+      expect(tally.sometimes[situation], situation).toBeGreaterThan(0)
+  },
+)

@@ -1,0 +1,63 @@
+/** Encodes requests and decodes replies of clients, for the connections of `alone`. */
+import type { Zxid } from "../../src/base/zxid.ts"
+import { type ConnectResponse, readConnectResponse, writeConnectRequest } from "../../src/request/connect.ts"
+import { readReplyHeader, type ReplyHeader } from "../../src/request/reply.ts"
+import type { Request } from "../../src/request/request.ts"
+import { opOf, writeRequest } from "../../src/request/writing.ts"
+import { passwordOf } from "../../src/service/password.ts"
+import * as Jute from "../../src/wire/jute.ts"
+import { type Writer, writeInt, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
+import type { Talk } from "./alone.ts"
+
+/** A frame with its length field. */
+export const frame = (write: (writer: Writer) => void): Uint8Array => {
+  const writer = writerOf()
+  writeSized(writer, () => write(writer))
+  return written(writer)
+}
+
+export type Connecting = {
+  readonly sessionId?: bigint
+  readonly lastZxidSeen?: Zxid
+  readonly readOnly?: boolean
+  readonly timeOut?: number
+}
+
+/** A connect request for a new or an existing session. */
+export const connecting = ({ sessionId = 0n, readOnly = false, timeOut = 10_000, ...rest }: Connecting = {}): Uint8Array =>
+  frame((writer) =>
+    writeConnectRequest(writer, {
+      protocolVersion: 0,
+      lastZxidSeen: { epoch: 0, counter: 0 },
+      ...rest,
+      timeOut,
+      sessionId,
+      passwd: sessionId === 0n ? new Uint8Array(16) : passwordOf(sessionId),
+      readOnly,
+    }),
+  )
+
+/** A request with its header. */
+export const asking = (xid: number, request: Request): Uint8Array =>
+  frame((writer) => {
+    writeInt(writer, xid)
+    writeInt(writer, opOf(request))
+    writeRequest(writer, request)
+  })
+
+const right = <A extends object>(read: A | Jute.Malformed): A => {
+  if (Jute.isMalformed(read)) throw new Error(`${read.field}: ${read.what}`)
+  return read
+}
+
+const lengthBytes = 4
+
+/** The connect response, which must be the only received frame. */
+export const begun = (talk: Talk): ConnectResponse => {
+  const [answer = new Uint8Array(0)] = talk.heard()
+  return right(readConnectResponse(Jute.readerOf(answer, lengthBytes)))
+}
+
+/** The headers of the replies and events since the last call. Events have the xid -1. */
+export const answered = (talk: Talk): readonly ReplyHeader[] =>
+  talk.heard().map((answer) => right(readReplyHeader(Jute.readerOf(answer, lengthBytes))))

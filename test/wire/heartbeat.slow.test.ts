@@ -1,0 +1,38 @@
+import fc from "fast-check"
+import { expect, it } from "vitest"
+import { type Heartbeat, statusFlags } from "../../src/protocol/extensions/messages.ts"
+import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../src/wire/heartbeat.ts"
+import { encodeNotification, serverStates } from "../../src/wire/notification.ts"
+import { arbitraryNotification } from "./arbitrary-messages.ts"
+
+const [epoch, unsigned] = [fc.nat(2 ** 31 - 1), fc.nat(2 ** 32 - 1)]
+const arbitraryHeartbeat = fc.record({
+  ...Object.fromEntries(["asks", ...statusFlags].map((flag) => [flag, fc.boolean()])),
+  state: fc.constantFrom(...serverStates),
+  silentBeats: unsigned,
+  ensembleId: unsigned,
+  busyMs: unsigned,
+  epoch,
+  peerEpoch: epoch,
+  zxid: fc.record({ epoch, counter: unsigned }),
+}) as fc.Arbitrary<Heartbeat>
+
+it("a heartbeat keeps all its fields, also if a later version appends others", () => {
+  fc.assert(
+    fc.property(arbitraryHeartbeat, fc.uint8Array(), (heartbeat, later) => {
+      const bytes = Uint8Array.of(...encodeHeartbeat(heartbeat), ...later)
+      expect(isHeartbeat(bytes)).toBe(true)
+      expect(decodeHeartbeat(bytes)).toEqual({ _tag: "Decoded", value: heartbeat })
+    }),
+  )
+})
+
+it("a heartbeat that is too short, or has an unknown state, is refused", () => {
+  const bytes = encodeHeartbeat(fc.sample(arbitraryHeartbeat, 1)[0]!)
+  expect(decodeHeartbeat(bytes.slice(0, 31))).toMatchObject({ _tag: "Refused", reason: "notification-length" })
+  expect(decodeHeartbeat(bytes.with(4, 4))).toMatchObject({ _tag: "Refused", reason: "notification-state" })
+})
+
+it("no notification looks like a heartbeat", () => {
+  fc.assert(fc.property(arbitraryNotification, (notification) => !isHeartbeat(encodeNotification(notification))))
+})
