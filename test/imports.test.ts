@@ -130,6 +130,23 @@ it("the folders of the server do not depend on each other in a circle", () => {
   expect(cyclicIn(folders, (folder) => folder)).toEqual([])
 })
 
+it("the extensions of the server do not import each other, and ports, disk and configuration import none", () => {
+  const users = ["src/server", "src/server/parts", "src/server/replication", "src/server/administration"]
+  const importing = [...files].filter(
+    ([file, imports]) =>
+      isIn(file, "src/server") && imports.some((target) => isIn(target, "src/server/extensions") && folderOf(target) !== folderOf(file)),
+  )
+  expect(new Set(importing.map(([file]) => folderOf(file)))).toEqual(new Set(users))
+})
+
+it.each([
+  ["properties", "test"],
+  ["properties", "bench"],
+  ["packages", "src"],
+])("%s imports nothing from %s, whatever the tables allow", (folder, other) => {
+  expect([...files].filter(([file, imports]) => isIn(file, folder) && imports.some((target) => isIn(target, other)))).toEqual([])
+})
+
 it("a forbidden import and a cycle would be found", () => {
   const [zab, election] = ["src/protocol/zookeeper/zab/a.ts", "src/protocol/zookeeper/election/b.ts"]
   const planted: Graph = new Map([

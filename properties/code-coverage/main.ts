@@ -18,6 +18,7 @@ const folders = [
   "src/protocol/zookeeper/peer",
   "src/protocol/zookeeper/reconfiguration",
   "src/protocol/extensions",
+  "src/protocol/flow",
   "src/protocol/server",
   "src/service",
   "src/store/storage",

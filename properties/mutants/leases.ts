@@ -37,7 +37,7 @@ service/extensions/leases/confirming.ts
 -leases.server.isQuorumWith(server)
 +true`,
   CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed")`
-server/replication/zab-host.ts
+server/replication/outgoing.ts
 -    if (committed !== undefined) clients.committing(committed)`,
   EarlierCommitConfirms: mutant("the commit of a proposal confirms a leader for a sync that has arrived after it")`
 service/extensions/leases/confirming.ts

@@ -118,12 +118,9 @@ protocol/zookeeper/peer/timers.ts
 -end: { ...end, pauseMs: 0 }
 +end`,
   LaterAckLost: mutant("of several acknowledgements that arrive together, only the first counts")`
-server/replication/zab-host.ts
--      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
--      acknowledged.set(connection, packet)
-+      if (acknowledged.has(connection)) return true
-+      queueMicrotask(() => takeAcknowledgement(connection))
-+      acknowledged.set(connection, packet)`,
+protocol/flow/acknowledgements.ts
+-      merged.set(connection, ack)
++      if (!merged.has(connection)) merged.set(connection, ack)`,
   EarlyAckIsNewLeaders: mutant("a leader takes the first acknowledgement of a learner for that of NEWLEADER")`
 protocol/zookeeper/zab/leader.ts
 -    if (!Zxid.equal(zxid, markerOf(state.epoch))) {
@@ -223,7 +220,7 @@ server/administration/backups.ts
   OkToStopIsStale: mutant("ok-to-stop counts the followers that the leader takes for synchronized", {
     conditions: ["administration", "hangs"],
   })`
-server/administration/ok-to-stop.ts
+server/extensions/ok-to-stop/ok-to-stop.ts
 -isNew(processed) && areQuorum((at) => defectAt(at) === undefined)
 +areQuorum((at) => knownDefect(state, idAt(at)) === undefined)`,
   LoadForgetsSessions: mutant("a measurement of the load drops the sessions that it has merged", withOperator)`

@@ -19,7 +19,7 @@ import {
   type TrafficName,
 } from "../log/metrics.ts"
 import { fileDescriptors } from "./environment.ts"
-import { failureTolerance } from "./failure-tolerance.ts"
+import { failureTolerance } from "../extensions/ok-to-stop/failure-tolerance.ts"
 import { type Decimal, decimal } from "./json.ts"
 import { learnersOf, type ServerStatus } from "./server-status.ts"
 import { versionText } from "./version.ts"

@@ -10,12 +10,10 @@ import type { DiskSpace } from "../disk/disk-space.ts"
 import { type FileWaits, hangsAfterMs, stallText } from "../disk/file-waits.ts"
 import type { FolderMeter } from "../disk/folder-sizes.ts"
 import type { Connections } from "../quorum-port/connections.ts"
+import { standaloneAnswer, type StopAnswer } from "../extensions/ok-to-stop/ok-to-stop.ts"
 import type { System } from "../system/system.ts"
 import type { ServerStats } from "./server-stats.ts"
 import type { Pool } from "../../store/tree/pool.ts"
-
-/** The answer of `ok-to-stop`. `not yet` can become `yes` without a change of the members or their programs; `no` and `unknown` cannot. */
-export type StopAnswer = { readonly verdict: "yes" | "not yet" | "no" | "unknown"; readonly reason: string }
 
 /** The state that only a member of an ensemble has. */
 type EnsembleStatus = {
@@ -77,3 +75,7 @@ export const learnersOf = ({ state }: EnsembleStatus): readonly Learner[] => {
     return learner === undefined ? [] : [{ id, role: part, isSynced: learner.progress === "SERVING" }]
   })
 }
+
+/** The answer of any server to `ok-to-stop`. */
+export const okToStop = ({ ensemble, isMember }: ServerStatus): Promise<StopAnswer> =>
+  ensemble?.okToStop() ?? Promise.resolve(isMember === true ? { verdict: "not yet", reason: "this server is starting" } : standaloneAnswer)

@@ -6,6 +6,7 @@ import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
 import type { Clock } from "../../platform/clock.ts"
+import { diffBytesMax } from "../../protocol/flow/catching-up.ts"
 import type { FoundIdentity } from "../../protocol/extensions/identity/state.ts"
 import type { Recovered, RepairResult, RepairTask } from "../../protocol/server/state.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zookeeper/zab/disk-task.ts"
@@ -182,18 +183,6 @@ const bytesOf = (txn: Txn): Uint8Array => txn.payload as Uint8Array
 const noteText = ({ file, offset, what }: Note): string => `${file}${offset === undefined ? "" : `, offset ${offset}`}: ${what}`
 
 const asTxn = ({ zxid, bytes }: LoggedTxn): Txn => ({ zxid, payload: bytes })
-
-/**
- * If the transactions that a learner lacks are larger than this share of the tree, the learner gets a snapshot instead. (Apache's default
- * for zookeeper.snapshotSizeFactor.)
- */
-const snapshotSizeFactor = 0.33
-
-/** The share of `missingBytesMax` that is sent to keep a learner's clients connected. It covers some seconds of a busy ensemble. */
-const wantedShare = 1 / 8
-
-const diffBytesMax = ({ tree }: ReplayedTree, { sizes: { missingBytesMax } }: System, wantsTxns: boolean): number =>
-  Math.min(Math.max(nodeBytesOf(tree) * snapshotSizeFactor, wantsTxns ? missingBytesMax * wantedShare : 0), missingBytesMax)
 
 /**
  * Ends the open log before a truncation that no recovery follows: marks its entries as durable, and removes the preallocated space, which
@@ -644,7 +633,8 @@ export const openDatabase = async ({
         if (!closed && !hasFailed) push({ _tag: "PlanTruncation", zxid, planned })
       }),
     lastTxnUpTo: (zxid) => readFiles((files) => lastTxnUpTo(files, zxid)).catch(ignoreUnreadable),
-    missingTxns: (learner, wantsTxns = false) => found.readAfter(learner, diffBytesMax(state, system, wantsTxns)),
+    missingTxns: (learner, wantsTxns = false) =>
+      found.readAfter(learner, diffBytesMax(nodeBytesOf(state.tree), system.sizes.missingBytesMax, wantsTxns)),
     clearIfEmpty: () =>
       exclusively(async () => {
         await repair.begin()

@@ -1,60 +1,44 @@
 /**
- * The quorum port, the disk and the tree, as the state machine uses them between two elections. Also carries the packets about clients, which
- * leader and learners exchange without Zab. (Apache: Leader.lead, Learner, LearnerHandler.)
+ * Connects the state machine to the quorum port, the disk and the tree. The other files of this folder translate packets, and
+ * src/protocol/flow decides when these wait. (Apache: Leader.lead, Learner, LearnerHandler.)
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { opCode } from "../../request/request.ts"
+import { acknowledgementsOf } from "../../protocol/flow/acknowledgements.ts"
+import { backPressureOf } from "../../protocol/flow/back-pressure.ts"
 import type { Host, ZabHost } from "../../protocol/server/executor.ts"
-import { extendedPing, extensionOf } from "../../protocol/extensions/messages.ts"
+import { extendedPing } from "../../protocol/extensions/messages.ts"
 import { senderOfClientTraffic } from "../../protocol/zookeeper/peer/roles.ts"
-import type { Input, Output, State } from "../../protocol/server/state.ts"
-import type { ExtendedService, FailOver } from "../../service/extensions/extended-service.ts"
+import type { Input } from "../../protocol/server/state.ts"
+import type { FailOver } from "../../service/extensions/extended-service.ts"
 import type { ServiceDependencies } from "../../service/dependencies.ts"
 import { type Applied, lastZxid } from "../../store/tree/apply.ts"
-import { withoutDigest } from "../../store/tree/txn-layout.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
-import type { ForwardedRequest } from "../../wire/quorum-packet-data.ts"
 import { isFollowing } from "../../protocol/zookeeper/zab/learner.ts"
-import type { Packet, Txn } from "../../protocol/zookeeper/zab/packet.ts"
-import { above, lastZxidOf, upTo } from "../../protocol/zookeeper/zab/state.ts"
+import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
+import { upTo } from "../../protocol/zookeeper/zab/state.ts"
 import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
 import { deliveriesOf } from "../extensions/holds/deliveries.ts"
 import type { Database, DatabaseOptions } from "../disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "../quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "../quorum-port/connection.ts"
 import { defaultSettings } from "../quorum-port/settings.ts"
-import { fingerprintInMemory, historyProblem, packetsOfFingerprint } from "../extensions/identity/fingerprints.ts"
+import { fingerprintSenderOf, historyProblem } from "../extensions/identity/fingerprints.ts"
+import { type ClientTrafficOptions, emptyWrite, handleClientTraffic } from "./client-traffic.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
+import { logReadsOf } from "./log-reads.ts"
+import { senderOf } from "./outgoing.ts"
 import { budgetOf } from "../system/budget.ts"
 import { type Services, Machine, readSizes, SystemClock } from "../system/services.ts"
 
-/** The functions of the service that handle messages about clients. Leader and learners exchange these messages without Zab. */
-export type ClientTraffic = Pick<
-  ExtendedService,
-  | "forwarded"
-  | "learnerLeft"
-  | "touched"
-  | "polled"
-  | "revalidate"
-  | "takeTouched"
-  | "revalidated"
-  | "synced"
-  | "isHolding"
-  | "committing"
-  | "applying"
-  | "orderNothing"
->
-
-export type ZabHostOptions = {
+export type ZabHostOptions = ClientTrafficOptions & {
   readonly self: ServerId
   readonly members: ConnectionsOptions["members"]
   readonly settings: ConnectionsOptions["settings"]
   readonly tickTimeMs: number
   readonly database: Database
-  readonly state: () => State
   readonly feed: (input: Input) => void
   /** Called for events of the quorum port that are logged. */
   readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
@@ -62,9 +46,6 @@ export type ZabHostOptions = {
   readonly delivered: (txn: Txn, applied: Applied, isCommitted: boolean) => void
   /** Called when a leader begins to wait for its own disk. */
   readonly waitsForDisk?: () => void
-  readonly clients: ClientTraffic
-  /** Gets the packets about clients first, and returns true for those that belong to an operator's question. */
-  readonly questions?: (connection: Connection, packet: WirePacket) => boolean
 }
 
 export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "answerSync"> & {
@@ -82,39 +63,8 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
   readonly stop: () => void
 }
 
-/**
- * A request that becomes a transaction with every leader, and changes nothing: it closes a session that never existed. The id of a real session
- * has a time after the id of its server.
- */
-const emptyWrite = (self: ServerId): ForwardedRequest => ({
-  sessionId: BigInt.asIntN(64, (BigInt(self) << 56n) | 1n),
-  cxid: 0,
-  opcode: opCode.closeSession,
-  request: new Uint8Array(0),
-  authinfo: null,
-})
-
-/**
- * The last transaction of a session's earlier connections, from the zxid in the leader's REVALIDATE. Apache's leaders send -1. Only then does the
- * last proposal count: a leader that answers after a commit can have proposed the session's next move meanwhile.
- */
-const lastBeforeMove = (told: Zxid.Zxid, { pending }: State["zab"]): Zxid.Zxid =>
-  Zxid.equal(told, Zxid.uninitialized) ? (pending.at(-1)?.zxid ?? Zxid.zero) : told
-
 /** The send queues copy only small packets, so each grows by at most a megabyte between two reviews. */
 const commitsPerReview = 64
-
-/** The transaction that a packet commits. */
-const committedBy = (packet: Packet): Zxid.Zxid | undefined => {
-  if (packet._tag === "COMMIT" || packet._tag === "COMMITANDACTIVATE") return packet.zxid
-  return packet._tag === "INFORM" || packet._tag === "INFORMANDACTIVATE" ? packet.txn.zxid : undefined
-}
-
-/** Adds the later ones of `recent` to transactions from the log, if both overlap. */
-const continued = (logged: readonly Txn[], recent: readonly Txn[]): readonly Txn[] => {
-  const later = above(recent, lastZxidOf(logged))
-  return later.length < recent.length ? [...logged, ...later] : logged
-}
 
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
@@ -127,8 +77,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   const { heldBytesMax } = budgetOf(machine)
   const { queueBytesMax = defaultSettings.queueBytesMax } = options.settings
   let stopped = false
-  /** The leader's connection while reading from it is paused. */
-  let paused: Connection | undefined
+  const isPresent = (connection: Connection): boolean => !stopped && connections.with(connection.peer) === connection
 
   /** Closes a connection, by default after a protocol violation. */
   const end = (connection: Connection | undefined, detail: string, reason: Ending["reason"] = "protocol"): void => {
@@ -139,8 +88,8 @@ export const openZabHost = Effect.fnUntraced(function* (
   const ended = (connection: Connection, ending: Ending): void => {
     const { peer } = connection
     options.on({ _tag: "Disconnected", connection, ending })
-    if (paused === connection) paused = undefined
-    delayed.delete(connection)
+    backPressure.connectionEnded(connection)
+    acknowledgements.connectionEnded(connection)
     clients.learnerLeft(peer)
     feed({ _tag: "ConnectionLost", other: peer, why: ending.detail, isReplaced: ending.reason === "replaced" })
   }
@@ -154,8 +103,8 @@ export const openZabHost = Effect.fnUntraced(function* (
     heldBytesMax,
     sizes: sizes.store,
   })
-  /** The recent commits for each running read of the log. A busy leader's window moves on meanwhile, which would leave a gap. */
-  const collecting = new Set<Txn[]>()
+  const fingerprints = fingerprintSenderOf(database, state)
+  const logReads = logReadsOf({ database, state, feed, isPresent })
   const deliveries = deliveriesOf({
     isHolding: clients.isHolding,
     apply: (txn, isCommitted) => {
@@ -166,130 +115,38 @@ export const openZabHost = Effect.fnUntraced(function* (
       incoming.applied(bytes.length)
       options.delivered(txn, applied, isCommitted)
       if (txn.zxid.counter % commitsPerReview === 0) connections.limitQueues(bytesIn(state().zab.pending))
-      if (isCommitted && collecting.size > 0) for (const recent of collecting) recent.push(txn)
+      if (isCommitted) logReads.committed(txn)
     },
   })
 
-  /** Stops reading from a leader that sends faster than the disk writes. Further packets wait in the leader's send queue. */
-  const throttle = (connection: Connection): void => {
-    if (paused !== undefined || !isFollowing(state().zab, connection.peer) || database.waitingBytes() < sizes.waitingTxnBytesMax) return
-    paused = connection
-    connection.pause()
-  }
-  const resume = (): void => {
-    if (paused === undefined || database.waitingBytes() > sizes.waitingTxnBytesMax / 2) return
-    paused.resume()
-    paused = undefined
-  }
+  const backPressure = backPressureOf<Connection>({
+    waitingBytes: database.waitingBytes,
+    waitingBytesMax: sizes.waitingTxnBytesMax,
+    isOfLeader: ({ peer }) => isFollowing(state().zab, peer),
+  })
+  const acknowledgements = acknowledgementsOf<Connection, WirePacket>({
+    waitingBytes: database.waitingBytes,
+    waitingBytesMax: queueBytesMax,
+    isOfLearner: (connection) => isPresent(connection) && senderOfClientTraffic(state(), connection.peer) === "learner",
+    defer: (run) => queueMicrotask(run),
+    pass: incoming.packet,
+    waitsForDisk: () => options.waitsForDisk?.(),
+  })
 
-  /** Handles a packet about clients. Returns false for every other packet, and for a packet about clients outside an established epoch. */
-  const handleClientTraffic = (connection: Connection, packet: WirePacket): boolean => {
-    const { peer, send: answer } = connection
-    const { zab } = state()
-    const sender = senderOfClientTraffic(state(), peer)
-    if (sender !== undefined && options.questions?.(connection, packet) === true) return true
-    switch (sender) {
-      case "leader":
-        if (packet._tag === "SYNC") clients.synced()
-        else if (packet._tag === "REVALIDATE" && "valid" in packet.body)
-          clients.revalidated(packet.body.sessionId, packet.body.valid, lastBeforeMove(packet.zxid, zab))
-        else return false
-        return true
-      case "learner":
-        if (packet._tag === "REQUEST") clients.forwarded(peer, packet.body)
-        else if (packet._tag === "PING" && "body" in packet) {
-          clients.touched(peer, packet.body)
-          const extension = extensionOf(packet.zxid)?._tag
-          if (extension === "Poll") clients.polled(peer)
-          return extension === undefined || extension === "Poll"
-        } else if (packet._tag === "REVALIDATE" && !("valid" in packet.body)) {
-          const { sessionId } = packet.body
-          // Sends the zxid of the last proposal. Transactions of the session up to this zxid belong to requests of its earlier connections,
-          // so the learner must not take them for results of new requests. An observer cannot find this zxid itself, because it receives no
-          // proposals. Apache's leaders send -1 instead, and Apache's learners ignore the value.
-          clients.revalidate(peer, packet.body, (valid, zxid) => answer({ ...packet, zxid, body: { sessionId, valid } }))
-        } else return false
-        return true
-      default:
-        return false
-    }
-  }
-
-  /** The last ACK of each follower that waits for this leader's disk. */
-  const delayed = new Map<Connection, WirePacket>()
-  const isDiskBehind = (): boolean => database.waitingBytes() > queueBytesMax()
-
-  /**
-   * Followers commit without their leader's disk, so nothing else slows the clients down if only that disk is slow. ACKs wait while it is
-   * more than a send queue behind. Returns true if this one waits.
-   */
-  const delay = (connection: Connection, ack: WirePacket): boolean => {
-    if (delayed.size === 0 && !isDiskBehind()) return false
-    if (connections.with(connection.peer) !== connection || senderOfClientTraffic(state(), connection.peer) !== "learner") return false
-    if (delayed.size === 0) options.waitsForDisk?.()
-    delayed.set(connection, ack)
-    return true
-  }
-  const takeDelayed = (): void => {
-    for (const [connection, ack] of delayed) if (!stopped) incoming.packet(connection, ack)
-    delayed.clear()
-  }
-
-  /** The last ACK from each learner in this turn of the event loop. An ACK also acknowledges all earlier transactions. */
-  const acknowledged = new Map<Connection, WirePacket>()
-  const takeAcknowledgement = (connection: Connection): void => {
-    const packet = acknowledged.get(connection)
-    acknowledged.delete(connection)
-    if (packet !== undefined && !stopped && !delay(connection, packet)) incoming.packet(connection, packet)
-  }
-
-  /**
-   * Merges the ACKs of a learner. After a flush, a learner acknowledges each transaction separately, and these packets arrive together.
-   * Only the last one is passed on, so that one step commits all transactions. This saves time with a thousand outstanding transactions.
-   * Returns true if the caller must not handle the packet.
-   */
-  const mergeAcknowledgement = (connection: Connection, packet: WirePacket): boolean => {
-    const isOfProposal = packet._tag === "ACK" && packet.zxid.counter !== 0
-    if (isOfProposal) {
-      if (!acknowledged.has(connection)) queueMicrotask(() => takeAcknowledgement(connection))
-      acknowledged.set(connection, packet)
-    } else takeAcknowledgement(connection)
-    return isOfProposal
-  }
-
-  /** Reads transactions that a learner lacks. The server continues to write transactions meanwhile. */
-  const readLog = async ({ learner, packet }: Extract<Output, { _tag: "ReadLog" }>): Promise<void> => {
-    const connection = connections.with(learner)
-    if (connection === undefined) return
-    connection.pause()
-    const { learners, settings, window } = state().zab
-    const recent = [...window]
-    collecting.add(recent)
-    const logged = await database.missingTxns(packet.lastZxid, learners[settings.ensemble.positions.get(learner) ?? -1]?.wantsTxns)
-    collecting.delete(recent)
-    if (stopped || connections.with(learner) !== connection) return
-    feed({ _tag: "LogRead", learner, packet, txns: logged && continued(logged, recent) })
-    connection.resume()
-  }
-
-  /** The last zxid in each learner's ACKEPOCH. */
-  const reported = new WeakMap<Connection, Zxid.Zxid>()
-
-  /** Lets a learner check that it has this leader's history up to `zxid`. Apache's learners accept no PING at this point. */
-  const sendFingerprint = (connection: Connection, zxid = Zxid.zero): void => {
-    const { identity, zab } = state()
-    if (identity?.learners[connection.peer] === undefined) return
-    for (const packet of packetsOfFingerprint(fingerprintInMemory(zxid, database.state().tree, zab))) connection.send(packet)
+  const received = (connection: Connection, packet: WirePacket): void => {
+    if (packet._tag === "ACK" && packet.zxid.counter !== 0) return acknowledgements.received(connection, packet)
+    acknowledgements.endMerging(connection)
+    if (handleClientTraffic(options, connection, packet)) return
+    if (packet._tag === "ACKEPOCH") fingerprints.reported(connection, packet.lastZxid)
+    incoming.packet(connection, packet)
+    backPressure.received(connection)
   }
 
   const on = (event: ConnectionEvent): void => {
     if (stopped) return
     switch (event._tag) {
       case "PacketReceived":
-        if (mergeAcknowledgement(event.connection, event.packet) || handleClientTraffic(event.connection, event.packet)) return
-        if (event.packet._tag === "ACKEPOCH") reported.set(event.connection, event.packet.lastZxid)
-        incoming.packet(event.connection, event.packet)
-        return throttle(event.connection)
+        return received(event.connection, event.packet)
       case "SnapshotPiece":
         return incoming.piece(event.bytes)
       case "SnapshotEnd":
@@ -313,26 +170,7 @@ export const openZabHost = Effect.fnUntraced(function* (
   }, options.tickTimeMs / 2)
   yield* Effect.addFinalizer(() => Effect.sync(() => clock.clearInterval(ticking)))
 
-  /** Adds or removes the parts of a packet that Zab does not know. */
-  const completed = (packet: Packet): Packet => {
-    if (packet._tag === "PING" && "body" in packet) return { ...packet, body: clients.takeTouched() }
-    if (packet._tag !== "PROPOSAL" || packet.isRepeated !== true) return packet
-    return { ...packet, txn: { ...packet.txn, payload: withoutDigest(packet.txn.payload as Uint8Array) } }
-  }
-
-  const send = (to: ServerId, packet: Packet): void => {
-    const committed = committedBy(packet)
-    if (committed !== undefined) clients.committing(committed)
-    const connection = connections.with(to)
-    if (connection === undefined) return
-    if (packet._tag === "DIFF") sendFingerprint(connection, reported.get(connection))
-    if (packet._tag === "TRUNC") sendFingerprint(connection, packet.zxid)
-    connection.send(completed(packet) as WirePacket)
-    // From now on, both sides use syncLimit instead of initLimit as their timeout.
-    if (packet._tag === "ACK" && packet.zxid.counter === 0) connection.synchronized()
-    if (packet._tag === "UPTODATE") connection.synchronized()
-  }
-
+  const send = senderOf(connections, clients, fingerprints)
   const toLeader = (packet: WirePacket): void => connections.with(state().zab.leader)?.send(packet)
 
   return {
@@ -359,22 +197,23 @@ export const openZabHost = Effect.fnUntraced(function* (
       acceptLearners: connections.lead,
       connect: connections.follow,
       disconnect: () => {
-        paused = undefined
-        delayed.clear()
+        backPressure.roleEnded()
+        acknowledgements.roleEnded()
         incoming.forget()
         connections.look()
       },
-      readLog: (request) => void readLog(request),
+      readLog: (request) => void logReads.read(connections.with(request.learner), request),
       repair: database.submit,
       requestTransaction: () =>
         state().zab.role === "LEADING" ? clients.orderNothing() : toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
     },
     stepped: () => {
-      resume()
-      if (delayed.size > 0 && !isDiskBehind()) queueMicrotask(takeDelayed)
+      backPressure.review()
+      acknowledgements.review()
     },
     stop: () => {
       stopped = true
+      acknowledgements.stop()
     },
   }
 })

@@ -1,12 +1,14 @@
 /** The fingerprint that a leader sends before DIFF and TRUNC. Zab cannot compute it, because it reads neither transactions nor trees. */
-import { format, type Zxid } from "../../../base/zxid.ts"
+import { format, zero, type Zxid } from "../../../base/zxid.ts"
 import { extendedPing, extensionOf } from "../../../protocol/extensions/messages.ts"
+import type { State } from "../../../protocol/server/state.ts"
 import { type State as Zab, upTo } from "../../../protocol/zookeeper/zab/state.ts"
 import { compareFingerprints, type Fingerprint, fingerprintAt } from "../../../store/storage/fingerprint.ts"
 import { hasAlwaysBeenEmpty } from "../../../store/tree/reading.ts"
 import type { Tree } from "../../../store/tree/tree.ts"
 import type { WirePacket } from "../../../wire/quorum-packet-contents.ts"
 import type { Database } from "../../disk/database.ts"
+import type { Connection } from "../../quorum-port/connection.ts"
 
 /** The fingerprint at a zxid, as far as the tree and the recent transactions show it. */
 export const fingerprintInMemory = (zxid: Zxid, tree: Tree, { window }: Pick<Zab, "window">): Fingerprint => {
@@ -49,4 +51,25 @@ export const fingerprintIn = (packet: WirePacket): Fingerprint | undefined => {
   const extension = packet._tag === "PING" ? extensionOf(packet.zxid) : undefined
   if (extension?._tag === "HistoryHeader") return { header: extension.value }
   return extension?._tag === "HistoryDigest" ? { digest: extension.value } : undefined
+}
+
+export type FingerprintSender = {
+  /** Notes the last zxid in a learner's ACKEPOCH. */
+  readonly reported: (connection: Connection, zxid: Zxid) => void
+  /** Lets a learner check that it has this leader's history up to `zxid`, by default up to the reported one. */
+  readonly send: (connection: Connection, zxid?: Zxid) => void
+}
+
+/** Creates the leader's side. */
+export const fingerprintSenderOf = (database: Pick<Database, "state">, state: () => State): FingerprintSender => {
+  const reported = new WeakMap<Connection, Zxid>()
+  return {
+    reported: (connection, zxid) => void reported.set(connection, zxid),
+    send: (connection, zxid = reported.get(connection) ?? zero) => {
+      const { identity, zab } = state()
+      // Apache's learners accept no PING at this point.
+      if (identity?.learners[connection.peer] === undefined) return
+      for (const packet of packetsOfFingerprint(fingerprintInMemory(zxid, database.state().tree, zab))) connection.send(packet)
+    },
+  }
 }

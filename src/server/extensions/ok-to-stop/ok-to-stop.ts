@@ -8,19 +8,21 @@
  *
  * With two more such sessions, a learner reports that its tree differs from the leader's, or no longer does. Every leader answers "invalid".
  */
-import { isQuorum, nobody, type ServerId } from "../../base/ensemble.ts"
-import * as Zxid from "../../base/zxid.ts"
-import type { Clock } from "../../platform/clock.ts"
-import { isRetiring } from "../../protocol/extensions/hand-over/state.ts"
-import { linkOf } from "../../protocol/extensions/heartbeats/links.ts"
-import type { Availability } from "../../protocol/extensions/messages.ts"
-import type { State } from "../../protocol/server/state.ts"
-import { leads, servesInRole } from "../../protocol/zookeeper/peer/roles.ts"
-import { lastProposed } from "../../protocol/zookeeper/zab/leader.ts"
-import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
-import type { Connection } from "../quorum-port/connection.ts"
+import { isQuorum, nobody, type ServerId } from "../../../base/ensemble.ts"
+import * as Zxid from "../../../base/zxid.ts"
+import type { Clock } from "../../../platform/clock.ts"
+import { isRetiring } from "../../../protocol/extensions/hand-over/state.ts"
+import { linkOf } from "../../../protocol/extensions/heartbeats/links.ts"
+import type { Availability } from "../../../protocol/extensions/messages.ts"
+import type { State } from "../../../protocol/server/state.ts"
+import { leads, servesInRole } from "../../../protocol/zookeeper/peer/roles.ts"
+import { lastProposed } from "../../../protocol/zookeeper/zab/leader.ts"
+import type { WirePacket } from "../../../wire/quorum-packet-contents.ts"
+import type { Connection } from "../../quorum-port/connection.ts"
 import { type Defect, defects, knownDefect, upToDateMs } from "./failure-tolerance.ts"
-import type { ServerStatus, StopAnswer } from "./server-status.ts"
+
+/** The answer of `ok-to-stop`. `not yet` can become `yes` without a change of the members or their programs; `no` and `unknown` cannot. */
+export type StopAnswer = { readonly verdict: "yes" | "not yet" | "no" | "unknown"; readonly reason: string }
 
 /** The kinds of findings. Their indexes are sent to learners, so new ones must be added at the end. */
 const kinds = ["quorum", "indispensable", "changing", ...defects] as const
@@ -58,10 +60,6 @@ const answerOf = (state: () => State, { kind, server }: Finding): StopAnswer => 
   const told = kind === "not intact" ? availabilityTexts[linkOf(state().heartbeats, server).last?.availability ?? "intact"] : undefined
   return { verdict: "not yet", reason: `wait for server ${server}, which ${told ?? defectTexts[kind]}` }
 }
-
-/** The answer of any server. */
-export const okToStop = ({ ensemble, isMember }: ServerStatus): Promise<StopAnswer> =>
-  ensemble?.okToStop() ?? Promise.resolve(isMember === true ? { verdict: "not yet", reason: "this server is starting" } : standaloneAnswer)
 
 /** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
 const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid, differs: StopCheck["differs"]): Finding => {

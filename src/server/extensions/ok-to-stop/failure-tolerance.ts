@@ -1,8 +1,8 @@
 /** The voters on which a leader can count, and the number of them that may fail. */
-import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import { isRetiring } from "../../protocol/extensions/hand-over/state.ts"
-import { isBroken, statusOf } from "../../protocol/extensions/heartbeats/links.ts"
-import type { State } from "../../protocol/server/state.ts"
+import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
+import { isRetiring } from "../../../protocol/extensions/hand-over/state.ts"
+import { isBroken, statusOf } from "../../../protocol/extensions/heartbeats/links.ts"
+import type { State } from "../../../protocol/server/state.ts"
 
 /** A voter is up to date if it logs a new transaction within this time, in ms. */
 export const upToDateMs = 2000
