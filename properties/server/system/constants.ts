@@ -98,6 +98,7 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/spareBytesMax": [20_000],
   "service/fewWatchesBytes": [500],
   "prepare/lockBytesMax": [100],
+  "server/singleBatchesMin": [1, 4],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */

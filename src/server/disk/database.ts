@@ -5,8 +5,8 @@
 import { crc32 } from "node:zlib"
 import { assert } from "../../base/assert.ts"
 import * as Zxid from "../../base/zxid.ts"
-import type { Clock } from "../../platform/clock.ts"
 import { diffBytesMax } from "../../protocol/flow/catching-up.ts"
+import { batchEnds } from "../../platform/batching.ts"
 import type { FoundIdentity } from "../../protocol/extensions/identity/state.ts"
 import type { Recovered, RepairResult, RepairTask } from "../../protocol/server/state.ts"
 import type { DiskResult, DiskTask } from "../../protocol/zookeeper/zab/disk-task.ts"
@@ -173,9 +173,6 @@ export type Database = {
 
 /** The files are damaged or inconsistent, and the server must not use them. The message is one line. */
 export class FilesRefused extends Error {}
-
-/** Resolves in the next turn of the event loop, after all events that have already arrived were handled. */
-const endOfTurn = (clock: Clock): Promise<void> => new Promise((resolve) => void clock.setImmediate(resolve))
 
 /** The bytes of a transaction. Zab does not know their type, because it never reads them. */
 const bytesOf = (txn: Txn): Uint8Array => txn.payload as Uint8Array
@@ -536,10 +533,10 @@ export const openDatabase = async ({
     }
   }
 
+  const atEndOfBatch = batchEnds(clock, system.sizes.singleBatchesMin, () => tasks.length)
   const push = (task: Task): void => {
     tasks.push(task)
-    // Starts only in the next turn of the event loop, so that all transactions of this turn are logged together.
-    processing ??= endOfTurn(clock).then(processQueue)
+    processing ??= new Promise<void>(atEndOfBatch).then(processQueue)
   }
 
   const exclusively = <A>(work: () => Promise<A>): Promise<A> =>

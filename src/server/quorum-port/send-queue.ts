@@ -4,6 +4,7 @@
  * is unbounded.)
  */
 import type { Socket } from "node:net"
+import { batchEnds } from "../../platform/batching.ts"
 import type { System } from "../system/system.ts"
 
 /** The pieces of a snapshot in order. A piece must not change after it was yielded. `return` is called if not all pieces are sent. */
@@ -52,7 +53,8 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
   let filled = 0
   let waiting = 0
   let copied = 0
-  let scheduled = false
+  /** The number of items that wait for the end of their batch. */
+  let batched = 0
   let sending = false
   let closed = false
   let wake = (): void => undefined
@@ -108,14 +110,15 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
     sending = false
   }
 
-  /** Sends at the end of this turn of the event loop, so that all packets of the turn are written together. */
+  const atEndOfBatch = batchEnds(clock, sizes.singleBatchesMin, () => batched)
+  const sendBatch = (): void => {
+    batched = 0
+    if (!sending && !closed) void send()
+  }
   const schedule = (): void => {
-    if (scheduled || sending || closed) return
-    scheduled = true
-    clock.setImmediate(() => {
-      scheduled = false
-      if (!sending && !closed) void send()
-    })
+    if (sending || closed) return
+    batched += 1
+    if (batched === 1) atEndOfBatch(sendBatch)
   }
 
   socket.on("drain", () => wake())

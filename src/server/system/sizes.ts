@@ -23,6 +23,9 @@ const own = {
   /** A learner stops reading from its leader while transactions of this many bytes wait for its disk. */
   waitingTxnBytesMax: 32 * 1024 * 1024,
 
+  /** The log or a link writes without waiting for further items after this many batches of one item. */
+  singleBatchesMin: 64,
+
   /** A block of packets on the quorum port. A larger packet is a block of its own. */
   packetBlockBytes: 16_384,
   /** The first size of a block if the send queue is empty. Such a block often contains only one packet of 20 bytes. */
