@@ -132,8 +132,8 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     "comparison of the server and the campaigns with the last release",
     {
       part: someOf("parts", releaseParts, "all"),
-      rounds: roundsOf("alternating measurements of both versions", 5),
-      requests: integer("requests of each kind in each measurement of servers", 1, 30_000),
+      rounds: roundsOf("starts of both versions, which then take short turns", 5),
+      requests: integer("requests of each kind in the warm-up, and five times those of a turn", 1, 30_000),
       write: flag(noTable),
     },
     ({ part = releaseParts, ...values }) => {
@@ -224,7 +224,7 @@ ${Object.entries(benchmarks)
   .join("\n\n")}
 
 Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, a
-schedule or a capacity is worse than with Apache, or a figure is much worse than in the last release; 2: nothing could be measured.
+schedule or a capacity is worse than with Apache, or a figure is worse than in the last release; 2: nothing could be measured.
 `
 
 const args = process.argv.slice(2)

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process"
 import { machineText } from "../machine.ts"
 import { linesOf, shown, type Table } from "../page.ts"
+import type { Measured } from "../service/measured.ts"
 import { measurePart } from "../service/measurements.ts"
 import { zoocheckIn } from "../../properties/processes/tools/product.ts"
 import { nameOf, rowsOf, standardParts } from "../service/rows.ts"
@@ -9,11 +10,11 @@ import { isRepeated, measureInTurns } from "../service/turns.ts"
 import { median } from "../statistics.ts"
 import { buildRelease, release, root } from "./released.ts"
 
-/** A figure whose ratio is below this limit fails the benchmark. Smaller differences can come from other programs. */
-const slowest = 2 / 3
+/** A figure fails the benchmark if its ratio is below the first limit, or below the second in each of several rounds. */
+const slowest = { median: 2 / 3, always: 0.95, roundsMin: 5 }
 
-/** A fail-over is one short measurement that varies by half, while other figures are averages of thousands. So a round has several. */
-const failOversInRound = 5
+/** The alternating turns of a round. A fail-over is one short measurement that varies by half. Other parts need new processes for a turn. */
+const turnsOf: Readonly<Partial<Record<ReleasePart, number>>> = { standalone: 10, ensemble: 10, single: 25, "fail-over": 5 }
 
 /** The commands that measure campaigns, by topic. They exist in both versions, with the same output. */
 const commands = {
@@ -47,59 +48,77 @@ const measureCampaigns = (folder: string, part: CampaignPart): Figures => {
 }
 
 /** The rows of a part with their figures. */
-const figuresOf = (part: (typeof standardParts)[number], figures: ReadonlyMap<string, number> | undefined): Figures =>
-  new Map(rowsOf[part].map((row) => [nameOf(row), { value: figures?.get(row.name) ?? Number.NaN, isRate: row.isRate === true }] as const))
+const figuresOf = (part: (typeof standardParts)[number], figures: ReadonlyMap<string, number>): Figures =>
+  new Map(rowsOf[part].map((row) => [nameOf(row), { value: figures.get(row.name) ?? Number.NaN, isRate: row.isRate === true }] as const))
 
 /**
- * Measures the versions in two folders once, with the clients of this version. Each call starts new processes, because two processes of the same
- * code can differ by a tenth, depending on V8's optimizations.
+ * Measures the versions in two folders in turns, with the clients of this version. Each round starts new processes, because two processes of the
+ * same code can differ, depending on V8's optimizations.
  */
-const measurePair = async (
+const measureRound = async (
   part: ReleasePart,
   [first, second]: readonly [string, string],
   requests: number,
-): Promise<readonly [Figures, Figures]> => {
-  if (part === "elections" || part === "zab") return [measureCampaigns(first, part), measureCampaigns(second, part)]
-  const sizes = { requests, percent: 100 }
-  const [[one], [other]] = isRepeated(part)
-    ? await measureInTurns(part, [zoocheckIn(first), zoocheckIn(second)], { rounds: 1, requests })
-    : [[await measurePart(part, zoocheckIn(first), sizes)], [await measurePart(part, zoocheckIn(second), sizes)]]
-  return [figuresOf(part, one?.figures), figuresOf(part, other?.figures)]
+): Promise<readonly [readonly Figures[], readonly Figures[]]> => {
+  if (part === "elections" || part === "zab") return [[measureCampaigns(first, part)], [measureCampaigns(second, part)]]
+  const turns = turnsOf[part] ?? 1
+  const products = [zoocheckIn(first), zoocheckIn(second)] as const
+  const rows = (all: readonly Measured[]): readonly Figures[] => all.map(({ figures }) => figuresOf(part, figures))
+  if (isRepeated(part)) {
+    const [one, other] = await measureInTurns(part, products, { rounds: turns, requests: Math.ceil(requests / 5), firstRequests: requests })
+    return [rows(one), rows(other)]
+  }
+  const measured: [Measured[], Measured[]] = [[], []]
+  for (let turn = 0; turn < turns; turn += 1)
+    for (const side of [0, 1] as const) measured[side].push(await measurePart(part, products[side], { requests, percent: 100 }))
+  return [rows(measured[0]), rows(measured[1])]
 }
 
-export type Comparison = { readonly what: string; readonly released: number; readonly now: number; readonly ratio: number }
+/** The figures of both versions in each turn of a round. */
+export type Round = { readonly released: readonly Figures[]; readonly now: readonly Figures[] }
 
-/**
- * Compares measurements of the release with those of this version, which were made in pairs. A ratio above 1 is better than the release. Leaves out
- * what only one of them has measured.
- */
-export const compared = (released: readonly Figures[], now: readonly Figures[]): readonly Comparison[] => {
-  const middle = (all: readonly Figures[], what: string): number => median(all.flatMap((figures) => figures.get(what)?.value ?? []))
-  return [...(now[0] ?? [])]
-    .filter(([what]) => released[0]?.has(what))
+export type Comparison = {
+  readonly what: string
+  readonly released: number
+  readonly now: number
+  /** The median of `ratios`. Above 1, this version is better. */
+  readonly ratio: number
+  /** For each round, the median ratio of its turns. */
+  readonly ratios: readonly number[]
+}
+
+/** Compares each turn of the release with its neighbour. Leaves out the figures that only one version has. */
+export const compared = (rounds: readonly Round[]): readonly Comparison[] =>
+  [...(rounds[0]?.now[0] ?? [])]
+    .filter(([what]) => rounds[0]?.released[0]?.has(what))
     .map(([what, { isRate }]) => {
-      const ratios = now.map((figures, pair) => {
-        const [before = Number.NaN, after = Number.NaN] = [released[pair]?.get(what)?.value, figures.get(what)?.value]
-        return isRate ? after / before : before / after
-      })
-      return { what, released: middle(released, what), now: middle(now, what), ratio: median(ratios) }
+      const valueIn = (figures: Figures | undefined): number => figures?.get(what)?.value ?? Number.NaN
+      const middle = (side: keyof Round): number => median(rounds.flatMap((round) => round[side].map(valueIn)))
+      const ratioOf = (before: number, after: number): number => (isRate ? after / before : before / after)
+      const ratios = rounds.map(({ released, now }) => median(now.map((one, turn) => ratioOf(valueIn(released[turn]), valueIn(one)))))
+      return { what, released: middle("released"), now: middle("now"), ratio: median(ratios), ratios }
     })
-}
+
+/** True if noise does not explain a worse figure. */
+export const isWorse = ({ ratio, ratios }: Comparison): boolean =>
+  ratio < slowest.median || (ratios.length >= slowest.roundsMin && Math.max(...ratios) < slowest.always)
+
+const rangeOf = (ratios: readonly number[]): string => `${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)}`
 
 const tableOf = (comparisons: readonly Comparison[]): Table => ({
-  head: ["", "last release", "now", "ratio"],
-  rows: comparisons.map((one) => [one.what, shown(one.released), shown(one.now), one.ratio.toFixed(2)]),
+  head: ["", "last release", "now", "ratio", "range of rounds"],
+  rows: comparisons.map((one) => [one.what, shown(one.released), shown(one.now), one.ratio.toFixed(2), rangeOf(one.ratios)]),
 })
 
 export type ReleaseBench = {
   readonly parts: readonly ReleasePart[]
   readonly rounds: number
-  /** The number of requests of each kind in each measurement of servers. */
+  /** The number of requests of each kind in the warm-up of servers. A turn has a fifth of them. */
   readonly requests: number
   readonly json: boolean
 }
 
-/** Runs the benchmark. Returns the exit code 1 if a figure is much worse than in the last release. */
+/** Runs the benchmark. Returns the exit code 1 if a figure is worse than in the last release. */
 export const benchRelease = async ({ parts, rounds, requests, json }: ReleaseBench): Promise<number> => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(2))
   const folder = buildRelease()
@@ -107,23 +126,20 @@ export const benchRelease = async ({ parts, rounds, requests, json }: ReleaseBen
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: "ignore" })
   const comparisons: Comparison[] = []
   for (const part of parts) {
-    const released: Figures[] = []
-    const now: Figures[] = []
-    const pairs = part === "fail-over" ? failOversInRound * rounds : rounds
-    for (let round = 0; round < pairs; round += 1) {
+    const measured: Round[] = []
+    for (let round = 0; round < rounds; round += 1) {
       process.stderr.write(`${part}, round ${round + 1}\n`)
       // The order alternates, so that neither version is always measured first.
       const isReleaseFirst = round % 2 === 0
-      const [first, second] = await measurePair(part, isReleaseFirst ? [folder, root] : [root, folder], requests)
-      released.push(isReleaseFirst ? first : second)
-      now.push(isReleaseFirst ? second : first)
+      const [first, second] = await measureRound(part, isReleaseFirst ? [folder, root] : [root, folder], requests)
+      measured.push(isReleaseFirst ? { released: first, now: second } : { released: second, now: first })
     }
-    comparisons.push(...compared(released, now))
+    comparisons.push(...compared(measured))
   }
   if (comparisons.length === 0) throw new Error("the last release has measured none of these figures")
   const machine = machineText()
   const table = tableOf(comparisons)
   if (json) process.stdout.write(`${JSON.stringify({ release, machine, comparisons }, undefined, 2)}\n`)
   else process.stdout.write([...linesOf(table), "", machine, ""].join("\n"))
-  return comparisons.some(({ ratio }) => ratio < slowest) ? 1 : 0
+  return comparisons.some(isWorse) ? 1 : 0
 }

@@ -102,14 +102,27 @@ export const measure = async (cluster: Cluster, load: Load, count: number, windo
   return { perSecond: count / seconds, cpuMicroseconds: (cpuSeconds / count) * 1e6 }
 }
 
+/** The port of the last learner, or of the only server. Any server can win the election, and a write at the leader is quicker. */
+export const learnerOf = async (cluster: Cluster): Promise<number> => {
+  const leader = await cluster.leader()
+  return cluster.ports.findLast((port) => port !== leader) ?? leader
+}
+
 /** The times of sequential writes without other load, in ms. */
-export const latencies = async ({ ports }: Cluster, count: number, load: Load = "set"): Promise<readonly number[]> => {
-  const session = await openSession(ports.at(-1) as number)
+export const latenciesAt = async (port: number, count: number, load: Load, pauseMs = 0): Promise<readonly number[]> => {
+  const session = await openSession(port)
   const times: number[] = []
-  for (let number = 0; number < count; number += 1) times.push(await request(session, loads[load](0, number)))
+  for (let number = 0; number < count; number += 1) {
+    times.push(await request(session, loads[load](0, number)))
+    if (pauseMs > 0) await new Promise((resolve) => void setTimeout(resolve, pauseMs))
+  }
   session.close()
   return times
 }
+
+/** The same at a learner. */
+export const latencies = async (cluster: Cluster, count: number, load: Load = "set"): Promise<readonly number[]> =>
+  latenciesAt(await learnerOf(cluster), count, load)
 
 /** Starts Apache's Java client. It does not keep this process alive, and ends with it. @throws an error if Java or the client is missing */
 const startJavaClient = (): ((port: number, count: number) => Promise<readonly number[]>) => {
@@ -134,8 +147,8 @@ const startJavaClient = (): ((port: number, count: number) => Promise<readonly n
 let javaClient: ReturnType<typeof startJavaClient> | undefined
 
 /** Like `latencies`, with Apache's Java client. One process makes all measurements, because a new one would measure its own compilation. */
-export const javaLatencies = ({ ports }: Cluster, count: number): Promise<readonly number[]> =>
-  (javaClient ??= startJavaClient())(ports.at(-1) as number, count)
+export const javaLatencies = async (cluster: Cluster, count: number): Promise<readonly number[]> =>
+  (javaClient ??= startJavaClient())(await learnerOf(cluster), count)
 
 /** The time from SIGKILL of the leader to the next acknowledged write, in ms. */
 export const failOver = async (cluster: Cluster): Promise<number> => {

@@ -52,7 +52,7 @@ export const singleStep = (
   load: "single writes",
   run: async (cluster) => {
     // With 5000 writes, 50 are above p99.
-    const times = await timesOf(cluster, Math.min(count, 5000))
+    const times = await timesOf(cluster, Math.min(Math.ceil(count / 10), 5000))
     return new Map(singlePercentiles.map((percent) => [`${where}: a single write, p${percent}`, percentile(times, percent / 100)]))
   },
 })

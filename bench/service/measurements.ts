@@ -2,10 +2,10 @@
 import { percentile } from "../statistics.ts"
 import { startCluster } from "../../properties/processes/tools/cluster.ts"
 import { measureLargePart } from "./large-loads.ts"
-import { failOver, fanOut, javaLatencies, newSessions, prepare } from "./load.ts"
+import { failOver, fanOut, javaLatencies, latenciesAt, learnerOf, newSessions, prepare } from "./load.ts"
 import { loadSteps, type Measured, measureLoads, measureSteps, singleStep, type Step, warmUp, whileRunning } from "./measured.ts"
 import type { Product } from "../../properties/processes/tools/product.ts"
-import type { LargePart, ServicePart } from "./rows.ts"
+import { type LargePart, type ServicePart, singleWrites } from "./rows.ts"
 import { handshakes, startSecured } from "./secured.ts"
 import { dataWith } from "./snapshots.ts"
 
@@ -43,8 +43,33 @@ const sessionSteps = (count: number): readonly Step[] => [
   },
 ]
 
+/** Single writes at each place, for some tenths of a second. */
+const singleSteps = (count: number): readonly Step[] =>
+  singleWrites.map(({ name, isAtLeader, pauseMs }) => ({
+    load: "single writes",
+    run: async (cluster) => {
+      const port = await (isAtLeader ? cluster.leader() : learnerOf(cluster))
+      const times = await latenciesAt(port, Math.min(count, pauseMs > 0 ? 20 : 200), "set", pauseMs)
+      return new Map([[name, percentile(times, 0.5)]])
+    },
+  }))
+
+/** The first requests of a part. Pipelined ones share their flushes, so they leave much of a single write's code uncompiled. */
+export const warmUpOf = (part: ServicePart, requests: number): Step => {
+  if (part !== "single") return warmUp(requests)
+  return {
+    load: "first requests",
+    run: async (cluster) => {
+      await prepare(cluster)
+      for (const port of [await cluster.leader(), await learnerOf(cluster)]) await latenciesAt(port, Math.ceil(requests / 4), "set")
+      return new Map()
+    },
+  }
+}
+
 /** The loads of the parts that can be measured again and again on the same servers. */
-export const stepsOf = (part: "standalone" | "ensemble" | "java-client", requests: number): readonly Step[] => {
+export const stepsOf = (part: "standalone" | "ensemble" | "single" | "java-client", requests: number): readonly Step[] => {
+  if (part === "single") return singleSteps(requests)
   if (part === "java-client") return [singleStep("Apache's Java client", requests, javaLatencies)]
   if (part === "standalone") return loadSteps("one server", requests)
   return [...loadSteps("three servers", requests), ...sessionSteps(Math.ceil(requests / 20))]
@@ -58,12 +83,15 @@ export const measurePart = async (part: ServicePart, product: Product, { request
   switch (part) {
     case "standalone":
       return whileRunning(startCluster(product, 1), async (cluster) => {
-        const figures = await measureSteps(cluster, [warmUp(requests), ...stepsOf(part, requests)])
+        const figures = await measureSteps(cluster, [warmUpOf(part, requests), ...stepsOf(part, requests)])
         return new Map([[startRow, cluster.startedMs], ...figures])
       })
     case "ensemble":
+    case "single":
     case "java-client":
-      return whileRunning(startCluster(product, 3), (cluster) => measureSteps(cluster, [warmUp(requests), ...stepsOf(part, requests)]))
+      return whileRunning(startCluster(product, 3), (cluster) =>
+        measureSteps(cluster, [warmUpOf(part, requests), ...stepsOf(part, requests)]),
+      )
     case "fail-over":
       return whileRunning(startCluster(product, 3), async (cluster) => {
         await prepare(cluster)

@@ -14,7 +14,7 @@ export type Row = {
 export const nameOf = ({ name, unit }: Row): string => `${name}, ${unit}`
 
 /** The parts that run if none is selected. */
-export const standardParts = ["standalone", "ensemble", "fail-over", "large"] as const
+export const standardParts = ["standalone", "ensemble", "single", "fail-over", "large"] as const
 
 /** The limits of a part with a large load. A part fails if a measurement of one product takes longer. */
 export type Limits = {
@@ -83,6 +83,13 @@ export const limitsOf = (part: ServicePart): Limits | undefined => (part in larg
 /** The percentiles of the time of a single write. */
 export const singlePercentiles = [50, 95, 99] as const
 
+/** The rows of the part `single`. */
+export const singleWrites = [
+  { name: "a single write at a follower, p50", isAtLeader: false, pauseMs: 0 },
+  { name: "a single write at the leader, p50", isAtLeader: true, pauseMs: 0 },
+  { name: "a single write at a follower, every 10 ms, p50", isAtLeader: false, pauseMs: 10 },
+] as const
+
 const row = (name: string, unit: string): Row => ({ name, unit })
 const rate = (name: string): Row => ({ name, unit: "/s", isRate: true })
 
@@ -108,6 +115,7 @@ export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
     row("three servers: set of a node with 1,000 watches, last event", "ms"),
     row("three servers: set of a node with 1,000 watches, answer", "ms"),
   ],
+  single: singleWrites.map(({ name }) => row(name, "ms")),
   "java-client": singleRows("Apache's Java client"),
   "fail-over": [row("kill -9 of the leader to the next acknowledged write", "ms")],
   large: [row("restart with 1,000,000 znodes", "ms"), row("resident memory with 1,000,000 znodes", "MiB")],

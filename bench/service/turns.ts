@@ -1,24 +1,24 @@
 /** Measures each load on the servers of two products in turns. The turns are short, because the speed of a shared machine changes within seconds. */
 import { type Cluster, startCluster } from "../../properties/processes/tools/cluster.ts"
-import { type Measured, type Step, warmUp } from "./measured.ts"
-import { startRow, stepsOf } from "./measurements.ts"
+import type { Measured, Step } from "./measured.ts"
+import { startRow, stepsOf, warmUpOf } from "./measurements.ts"
 import type { Product } from "../../properties/processes/tools/product.ts"
 
 /** The parts whose loads can be repeated on running servers. */
-export const repeatedParts = ["standalone", "ensemble", "java-client"] as const
+export const repeatedParts = ["standalone", "ensemble", "single", "java-client"] as const
 export type RepeatedPart = (typeof repeatedParts)[number]
 
 /** True if the loads of a part can be repeated on running servers. */
 export const isRepeated = (part: string): part is RepeatedPart => (repeatedParts as readonly string[]).includes(part)
 
-/** The sizes of the measurements. */
-export type Turns = { readonly rounds: number; readonly requests: number }
+/** The sizes of the measurements. `firstRequests` is the size of the warm-up. */
+export type Turns = { readonly rounds: number; readonly requests: number; readonly firstRequests?: number }
 
 /** Measures a part with two products. Returns the results of each product, one for each round. The pauses of all rounds are in the first result. */
 export const measureInTurns = async (
   part: RepeatedPart,
   products: readonly [Product, Product],
-  { rounds, requests }: Turns,
+  { rounds, requests, firstRequests = requests }: Turns,
 ): Promise<readonly [readonly Measured[], readonly Measured[]]> => {
   const servers = part === "standalone" ? 1 : 3
   const figures = products.map(() => Array.from({ length: rounds }, () => new Map<string, number>()))
@@ -41,7 +41,7 @@ export const measureInTurns = async (
       cluster?.during(load)
       return cluster === undefined ? new Map() : measure(cluster)
     }
-    for (const cluster of clusters) await run(cluster, warmUp(requests))
+    for (const cluster of clusters) await run(cluster, warmUpOf(part, firstRequests))
     for (const step of stepsOf(part, requests)) {
       process.stderr.write(`${part}: ${step.load}\n`)
       await inTurns((product) => run(clusters[product], step))
