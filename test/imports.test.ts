@@ -115,10 +115,31 @@ describe("the protocol", () => {
   })
 })
 
-it("the plain service for clients imports no extension", () => {
-  const extensions = "src/service/extensions"
-  const plain = [...files].filter(([file]) => isIn(file, "src/service") && !isIn(file, extensions))
-  expect(plain.flatMap(([, imports]) => imports).filter((target) => isIn(target, extensions))).toEqual([])
+describe("the service for clients", () => {
+  const top = "src/service"
+  const service: Graph = new Map([...files].filter(([file]) => isIn(file, top)))
+  const importsIn = (folder: string) => [...service].flatMap(([file, imports]) => (folderOf(file) === folder ? imports : []))
+  const extensions = `${top}/extensions`
+  const parts = [...new Set([...service.keys()].map(folderOf))].filter((folder) => folder !== top && folder !== extensions)
+
+  it("has no cycle of imports, not even of types", () => {
+    expect(cyclicIn(service, (file) => file)).toEqual([])
+  })
+
+  it("imports no extension into its plain part", () => {
+    const plain = [top, ...parts].filter((folder) => !isIn(folder, extensions))
+    expect(plain.flatMap(importsIn).filter((target) => isIn(target, extensions))).toEqual([])
+  })
+
+  it.each(parts)("has the folder %s, which imports only the folders of its row", (part) => {
+    const allowed = rows.find(({ folder }) => `${top}/${folder}` === part)?.allowed.map((folder) => `${top}/${folder}`)
+    expect(allowed).toContain(part)
+    const inFolders = importsIn(part).filter((target) => isIn(target, top) && folderOf(target) !== top)
+    expect(inFolders.filter((target) => allowed?.includes(folderOf(target)) !== true)).toEqual([])
+    // These two files would give it all other parts.
+    expect(importsIn(part)).not.toContain(`${top}/service.ts`)
+    if (!isIn(part, extensions)) expect(importsIn(part)).not.toContain(`${top}/parts.ts`)
+  })
 })
 
 it("the folders of the server do not depend on each other in a circle", () => {

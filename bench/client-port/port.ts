@@ -8,7 +8,7 @@ import { defaultServiceSettings } from "../../src/server/config/service-settings
 import { nodeLayer } from "../../src/server/system/services.ts"
 import { nodeMachine } from "../../src/platform/machine.ts"
 import { budgetOf } from "../../src/server/system/budget.ts"
-import { noCost } from "../../src/service/cost.ts"
+import { noCost } from "../../src/service/requests/cost.ts"
 import { poolOf } from "../../src/store/tree/pool.ts"
 
 const answer = Uint8Array.from({ length: 20 }, (_, index) => (index === 3 ? 16 : 0))

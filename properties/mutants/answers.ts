@@ -14,45 +14,45 @@ const deviation =
 export const deviations: Readonly<Record<string, Deviation>> = {
   // Sessions.
   NewSessionForEnded: deviation("sessions/closed", "a client whose session has ended silently gets a new one")`
-service/connecting.ts
--  if (request.sessionId === 0n) startSession(context, connection)
-+  if (!context.dependencies.tree().sessions.has(request.sessionId)) connection.greeting = { ...request, sessionId: 0n }
-+  if (connection.greeting.sessionId === 0n) startSession(context, connection)`,
+service/sessions/connecting.ts
+-  if (request.sessionId === 0n) startSession(sessions, connection)
++  if (!sessions.dependencies.tree().sessions.has(request.sessionId)) connection.greeting = { ...request, sessionId: 0n }
++  if (connection.greeting.sessionId === 0n) startSession(sessions, connection)`,
   NoSessionResumed: deviation("sessions/resume", "every returning client silently gets a new session")`
-service/connecting.ts
+service/sessions/connecting.ts
 -  connection.greeting = { ...request, passwd: request.passwd.slice() }
 +  connection.greeting = { ...request, sessionId: 0n }`,
   AnyPassword: deviation("sessions/password", "a session can be resumed with any password")`
-service/connecting.ts
+service/sessions/connecting.ts
 -!isPassword(sessionId, passwd)
 +false`,
   FormerConnectionServed: deviation("sessions/move", "the former connection of a session is still served")`
-service/connecting.ts
--  if (former !== undefined) closeConnection(context, former, "client_reconnect")
+service/sessions/connecting.ts
+-  if (former !== undefined) closeConnection(sessions.connections, former, "client_reconnect")
 +  if (former !== undefined) former.isFormer = true
-service/requests.ts
--  if (waitsFor === "commit") return write(context, connection, pending)
-+  if (connection.isFormer) return void (beginReply(context, context.dependencies.tree(), xid, errorCode.badVersion), send(context, connection))
-+  if (waitsFor === "commit") return write(context, connection, pending)`,
+service/requests/requests.ts
+-  if (waitsFor === "commit") return write(requests, connection, pending)
++  if (connection.isFormer) return void (beginReply(requests.output, requests.dependencies.tree(), xid, errorCode.badVersion), send(requests.output, connection))
++  if (waitsFor === "commit") return write(requests, connection, pending)`,
   NewerClientAccepted: deviation("sessions/ahead", "a client that has seen a later zxid gets a session")`
-service/connecting.ts
--if (isClientAhead(context, request))
+service/sessions/connecting.ts
+-if (isClientAhead(sessions, request))
 +if (false)`,
   TimeoutUnlimited: deviation("sessions/timeout", "the session timeout has no maximum")`
-service/connecting.ts
+service/sessions/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, minSessionTimeoutMs)`,
   ReadsRenewNothing: deviation("expiry/reads", "reads do not keep a session alive")`
 service/service.ts
--    const now = heard(context, connection)
-+    const now = type === opCode.exists ? dependencies.elapsedMs() : heard(context, connection)`,
+-    const now = heard(sessions, connection)
++    const now = type === opCode.exists ? dependencies.elapsedMs() : heard(sessions, connection)`,
   PingsRenewNothing: deviation("expiry/pings", "pings do not keep a session alive")`
 service/service.ts
--    const now = heard(context, connection)
-+    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(context, connection)`,
+-    const now = heard(sessions, connection)
++    const now = type === opCode.ping ? dependencies.elapsedMs() : heard(sessions, connection)`,
   NoExpiry: deviation("expiry/silent", "sessions never expire")`
 service/service.ts
--      expireSessions(context)
+-      expireSessions(sessions)
 +`,
 
   // Access control lists and logins.
@@ -61,16 +61,16 @@ request/prepare/access.ts
 -list?.some(gives) === true
 +list?.slice(0, 1).some(gives) === true`,
   LastLoginOnly: deviation("permissions/logins", "a login replaces the earlier ones")`
-service/authenticating.ts
+service/logins/logins.ts
 -  connection.identities = all
 +  connection.identities = [...identities, ...connection.identities.filter(({ scheme }) => scheme !== "digest")]`,
   LoginOvertaken: deviation("permissions/login-in-pipeline", "a request is handled before the login that was sent just before it")`
-service/authenticating.ts
--  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)
-+  setTimeout(() => finishLogin(context, connection, xid, proven), 200)
+service/logins/logins.ts
+-  const isAccepted = proven !== undefined && addIdentities(logins, connection, proven)
++  setTimeout(() => finishLogin(logins, connection, xid, proven), 200)
 +}
-+const finishLogin = (context: ServiceContext, connection: Connection, xid: number, proven: readonly Identity[] | undefined): void => {
-+  const isAccepted = proven !== undefined && addIdentities(context, connection, proven)`,
++const finishLogin = (logins: Logins, connection: Connection, xid: number, proven: readonly Identity[] | undefined): void => {
++  const isAccepted = proven !== undefined && addIdentities(logins, connection, proven)`,
   PasswordIgnored: deviation("permissions/wrong-password", "the scheme digest compares only the user")`
 request/prepare/access.ts
 -      return id === entry.id
@@ -86,7 +86,7 @@ request/prepare/access.ts
 -of unique(acl))
 +of acl)`,
   HashesShown: deviation("permissions/hidden-hash", "getACL shows password hashes to all readers")`
-service/reads.ts
+service/requests/reads.ts
 -may(row, permission.admin) ? acl : maskedAcl(acl)
 +acl`,
   DeleteNeedsNothing: deviation("permissions/delete", "delete needs no permission")`
@@ -100,50 +100,50 @@ request/prepare/changing.ts
 
   // Watches.
   MultiFiresNothing: deviation("watches/multi", "a multi fires no watches")`
-service/watching.ts
+service/watches/watching.ts
 -index < changeCount &&
 +index < changeCount && txn.body.type !== 14 &&`,
   FailedMultiFires: deviation("watches/failed-multi", "the setData of a failed multi fires watches")`
-service/watching.ts
+service/watches/watching.ts
 -  for (let index = 0; index < changeCount
-+  for (const path of txn.failed ? (globalThis.lastSet ?? []) : []) context.watches.dataChanged(path, (one, type) => sendEvent(context, one, type, path))
++  for (const path of txn.failed ? (globalThis.lastSet ?? []) : []) watching.watches.dataChanged(path, (one, type) => sendEvent(watching, one, type, path))
 +  for (let index = 0; index < changeCount
 request/prepare/multi.ts
 -  let failed = -1
 +  globalThis.lastSet = operations.flatMap(({ _tag, path }) => (_tag === "setData" ? [path] : []))
 +  let failed = -1`,
   SessionEndFiresNothing: deviation("watches/session-end", "the end of a session fires no watches")`
-service/watching.ts
+service/watches/watching.ts
 -index < changeCount &&
 +index < changeCount && txn.body.type !== -11 &&`,
   ChildWatchesNotRestored: deviation("watches/restored-children", "setWatches drops the watches of children")`
-service/watching.ts
+service/watches/watching.ts
 -of oneTimeLists)
 +of ["data", "exist"])`,
   MissedChangesIgnored: deviation("watches/missed-data", "setWatches sends no event for a missed change")`
-service/watching.ts
+service/watches/watching.ts
 -!isAfter(tree.table.rows,
 +!isAfter([],`,
   MissedChildrenByMzxid: deviation("watches/missed-child", "setWatches compares the mzxid for watches of children")`
-service/watching.ts
+service/watches/watching.ts
 -(list === "data" ? Row.mzxid : Row.pzxid)
 +Row.mzxid`,
   FailedReadWatches: deviation("watches/failed-read", "getData sets a watch at a missing node")`
-service/reads.ts
+service/requests/reads.ts
 -watch && type === opCode.exists
 +watch`,
   DeletionSkipsChildWatches: deviation("watches/deleted", "a deletion does not fire the node's own watches of children")`
-service/watch/watches.ts
+service/watches/watches.ts
 -if (!here.has(watcher))
 +if (false)`,
   RemovalTakesAllKinds: deviation("watches/removed-kind", "removeWatches ignores the kind of watch")`
-service/reads.ts
+service/requests/reads.ts
 -watches.remove(connection, request.path, kind)
 +watches.remove(connection, request.path, "any")`,
   RecursiveRestoredFlat: deviation("watches/restored-recursive", "setWatches restores recursive watches as persistent ones")`
-service/watching.ts
--addWatch(context, connection, path, "recursive")
-+addWatch(context, connection, path, "persistent")`,
+service/watches/watching.ts
+-addWatch(watching, connection, path, "recursive")
++addWatch(watching, connection, path, "persistent")`,
 
   // Stats.
   DeletionKeepsPzxid: deviation("stats/pzxid", "the deletion of a child does not change the pzxid")`
@@ -169,19 +169,19 @@ request/prepare/changing.ts
 
   // Operations and their errors.
   MultiReadFailsWhole: deviation("multi/read-errors", "a missing node fails the whole multiRead")`
-service/reads.ts
+service/requests/reads.ts
 -    writePartHeader(writer, err === errorCode.ok
 +    if (err === errorCode.noNode) return err
 +    writePartHeader(writer, err === errorCode.ok`,
   MultiReadErrorKeepsType: deviation("multi/read-errors", "a failed part of a multiRead has the type of its request, and no body")`
-service/reads.ts
+service/requests/reads.ts
 -err === errorCode.ok ? opCode[_tag] : opCode.error
 +opCode[_tag]
-service/reads.ts
+service/requests/reads.ts
 -    } else writeInt(writer, err)
 +    }`,
   MultiReadNeedsNothing: deviation("multi/read-permissions", "multiRead needs no permission")`
-service/reads.ts
+service/requests/reads.ts
 -          : errorCode.noAuth
 +          : errorCode.ok`,
   LaterPartsSucceed: deviation("errors/failed-multi", "the parts after a failed one have the error code 0")`
@@ -205,11 +205,11 @@ request/prepare/changing.ts
 -  writeBuffer(writer, data)
 +  writeBuffer(writer, data ?? new Uint8Array(0))`,
   AllEphemerals: deviation("operations/getEphemerals", "getEphemerals ignores its prefix")`
-service/reads.ts
+service/requests/reads.ts
 -path.startsWith(prefix)
 +true`,
   SyncRefused: deviation("operations/sync", "sync is refused with another error than Unimplemented")`
-service/requests.ts
+service/requests/requests.ts
 -    const isValid = request !== undefined && !Jute.isMalformed(request)
 +    const isValid = false`,
 
@@ -229,7 +229,7 @@ request/prepare/changing.ts
 -expected !== -1 &&
 +expected >= 0 &&`,
   ChildrenWithStatSetDataWatch: deviation("generated/", "getChildren2 sets a watch of data")`
-service/reads.ts
+service/requests/reads.ts
 -  [opCode.getChildren2]: "child",
 +  [opCode.getChildren2]: "data",`,
 }

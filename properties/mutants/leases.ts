@@ -19,8 +19,8 @@ service/extensions/leases/granting.ts
 -one.reportedUntilMs < expiresAtMs
 +!one.isConnected`,
   LateClientUnchecked: mutant("a server answers a client at once that was silent for its whole timeout")`
-service/expiring.ts
--  if (mayHaveExpired) context.guard.doubt(connection)`,
+service/sessions/expiring.ts
+-  if (mayHaveExpired) sessions.guard.doubt(connection)`,
   CheckOvertakesExpiry: mutant("a leader answers a check before the proposed expiries are committed")`
 service/extensions/leases/granting.ts
 -whenConfirmed(leases, isCheck ?
@@ -44,14 +44,14 @@ service/extensions/leases/confirming.ts
 -Zxid.compare(answers[0].after, zxid) < 0
 +Zxid.compare(answers[0].after, zxid) <= 0`,
   LearnerSyncUnconfirmed: mutant("a leader answers the sync of a learner at its next commit, without a confirmation")`
-service/learner-syncs.ts
+service/ordering/learner-syncs.ts
 -isConfirmed: false
 +isConfirmed: true`,
   ExpiresEarly: mutant("a leader ends sessions after a quarter of their timeout, without a poll")`
 service/extensions/leases/granting.ts
 -covering.length === 0
 +true
-service/session-tracker.ts
+service/registry/session-tracker.ts
 -(nowMs + timeoutMs)
 +(nowMs + timeoutMs / 4)`,
   QuorumDraws: mutant("a leader draws the id of its ensemble while a voter is absent")`

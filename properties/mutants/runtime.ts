@@ -75,7 +75,7 @@ platform/kerberos/exchange.ts
 -return signatureFailure(chosen, principal)
 +return { _tag: "Accepted", id }`,
   RequestOvertakesLogin: mutant("requests are answered while the client's Kerberos login is being checked", { conditions: ["kerberos"] })`
-service/authenticating.ts
+service/logins/logins.ts
 -  connection.pauses.add("login")
 -  connection.transport.pause()`,
   FirstBytesLost: mutant("a server that also accepts connections without TLS loses their first bytes")`
@@ -224,7 +224,7 @@ server/extensions/ok-to-stop/ok-to-stop.ts
 -isNew(processed) && areQuorum((at) => defectAt(at) === undefined)
 +areQuorum((at) => knownDefect(state, idAt(at)) === undefined)`,
   LoadForgetsSessions: mutant("a measurement of the load drops the sessions that it has merged", withOperator)`
-service/load.ts
+service/statistics/load.ts
 -formerSessions = sessionLines()
 +formerSessions = []`,
   DiskIsLookedAtOnce: mutant("a server looks at its free space only at its start", { conditions: ["administration"] })`
@@ -247,11 +247,11 @@ protocol/extensions/hand-over/hand-over.ts
 -view.stalledMs(awaited) >= limitMs
 +limitMs < 0`,
   PingsOvertake: mutant("a learner answers pings while a write of the client is stuck", withoutHeartbeats())`
-service/requests.ts
--if (isIdle(connection) || ordersTransactions(context)) return answerPing
+service/requests/requests.ts
+-if (isIdle(connection) || ordersTransactions(requests.role)) return answerPing
 +if (connection.phase !== "closed") return answerPing`,
   KeepsUnreportedClients: mutant("a learner without contact to its leader keeps clients whose sessions expire", withoutHeartbeats())`
-service/leaving.ts
+service/sessions/expiring.ts
 -silentMs <= settings.tickTimeMs
 +true`,
   KeepsStalledFollower: mutant("a leader keeps a follower that answers PING, but acknowledges nothing", { conditions: ["hangs"] })`
@@ -267,8 +267,8 @@ protocol/extensions/stalls/stalls.ts
 -if (stalls.commits.ms > syncLimitMs) return
 +if (stalls.commits.ms < 0) return`,
   RestoreOutlivesRole: mutant("a restore waits for its transaction for ever if the server's role ends", withOperator)`
-service/own-requests.ts
--  finish(context, "ended")
+service/requests/own-requests.ts
+-  finish(requests, "ended")
 +`,
   DiscardedUnsaved: mutant("a server that the ensemble has continued without discards its data silently", withShortages)`
 protocol/extensions/repair/learner.ts

@@ -12,24 +12,24 @@ const withDisturbances = { conditions: ["disturbances"] } as const
 
 export const serviceMutants: SourceMutants = {
   WatchAfterReply: mutant("watch events are sent after the next reply")`
-service/watching.ts
+service/watches/watching.ts
 -const sendEvent = (
 +const sendEvent = (...event): void => void (event[1].late ??= []).push(() => sendLate(...event))
 +const sendLate = (
-service/service-context.ts
--  stats.lastResponseAtMs = context.answered.wallMs
-+  stats.lastResponseAtMs = context.answered.wallMs
+service/statistics/statistics.ts
+-  stats.lastResponseAtMs = statistics.answered.wallMs
++  stats.lastResponseAtMs = statistics.answered.wallMs
 +  for (const sendLate of connection.late?.splice(0) ?? []) sendLate()`,
   WatchesOnlyRegistered: mutant("after a reconnection, missed watch events are not sent")`
-service/watching.ts
+service/watches/watching.ts
 -(rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)
 +false`,
   ReadAnsweredFirst: mutant("a read is answered before the preceding write")`
-service/requests.ts
+service/requests/requests.ts
 -if (waitsFor === "turn" && isIdle(connection))
 +if (waitsFor === "turn")`,
   ReadOvertakesWrite: mutant("a read is executed before the preceding write, and answered after it")`
-service/requests.ts
+service/requests/requests.ts
 -    create2Parts: parts,
 -  }
 +    create2Parts: parts,
@@ -37,26 +37,26 @@ service/requests.ts
 +  }
 +  const { transport } = connection
 +  connection.transport = { ...transport, send: (answer) => (pending.early = answer.slice()) }
-+  if (reads.has(type)) answerRequest(context, connection, pending, reader)
++  if (reads.has(type)) answerRequest(requests, connection, pending, reader)
 +  connection.transport = transport
-service/requests.ts
--    answerRequest(context, connection, next, readerOfCopy(next))
+service/requests/requests.ts
+-    answerRequest(requests, connection, next, readerOfCopy(next))
 +    if (next.early) connection.transport.send(next.early)
-+    else answerRequest(context, connection, next, readerOfCopy(next))`,
++    else answerRequest(requests, connection, next, readerOfCopy(next))`,
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", withoutLeases)`
-service/connecting.ts
--  if (isClientAhead(context, request)) return refuseAhead(context, connection, request)`,
+service/sessions/connecting.ts
+-  if (isClientAhead(sessions, request)) return refuseAhead(sessions, connection, request)`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
-service/session-registry.ts
+service/registry/session-registry.ts
 -present === undefined || present === owner ? errorCode.ok : errorCode.sessionMoved
 +errorCode.ok`,
   ClosingAcceptsCreate: mutant("a session that is being ended may still create nodes", { issues: [1208] })`
-service/session-registry.ts
+service/registry/session-registry.ts
 -if (state === "closing") return errorCode.sessionExpired
 +if (state === "closing") return errorCode.ok
-service/ordering.ts
--sessions.tracker().stateOf(session) !== "open"
-+sessions.tracker().stateOf(session) === "unknown"`,
+service/ordering/ordering.ts
+-registry.tracker().stateOf(session) !== "open"
++registry.tracker().stateOf(session) === "unknown"`,
   ChecksApplied: mutant("a leader accepts the creation of a node that another client is already creating")`
 request/prepare/creating.ts
 -import { crcOfPath, type NodeState } from "../../store/tree/node-state.ts"
@@ -70,15 +70,15 @@ request/prepare/changing.ts
 -  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft
 +  const { writer, zxidHigh, zxidLow, timeHigh, timeLow } = draft`,
   AnswersProposals: mutant("a leader answers its clients before the commit")`
-service/requests.ts
--  enqueue(context, connection, pending)
--  submit(context, connection, pending)
-+  enqueue(context, connection, pending)
-+  submit(context, connection, pending)
-+  if (!ordersTransactions(context) || pending.type !== opCode.delete || firstPending(connection) !== pending) return
-+  dequeue(context, connection, pending)
-+  writeReplyHeader(beginFrame(context), pending.xid, context.proposed.epoch, context.proposed.counter, errorCode.ok)
-+  send(context, connection)`,
+service/requests/requests.ts
+-  enqueue(requests, connection, pending)
+-  submit(requests, connection, pending)
++  enqueue(requests, connection, pending)
++  submit(requests, connection, pending)
++  if (!ordersTransactions(requests.role) || pending.type !== opCode.delete || firstPending(connection) !== pending) return
++  dequeue(requests, connection, pending)
++  writeReplyHeader(beginFrame(requests.output), pending.xid, requests.ordering.proposed.epoch, requests.ordering.proposed.counter, errorCode.ok)
++  send(requests.output, connection)`,
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
 service/service.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
@@ -91,26 +91,26 @@ service/extensions/leases/gate.ts
 -      isShut = true`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
 service/service.ts
--    sendEvents(context, result)
-+    if (!guard.keepsConnections()) sendEvents(context, result)`,
+-    sendEvents(watching, result)
++    if (!guard.keepsConnections()) sendEvents(watching, result)`,
   PingWithoutRenewal: mutant("a server answers without a lease", { conditions: ["hangs"] })`
 service/extensions/leases/gate.ts
-- && timeOfCall(context) - lease.beganAtMs < leaseMs`,
+- && timeOfCall(parts.time) - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 service/service.ts
 -    const pending = firstPending(connection)
-+    answerReady(context, connection)
++    answerReady(requests, connection)
 +    const pending = firstPending(connection)
 service/service.ts
--closeConnection(context, connection, "client_closed_session")
--    else answerReady(context, connection)
-+closeConnection(context, connection, "client_closed_session")`,
+-closeConnection(connections, connection, "client_closed_session")
+-    else answerReady(requests, connection)
++closeConnection(connections, connection, "client_closed_session")`,
   TouchesForgotten: mutant("learners do not report active sessions to the leader", withoutLeases)`
 service/service.ts
--return sessions.takeTouched()
+-return registry.takeTouched()
 +return []`,
   OnlyOwnersReturn: mutant("only the first learner that resumes a session may resume it again")`
-service/session-registry.ts
+service/registry/session-registry.ts
 -      if (!global.touch(session, nowMs, timeoutMs)) return false
 +      if (![undefined, owner].includes(global.owner(session)) || !global.touch(session, nowMs, timeoutMs)) return false`,
   SequenceRepeats: mutant("a sequential node does not change its parent's cversion")`
@@ -128,43 +128,43 @@ service/service.ts
 +import { encodeTxn } from "../store/tree/txn-codec.ts"
 service/service.ts
 -        ended: () =>
--          closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
+-          closeConnection(connections, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
 +        ended: () => {
 +          const { session } = connection
-+          closeConnection(context, connection, "client_left")
++          closeConnection(connections, connection, "client_left")
 +          const tree = dependencies.tree()
 +          const header = { clientId: session, cxid: 0, zxid: lastZxid(tree), time: 0n }
 +          const txn = { _tag: "closeSession", paths: null }
-+          if (tree.ephemerals.has(session)) sendEvents(context, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })))
++          if (tree.ephemerals.has(session)) sendEvents(watching, applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array(0) })))
 +        },`,
   ExpiryForgotten: mutant("leaders do not expire sessions")`
 service/service.ts
--      expireSessions(context)`,
+-      expireSessions(sessions)`,
   RevalidatedForgetsZxid: mutant(
     "after a client has moved, its new server answers requests with the results of older requests with the same number",
     withoutLeases,
   )`
 service/service.ts
--revalidated(context, session, isValid, proposed)
-+revalidated(context, session, isValid, Zxid.zero)`,
+-revalidated(sessions, session, isValid, proposed)
++revalidated(sessions, session, isValid, Zxid.zero)`,
   SyncForgotten: mutant("a leader does not answer the syncs of learners")`
-service/learner-syncs.ts
--  context.learnerSyncs.push(sync)`,
+service/ordering/learner-syncs.ts
+-  ordering.learnerSyncs.push(sync)`,
   SyncNotConfirmed: mutant("a leader answers the syncs of learners without asking a quorum", { ...withZones, issues: [2136] })`
-service/learner-syncs.ts
--  context.learnerSyncs.push(sync)
-+  context.learnerSyncs.push({ ...sync, isConfirmed: true })
-+  answerLearnerSyncs(context)`,
+service/ordering/learner-syncs.ts
+-  ordering.learnerSyncs.push(sync)
++  ordering.learnerSyncs.push({ ...sync, isConfirmed: true })
++  answerLearnerSyncs(ordering)`,
   RefusalNotConfirmed: mutant("a leader reports an unknown session as expired without asking a quorum", withZones)`
 service/extensions/holds/moves.ts
--context.guard.whenCurrent(owner, refuse)
+-parts.guard.whenCurrent(owner, refuse)
 +refuse()`,
   SignedClientZxid: mutant("the zxid of a reconnecting client is compared as a signed number")`
-service/connecting.ts
+service/sessions/connecting.ts
 -counter > zxidLow >>> 0
 +counter > zxidLow`,
   SignedWatchZxid: mutant("after a reconnection, changes are compared with the client's last zxid as signed numbers")`
-service/watching.ts
+service/watches/watching.ts
 -(rows[at + 1] as number) >>> 0 > counter
 +(rows[at + 1] as number) > counter`,
   DeleteChecksNode: mutant("the permission DELETE is checked at the deleted node, and not at its parent")`
@@ -176,31 +176,31 @@ request/prepare/changing.ts
 +  if (node === undefined) return errorCode.noNode
 +  if (!isPermitted(draft, node.acl, permission.delete)) return errorCode.noAuth`,
   IdentitiesNotForwarded: mutant("a learner forwards writes without the identities of the client")`
-service/requests.ts
+service/requests/requests.ts
 -    authinfo: pending.identities,
 +    authinfo: pending.identities.slice(-1),`,
   EventsForAll: mutant("clients receive watch events of nodes that they may not read")`
-service/watching.ts
--    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
-+    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare) && type < 0) return`,
+service/watches/watching.ts
+-    if (!hasPermission(acl, permission.read, connection.identities, watching.settings.prepare)) return
++    if (!hasPermission(acl, permission.read, connection.identities, watching.settings.prepare) && type < 0) return`,
   MissedEventsForAll: mutant("after a reconnection, clients receive watch events of nodes that they may not read")`
-service/watching.ts
--  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
+service/watches/watching.ts
+-  if (hasPermissionAt(tree, row, permission.read, connection.identities, watching.settings.prepare))
 +  if (row !== Row.none)`,
   LateLoginLosesEvents: mutant("a client that authenticates after setWatches does not receive the events that it has missed")`
-service/authenticating.ts
--  sendWithheldEvents(context, connection)
-+  context.watches.takeWithheld(connection)`,
+service/logins/logins.ts
+-  sendWithheldEvents(logins.watching, connection)
++  logins.watching.watches.takeWithheld(connection)`,
   ReadOnlyAcceptsAll: mutant("a server without a quorum serves clients that do not accept a read-only server")`
-service/connecting.ts
--  if (context.mode === "read-only" && request.readOnly !== true)
--    return closeConnection(context, connection, "not_read_only_client")`,
+service/sessions/connecting.ts
+-  if (sessions.role.mode === "read-only" && request.readOnly !== true)
+-    return closeConnection(sessions.connections, connection, "not_read_only_client")`,
   ReadOnlySyncs: mutant("a server without a quorum answers sync, although it has no leader")`
-service/requests.ts
--if (type === opCode.sync && context.mode !== "read-only") {
+service/requests/requests.ts
+-if (type === opCode.sync && requests.role.mode !== "read-only") {
 +if (type === opCode.sync) {`,
   SessionTimeoutUnlimited: mutant("maxSessionTimeout has no effect")`
-service/connecting.ts
+service/sessions/connecting.ts
 -Math.min(Math.max(request.timeOut, minSessionTimeoutMs), maxSessionTimeoutMs)
 +Math.max(request.timeOut, Math.min(minSessionTimeoutMs, maxSessionTimeoutMs))`,
   QuotaAllowsOneMore: mutant("a hard quota allows one node more than it should")`
@@ -208,31 +208,31 @@ request/prepare/limits.ts
 -used.count + count > limits.count
 +used.count >= limits.count + count`,
   UnusedNodesStay: mutant("a leader searches only once for containers and TTL nodes to remove")`
-service/node-removal.ts
+service/ordering/node-removal.ts
 -let from: number | undefined
 +let from: number | undefined = 0
-service/node-removal.ts
+service/ordering/node-removal.ts
 -      from ??= 0
 -      pathsMax
 +      pathsMax`,
   SyncAnsweredEarly: mutant("a learner answers sync without waiting for the leader")`
-service/requests.ts
--context.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
+service/requests/requests.ts
+-requests.role.mode === "read-only" || trustsOwnTree ? "turn" : "sync"
 +"turn"`,
   FullBlockReused: mutant("a full block of waiting requests is used again, although some of them are not answered yet")`
-service/request-copies.ts
+service/requests/request-copies.ts
 -      block = writerOf(copyBlockBytes)
 -      reader = readerOf(block.bytes, 0, 0, lengthMax)
 +      block.at = 0`,
   LocalSessionKeepsWrites: mutant("a hold ends although the leader can still commit the writes of closed connections", withSessions)`
 service/extensions/holds/holding.ts
--context.abandoned.size > 0 || `,
+-parts.requests.abandoned.size > 0 || `,
   RepeatsWithLaterIdentities: mutant("a repeated write has the identities that the client has added after it", withSessions)`
 service/extensions/holds/repeating.ts
--if (pending.awaits === "commit") submit(context, connection, pending)
-+if (pending.awaits === "commit") submit(context, connection, { ...pending, identities: connection.identities })`,
+-if (pending.awaits === "commit") submit(parts.requests, connection, pending)
++if (pending.awaits === "commit") submit(parts.requests, connection, { ...pending, identities: connection.identities })`,
   ReadsWithLaterIdentities: mutant("a read that has waited has the identities that the client has added after it", withSessions)`
-service/requests.ts
+service/requests/requests.ts
 -xid, type, reader, identities)
 +xid, type, reader, connection.identities)`,
   HeldCloseUnanswered: mutant("a server drops the answer to a closeSession that it applies between two roles", withSessions)`
@@ -240,12 +240,12 @@ service/extensions/holds/holding.ts
 -hold.closing.push(end)
 +end(false)`,
   MoveClosesFirstHandle: mutant("the former server of a session disconnects an idle client", withSessions)`
-service/connecting.ts
+service/sessions/connecting.ts
 -if (awaitsCommit(connection)) closeConnection
 +closeConnection`,
   MovedHandleWrites: mutant("the former connection of a session takes the results of the new one for its own", withSessions)`
-service/requests.ts
--  if (connection.hasMoved) return closeConnection(context, connection, "session_moved")`,
+service/requests/requests.ts
+-  if (connection.hasMoved) return closeConnection(requests.connections, connection, "session_moved")`,
   ReturnRenewsSessions: mutant("a learner renews all its sessions each time it returns to its leader", withSessions)`
 service/extensions/extended-service.ts
 -beginProbes(leases, isSameEpoch)
@@ -272,7 +272,7 @@ server/extensions/holds/deliveries.ts
 +false`,
   LostSyncHidesWrite: mutant("a write behind a sync whose answer was lost does not get its result", withDisturbances)`
 service/extensions/extended-service.ts
--answerSyncsBefore(context, txn)
+-answerSyncsBefore(parts, txn)
 +void txn`,
   SendsAwayEarly: mutant("a server in trouble disconnects its clients after a quarter of their timeout", withDisturbances)`
 service/extensions/trouble.ts
@@ -295,7 +295,7 @@ service/admission.ts
 -return all.largeBytes <=
 +return all.bytes <=`,
   ReadsNeedNoRoom: mutant("a read is executed although its answer has no room", withOverload)`
-service/cost.ts
+service/requests/cost.ts
 -return sum > sizes.smallWriteBytes ? sum : 0
 +return 0
 service/admission.ts
@@ -310,11 +310,11 @@ service/extensions/trouble.ts
 -withheldShare = 0.5
 +withheldShare = Infinity`,
   ExpiresAllAtOnce: mutant("a leader ends all expired sessions before the next write", withNeighbours)`
-service/expiring.ts
+service/sessions/expiring.ts
 -nodesLeft <= 0
 +false`,
   WatchesFillMemory: mutant("the memory of watches has no limit", withOverload)`
-service/watching.ts
+service/watches/watching.ts
 -if (why === undefined || watches.has(connection, path, kind)) return false
 +if (bytes >= 0) return false`,
   EndlessTurns: mutant("a server answers all waiting reads before it handles packets of other servers", withNeighbours)`

@@ -4,13 +4,15 @@
  */
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
-import type { Identity } from "../request/prepare/access.ts"
 import type { ConnectRequest } from "../request/connect.ts"
+import type { Identity } from "../request/prepare/access.ts"
 import { type Reader, readerOf, rewind } from "../wire/jute.ts"
 import type { Cost, Ticket } from "./admission.ts"
-import type { PauseReason } from "./pauses.ts"
-import { type ConnectionStats, noLatency } from "./statistics.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
+import { type ConnectionStats, noLatency } from "./statistics/counters.ts"
+
+/** The process ends, a token is being checked, or the guard cannot take more. */
+export type PauseReason = "stopping" | "login" | "between roles" | "output waits"
 
 /** An unanswered request. */
 export type Pending = {

@@ -8,9 +8,8 @@ import type { Identity } from "../request/prepare/access.ts"
 import type { PrepareSettings } from "../request/prepare/draft.ts"
 import type { Tree } from "../store/tree/tree.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import type { Audit } from "./auditing.ts"
-import type { ThrottleSettings } from "./throttle.ts"
 import type { Ticket } from "./admission.ts"
+import type { ThrottleSettings } from "./throttle.ts"
 
 export type Settings = {
   /** The id in myid, which is part of this server's session ids. 1 on a standalone server. */
@@ -128,6 +127,13 @@ export type Authentication = {
   readonly sasl: (() => SaslExchange) | undefined
   /** Gets the tokens that arrive although SASL is not configured. */
   readonly ignoredSasl?: (token: Uint8Array) => void
+}
+
+/** Appends a line to the audit log. */
+export type Audit = {
+  readonly line: (text: string, isFailure: boolean) => void
+  /** The user of this server process, who deletes the ephemeral nodes of ended sessions. */
+  readonly serverUser: string
 }
 
 /** The surrounding server. */

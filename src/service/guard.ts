@@ -7,8 +7,8 @@ import type { Zxid } from "../base/zxid.ts"
 import type { Layout } from "../store/tree/txn-layout.ts"
 import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Connection } from "./connection.ts"
-import type { Owner } from "./session-registry.ts"
-import type { MayEnd } from "./session-tracker.ts"
+import type { Owner } from "./registry/session-registry.ts"
+import type { MayEnd } from "./registry/session-tracker.ts"
 
 /** A leader's decision about a client that resumes its session at the server `owner`. */
 export type Move = {

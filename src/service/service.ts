@@ -8,59 +8,50 @@
  *           └─► write ──► propose or forward … applied ──► watch events, response,
  *                                                        reads queued behind the write
  *
+ * This file passes each call to the parts that it concerns; parts.ts has their plan.
  * Apache's servers have nothing like the folder `extensions`, which stands behind guard.ts.
  */
 import { intAt } from "../base/int-bytes.ts"
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
-import { preparationOf } from "../request/prepare/prepare.ts"
-import { opCode, restoreOp } from "../request/request.ts"
-import { aclAndQuotaBytesOf, freeRowBytesOf, sessionBytes, treeBytesOf } from "../store/tree/limits.ts"
-import { adoptTtlNodesOf353 } from "../store/tree/owner.ts"
-import { reclaimMemory } from "../store/tree/packing.ts"
-import { writerOf } from "../wire/jute-writer.ts"
-import { authenticate, authenticateSasl, isAdmitted } from "./authenticating.ts"
-import { containerRemoval, ownerlessRemoval } from "./node-removal.ts"
-import { answerReady, dequeue, receivePing, receiveRequest, synced } from "./requests.ts"
-import { requestCopies } from "./request-copies.ts"
-import { countChanges, type Mode, noCounters, type ServiceStatus, serviceStatusOf, shortNames } from "./statistics.ts"
 import { errorCode } from "../request/error-code.ts"
+import { opCode, restoreOp } from "../request/request.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
 import { type Applied, compactChunks, sessionOf, zxidOf } from "../store/tree/apply.ts"
-import { txnType } from "../store/tree/txn.ts"
+import { adoptTtlNodesOf353 } from "../store/tree/owner.ts"
+import { reclaimMemory } from "../store/tree/packing.ts"
 import type { Tree } from "../store/tree/tree.ts"
-import { watchesOf } from "./watch/watches.ts"
+import { txnType } from "../store/tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
-import { connect, openSession, revalidated, sessionMoved, takeOverSession } from "./connecting.ts"
-import { auditDeletions, auditWrite } from "./auditing.ts"
-import { answerCommit } from "./commits.ts"
-import { type Connection, firstPending, newConnection } from "./connection.ts"
-import { expireGlobal, expireSessions, heard, noExpiry } from "./expiring.ts"
-import { costOf, noCost } from "./cost.ts"
-import { type MoveAnswer, passThrough } from "./guard.ts"
-import { answerLearnerSyncs, syncLearner } from "./learner-syncs.ts"
-import { countLoad, type Load } from "./load.ts"
-import { closeAll, endRole, owesAnswers, sendAway, stopReading } from "./leaving.ts"
-import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering.ts"
-import { endOwn, orderForLearner, orderNothing, orderOwn, syncSelf } from "./own-requests.ts"
 import type { Cost } from "./admission.ts"
-import {
-  beginReply,
-  closeConnection,
-  countAnswer,
-  forgetAbandoned,
-  isAbandoned,
-  type OrderOutcome,
-  ordersTransactions,
-  type ServiceContext,
-  send,
-} from "./service-context.ts"
-import { sessionRegistryOf } from "./session-registry.ts"
+import { type Connection, firstPending, newConnection } from "./connection.ts"
+import { closeConnection } from "./connections.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
-import { throttleOf } from "./throttle.ts"
-import { entryPoints, readTime } from "./time.ts"
-import { limitWatches, sendEvents } from "./watching.ts"
+import type { MoveAnswer } from "./guard.ts"
+import { closeAll, endRole, owesAnswers, stopReading } from "./leaving.ts"
+import { authenticate, authenticateSasl, isAdmitted } from "./logins/logins.ts"
+import { answerLearnerSyncs, dropLearnerSyncs, syncLearner } from "./ordering/learner-syncs.ts"
+import { containerRemoval, ownerlessRemoval } from "./ordering/node-removal.ts"
+import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering/ordering.ts"
+import { orderForLearner, orderNothing } from "./ordering/own-writes.ts"
+import { beginReply, send } from "./output.ts"
+import { joinPool, type Parts, partsOf } from "./parts.ts"
+import { auditDeletions, auditWrite } from "./requests/auditing.ts"
+import { answerCommit } from "./requests/commits.ts"
+import { costOf, noCost } from "./requests/cost.ts"
+import { endOwn, orderOwn, syncSelf } from "./requests/own-requests.ts"
+import { answerReady, dequeue, receivePing, receiveRequest, synced } from "./requests/requests.ts"
+import { forgetAbandoned, isAbandoned, type OrderOutcome } from "./requests/state.ts"
+import { type Mode, ordersTransactions } from "./role.ts"
+import { addSession, connect, revalidated, sessionMoved, takeOverSession } from "./sessions/connecting.ts"
+import { expireGlobal, expireSessions, heard, leaderHeard, sendAway } from "./sessions/expiring.ts"
+import { countChanges, shortNames } from "./statistics/counters.ts"
+import type { Load } from "./statistics/load.ts"
+import { countAnswer, countLoad } from "./statistics/statistics.ts"
+import { type ServiceStatus, serviceStatusOf } from "./status.ts"
+import { entryPoints } from "./time.ts"
+import { limitWatches, sendEvents } from "./watches/watching.ts"
 
 /** The callbacks of one client's transport. */
 export type Client = {
@@ -160,82 +151,28 @@ export type Service = {
 const xidBytes = 4
 const headerBytes = 8
 
-/** The state of a service without a role and without clients. */
-export const contextOf = (
-  settings: Settings,
-  dependencies: ServiceDependencies,
-  { service: sizes, prepare: prepareSizes }: typeof usualSizes,
-): ServiceContext => {
-  const counters = noCounters(sizes)
-  return {
-    throttle: throttleOf(settings.throttle, settings.serverId),
-    settings,
-    sizes,
-    dependencies,
-    mode: undefined,
-    epoch: 0,
-    guard: passThrough,
-    nowMs: undefined,
-    answered: { atMs: Number.NaN, wallMs: 0 },
-    pauses: new Set(),
-    pingedAtMs: 0,
-    expiry: noExpiry(),
-    connections: new Set(),
-    bySession: new Map(),
-    watches: watchesOf<Connection>(dependencies.wallClockMs()),
-    counters,
-    load: undefined,
-    sessions: sessionRegistryOf(settings, dependencies.wallClockMs, sizes),
-    preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
-    copyRequest: requestCopies(settings.lengthMax, sizes),
-    frame: writerOf(sizes.firstFrameBytes),
-    outstanding: 0,
-    identitiesBytes: 0,
-    abandoned: new Map(),
-    revalidating: new Map(),
-    syncs: [],
-    ordered: undefined,
-    proposed: Zxid.zero,
-    memberChanges: new Map(),
-    learnerSyncs: [],
-  }
-}
-
-/** Lets the pool count the data of this service. */
-const joinPool = (context: ServiceContext): void => {
-  const { settings, dependencies, sessions, watches } = context
-  const { lasting, onHeap, transit } = settings.prepare.pool
-  lasting.tree = () => treeBytesOf(dependencies.tree())
-  settings.prepare.pool.freeRows = () => freeRowBytesOf(dependencies.tree())
-  onHeap.tree = () => aclAndQuotaBytesOf(dependencies.tree())
-  lasting.sessions = () =>
-    sessionBytes * (dependencies.tree().sessions.size + sessions.localTracker().size) + context.identitiesBytes
-  onHeap.sessions = lasting.sessions
-  lasting.watches = () => watches.bytes
-  onHeap.watches = () => watches.heapBytes
-  transit.withheld = context.guard.waitingBytes
-}
-
-/** The functions of the service with this state. The caller makes them entry points. */
-export const serviceOver = (context: ServiceContext): Service => {
-  const { settings, dependencies, sessions, counters, guard } = context
-  joinPool(context)
-  const hasClients = (): boolean => context.mode !== undefined || guard.keepsConnections()
+/** The functions of the service with these parts. The caller makes them entry points. */
+export const serviceOver = (parts: Parts): Service => {
+  const { settings, dependencies, guard, role, time, statistics, output, connections, registry } = parts
+  const { watching, logins, ordering, requests, sessions } = parts
+  const { counters } = statistics
+  joinPool(parts)
+  const hasClients = (): boolean => role.mode !== undefined || guard.keepsConnections()
 
   const request = (connection: Connection, reader: Jute.Reader, cost: Cost): void => {
     const xid = Jute.readInt(reader, "xid")
     const type = Jute.readInt(reader, "type")
     connection.stats.lastOperation = shortNames[type] ?? "NA"
-    const now = heard(context, connection)
-    if (type === opCode.auth) return authenticate(context, connection, xid, reader)
-    if (type === opCode.sasl) return authenticateSasl(context, connection, xid, reader)
-    if (!isAdmitted(context, connection)) {
-      beginReply(context, dependencies.tree(), xid, errorCode.sessionClosedRequireSaslAuth)
-      send(context, connection)
-      return closeConnection(context, connection, "authentication_required")
+    const now = heard(sessions, connection)
+    if (type === opCode.auth) return authenticate(logins, connection, xid, reader)
+    if (type === opCode.sasl) return authenticateSasl(logins, connection, xid, reader)
+    if (!isAdmitted(logins, connection)) {
+      beginReply(output, dependencies.tree(), xid, errorCode.sessionClosedRequireSaslAuth)
+      send(output, connection)
+      return closeConnection(connections, connection, "authentication_required")
     }
-    if (type === opCode.ping) receivePing(context, connection, xid, now)
-    else receiveRequest(context, connection, { xid, type, receivedAtMs: now }, reader, cost)
+    if (type === opCode.ping) receivePing(requests, connection, xid, now)
+    else receiveRequest(requests, connection, { xid, type, receivedAtMs: now }, reader, cost)
   }
 
   /** One reader is reused for all frames of a buffer. */
@@ -243,7 +180,7 @@ export const serviceOver = (context: ServiceContext): Service => {
 
   const frame = (connection: Connection, bytes: Uint8Array, from: number, to: number, cost: Cost): void => {
     // The wrapper `entryPoint` would slow each request down.
-    context.nowMs = undefined
+    time.nowMs = undefined
     if (connection.phase === "closed") return
     counters.received += 1
     counters.bytesReceived += to - from
@@ -252,19 +189,13 @@ export const serviceOver = (context: ServiceContext): Service => {
     else reader = Jute.readerOf(bytes, from, to, settings.lengthMax)
     if (connection.phase === "new") {
       counters.connectRequests += 1
-      return connect(context, connection, reader)
+      return connect(sessions, connection, reader)
     }
-    if (to - from < headerBytes) return closeConnection(context, connection, "malformed_request")
+    if (to - from < headerBytes) return closeConnection(connections, connection, "malformed_request")
     counters.requests += 1
-    return context.load === undefined
+    return statistics.load === undefined
       ? request(connection, reader, cost)
-      : context.load.countRequest(connection, reader, () => request(connection, reader, cost))
-  }
-
-  const addSession = (session: bigint, timeoutMs: number): void => {
-    sessions.add(session, timeoutMs, dependencies.elapsedMs())
-    const connection = context.bySession.get(session)
-    if (connection?.phase === "connecting" && connection.greeting?.sessionId === 0n) openSession(context, connection)
+      : statistics.load.countRequest(connection, reader, () => request(connection, reader, cost))
   }
 
   /** Answers a write, and the requests that waited for it. */
@@ -276,15 +207,15 @@ export const serviceOver = (context: ServiceContext): Service => {
     const { body } = txn
     // An expiry has the xid 0, which some clients use, too. It must not answer their request.
     if (body.type === txnType.closeSession && pending.type !== opCode.closeSession) return
-    dequeue(context, connection, pending)
+    dequeue(requests, connection, pending)
     // The session has moved: the client continues on its other connection.
     if (body.type === txnType.error && body.err === errorCode.sessionMoved)
-      return closeConnection(context, connection, "session_moved")
-    answerCommit(context, connection, tree, pending, result)
-    auditWrite(context, connection, pending, result)
-    countAnswer(context, connection, tree, pending.xid, pending.receivedAtMs, true)
-    if (pending.type === opCode.closeSession) closeConnection(context, connection, "client_closed_session")
-    else answerReady(context, connection)
+      return closeConnection(connections, connection, "session_moved")
+    answerCommit(output, connection, tree, pending, result)
+    auditWrite(dependencies, connection, pending, result)
+    countAnswer(statistics, connection, tree, pending.xid, pending.receivedAtMs, true)
+    if (pending.type === opCode.closeSession) closeConnection(connections, connection, "client_closed_session")
+    else answerReady(requests, connection)
   }
 
   /**
@@ -296,51 +227,51 @@ export const serviceOver = (context: ServiceContext): Service => {
     if (!hasClients()) return
     const { bytes, txn } = result
     const { body, failed } = txn
-    sendEvents(context, result)
-    if (body.type === txnType.closeSession) auditDeletions(context, result)
-    if (ordersTransactions(context)) {
-      context.preparation.applied(zxidOf(txn))
-      answerLearnerSyncs(context)
+    sendEvents(watching, result)
+    if (body.type === txnType.closeSession) auditDeletions(dependencies, result)
+    if (ordersTransactions(role)) {
+      ordering.preparation.applied(zxidOf(txn))
+      answerLearnerSyncs(ordering)
     }
     const session = sessionOf(txn)
     countChanges(counters.writeTraffic, bytes, body, failed)
-    if (body.type === txnType.createSession) addSession(session, body.timeOut)
+    if (body.type === txnType.createSession) addSession(sessions, session, body.timeOut)
     else {
       const ends = body.type === txnType.closeSession
-      if (ends) sessions.remove(session)
-      const wasAbandoned = context.abandoned.size > 0 && isAbandoned(context, session, txn.cxid)
-      const connection = context.bySession.get(session)
+      if (ends) registry.remove(session)
+      const wasAbandoned = requests.abandoned.size > 0 && isAbandoned(requests, session, txn.cxid)
+      const connection = connections.bySession.get(session)
       if (connection !== undefined) {
         if (!wasAbandoned) answer(connection, dependencies.tree(), result)
         // The session was closed without a request on this connection: it has expired.
-        if (ends) closeConnection(context, connection, "session_expired")
+        if (ends) closeConnection(connections, connection, "session_expired")
         else if (isMove(txn) && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
-          sessionMoved(context, connection)
+          sessionMoved(sessions, connection)
       }
     }
-    if (context.ordered !== undefined) endOwn(context, session, txn.cxid, body)
-    if (body.type === txnType.closeSession && context.abandoned.size > 0) forgetAbandoned(context, session)
-    if (context.memberChanges.size > 0) continueMemberChange(context, zxidOf(txn))
-    const { ending } = context.expiry
+    if (requests.ordered !== undefined) endOwn(requests, session, txn.cxid, body)
+    if (body.type === txnType.closeSession && requests.abandoned.size > 0) forgetAbandoned(requests, session)
+    if (ordering.memberChanges.size > 0) continueMemberChange(ordering, zxidOf(txn))
+    const { ending } = sessions.expiry
     const wasExpired = body.type === txnType.closeSession && ending.delete(session)
     guard.applied(txn, session)
-    if (wasExpired && ending.size === 0) expireGlobal(context)
+    if (wasExpired && ending.size === 0) expireGlobal(sessions)
   }
 
-  const removeContainers = containerRemoval(context)
-  const removeOwnerless = ownerlessRemoval(context)
+  const removeContainers = containerRemoval(ordering)
+  const removeOwnerless = ownerlessRemoval(ordering)
 
   /** Handles a request that a learner has forwarded. (Spec: AnswerSync in module Sessions.) */
   const forwarded = (learner: number, { sessionId, cxid, opcode, request: body, authinfo }: ForwardedRequest): void => {
-    if (!ordersTransactions(context)) return
-    if (opcode === opCode.sync) return syncLearner(context, learner)
+    if (!ordersTransactions(role)) return
+    if (opcode === opCode.sync) return syncLearner(ordering, learner)
     const bodyReader = Jute.readerOf(body, 0, body.length, settings.lengthMax)
-    if (opcode === restoreOp) return orderForLearner(context, learner, cxid, bodyReader)
+    if (opcode === restoreOp) return orderForLearner(ordering, learner, cxid, bodyReader)
     const parsed =
       opcode === opCode.createSession
         ? ({ _tag: "createSession", timeOut: Jute.readInt(bodyReader, "timeOut") } as const)
         : parseWrite(bodyReader, opcode)
-    orderRequest(context, {
+    orderRequest(ordering, {
       session: sessionId,
       cxid,
       owner: learner,
@@ -352,89 +283,86 @@ export const serviceOver = (context: ServiceContext): Service => {
 
   return {
     accept: (transport) => {
-      if (!hasClients() || context.pauses.has("stopping")) return undefined
+      if (!hasClients() || connections.pauses.has("stopping")) return undefined
       const connection = newConnection(transport, dependencies.wallClockMs())
-      context.connections.add(connection)
+      connections.all.add(connection)
       return {
         frame: (bytes, from, to, cost = noCost) => frame(connection, bytes, from, to, cost),
         costOf: (bytes, from, to) =>
           connection.phase === "open" && to - from >= headerBytes
-            ? costOf(context, connection, intAt(bytes, from + xidBytes), bytes, from + headerBytes, to)
+            ? costOf(requests, connection, intAt(bytes, from + xidBytes), bytes, from + headerBytes, to)
             : noCost,
         heard: () => {
-          if (connection.phase === "open") heard(context, connection)
+          if (connection.phase === "open") heard(sessions, connection)
         },
         // Clients that send four-letter words never ask for a session, so they get a reason of
         // their own.
         ended: () =>
-          closeConnection(context, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
+          closeConnection(connections, connection, connection.phase === "new" ? "left_without_session" : "client_left"),
       }
     },
     serve: (mode, epoch) => {
-      context.mode = mode
-      context.epoch = epoch
-      context.pingedAtMs = readTime(context)
-      context.preparation.forget()
+      role.mode = mode
+      role.epoch = epoch
+      leaderHeard(sessions)
+      ordering.preparation.forget()
       if (settings.ttlOf353Enabled) adoptTtlNodesOf353(dependencies.tree())
-      sessions.begin(
-        ordersTransactions(context),
+      registry.begin(
+        ordersTransactions(role),
         dependencies.tree().sessions,
         dependencies.elapsedMs(),
         guard.keepsConnections(),
       )
     },
     stop: () => {
-      context.mode = undefined
-      closeAll(context)
-      endRole(context)
+      role.mode = undefined
+      closeAll(parts)
+      endRole(parts)
     },
-    stopReading: () => stopReading(context),
-    owesAnswers: () => owesAnswers(context),
+    stopReading: () => stopReading(parts),
+    owesAnswers: () => owesAnswers(parts),
     applied: (result) => {
-      if (context.load === undefined) applied(result)
-      else context.load.countChange(result, applied)
+      if (statistics.load === undefined) applied(result)
+      else statistics.load.countChange(result, applied)
       // This comes last, because the result refers to a row.
       reclaimMemory(dependencies.tree(), settings.prepare.pool)
     },
     tick: () => {
-      expireSessions(context)
+      expireSessions(sessions)
       removeContainers()
       removeOwnerless()
-      limitWatches(context)
-      if (context.mode !== undefined) compactChunks(dependencies.tree())
+      limitWatches(watching)
+      if (role.mode !== undefined) compactChunks(dependencies.tree())
     },
     forwarded,
-    learnerLeft: (learner) => {
-      context.learnerSyncs = context.learnerSyncs.filter((one) => one.learner !== learner)
-      answerLearnerSyncs(context)
-    },
+    learnerLeft: (learner) => dropLearnerSyncs(ordering, learner),
     touched: (learner, touched) => {
-      sessions.renewReported(touched, dependencies.elapsedMs())
+      registry.renewReported(touched, dependencies.elapsedMs())
       guard.servedBy(learner, touched)
     },
     revalidate: (learner, session, respond) => {
-      if (!ordersTransactions(context)) return respond(false, Zxid.zero)
+      if (!ordersTransactions(role)) return respond(false, Zxid.zero)
       counters.revalidations += 1
       guard.servedBy(learner, [session])
-      takeOverSession(context, session, learner, respond)
+      takeOverSession(sessions, session, learner, respond)
     },
     takeTouched: () => {
-      context.pingedAtMs = readTime(context)
-      return sessions.takeTouched()
+      leaderHeard(sessions)
+      return registry.takeTouched()
     },
-    review: () => sendAway(context),
-    revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(context, session, isValid, proposed),
-    synced: () => synced(context),
-    orderNothing: () => orderNothing(context),
-    order: (restoring, done) => orderOwn(context, restoring, done),
-    sync: (done) => syncSelf(context, done),
-    countLoad: () => countLoad(context),
-    status: serviceStatusOf(context),
+    review: () => sendAway(sessions),
+    revalidated: (session, isValid, proposed = Zxid.zero) => revalidated(sessions, session, isValid, proposed),
+    synced: () => synced(requests),
+    orderNothing: () => orderNothing(ordering),
+    order: (restoring, done) => orderOwn(requests, restoring, done),
+    sync: (done) => syncSelf(requests, done),
+    countLoad: () => countLoad(statistics),
+    status: serviceStatusOf(parts),
   }
 }
 
 /** Creates a service without extensions that does not serve clients yet. */
 export const serviceOf = (settings: Settings, dependencies: ServiceDependencies, sizes = usualSizes): Service => {
-  const context = contextOf(settings, dependencies, sizes)
-  return entryPoints(context, serviceOver(context))
+  const parts = partsOf(settings, dependencies, sizes)
+  return entryPoints(parts.time, serviceOver(parts))
 }

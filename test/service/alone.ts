@@ -1,7 +1,7 @@
 /** A standalone server in memory, with simulated time. The test decides when transactions are applied. */
 import type { Zxid } from "../../src/base/zxid.ts"
 import type { Identity } from "../../src/request/prepare/access.ts"
-import type { Mode } from "../../src/service/statistics.ts"
+import type { Mode } from "../../src/service/role.ts"
 import type { Client } from "../../src/service/service.ts"
 import { type ExtendedService, extendedServiceOf, type ExtendedDependencies } from "../../src/service/extensions/extended-service.ts"
 import type { Authentication, ClientTransport, Settings } from "../../src/service/dependencies.ts"

@@ -1,7 +1,7 @@
 /** The unanswered requests of a connection. */
 import { expect, it } from "vitest"
 import { firstPending, isIdle, newConnection, type Pending, shiftPending } from "../../src/service/connection.ts"
-import { noCost } from "../../src/service/cost.ts"
+import { noCost } from "../../src/service/requests/cost.ts"
 
 it("unanswered requests are removed in order, and each one is copied at most once on average", () => {
   const transport = { address: "::1", port: 1, identities: [], send: () => undefined } as unknown as Parameters<typeof newConnection>[0]

@@ -2,7 +2,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import type { Request } from "../../src/request/request.ts"
-import { mergedPaths, totalOf } from "../../src/service/load.ts"
+import { mergedPaths, totalOf } from "../../src/service/statistics/load.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
 import { writeInt } from "../../src/wire/jute-writer.ts"
 import { alone, type AloneOptions } from "./alone.ts"

@@ -1,7 +1,7 @@
 /** Copies of requests that wait for their turn. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { requestCopies } from "../../src/service/request-copies.ts"
+import { requestCopies } from "../../src/service/requests/request-copies.ts"
 import { readerOf, rewind } from "../../src/wire/jute.ts"
 
 it("copies of requests stay as they were, although the buffer of the requests is reused", () => {

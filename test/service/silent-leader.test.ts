@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { zero } from "../../src/base/zxid.ts"
 import type { Request } from "../../src/request/request.ts"
-import type { Mode } from "../../src/service/statistics.ts"
+import type { Mode } from "../../src/service/role.ts"
 import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import { alone } from "./alone.ts"
 import { answered, asking, begun, connecting } from "./talking.ts"

@@ -5,7 +5,7 @@ import { PathMap } from "../../src/base/path-map.ts"
 import { hashOf, TextMap } from "../../src/base/text-map.ts"
 import { watchesOf as clientWatches } from "../../src/client/protocol/watches.ts"
 import { eventType } from "../../src/request/reply.ts"
-import { watchesOf } from "../../src/service/watch/watches.ts"
+import { watchesOf } from "../../src/service/watches/watches.ts"
 import { largestTree } from "../../src/store/tree/limits.ts"
 import { creating, entry, type Leader, leaderWith } from "../request/prepare/leader.ts"
 

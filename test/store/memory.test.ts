@@ -1,7 +1,7 @@
 /** Structures that clients can make large are limited in bytes. */
 import { expect, it } from "vitest"
 import { bytesIn, lastAfter, type TxnList } from "../../src/protocol/zookeeper/zab/txn-list.ts"
-import { watchesOf } from "../../src/service/watch/watches.ts"
+import { watchesOf } from "../../src/service/watches/watches.ts"
 import { RecentTxns } from "../../src/store/storage/window.ts"
 
 it("a running and a recovering server keep the most recent transactions that fit, and at least one", () => {

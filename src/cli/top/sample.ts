@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../base/zxid.ts"
 import { measurementMs } from "../../server/administration/load-report.ts"
-import { mergedPaths, mergedSessions, totalOf, type Usage } from "../../service/load.ts"
+import { mergedPaths, mergedSessions, totalOf, type Usage } from "../../service/statistics/load.ts"
 import type { Measured, Measurement, Source, Status } from "./sources.ts"
 
 /** Amounts per second. Null stands for one that the servers do not tell. */

@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../base/zxid.ts"
 import { type LoadReport, measurementMs } from "../../server/administration/load-report.ts"
-import { type Load, mergedPaths, mergedSessions, type PathUsage, type SessionUsage } from "../../service/load.ts"
+import { type Load, mergedPaths, mergedSessions, type PathUsage, type SessionUsage } from "../../service/statistics/load.ts"
 import { type AdminRequest, askAdminServer } from "../zk-server/admin.ts"
 
 /** The time limit for an answer, in ms. A server under load is slow. */

@@ -1,6 +1,6 @@
 /** The answer of the word and the command `load`, from which `zoocheck top` draws its screen. */
 import type { Clock } from "../../platform/clock.ts"
-import type { Load } from "../../service/load.ts"
+import type { Load } from "../../service/statistics/load.ts"
 import type { Service } from "../../service/service.ts"
 import type { ServerStatus } from "./server-status.ts"
 

@@ -1,6 +1,6 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
 import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
-import { type Latency, noLatency } from "../../service/statistics.ts"
+import { type Latency, noLatency } from "../../service/statistics/counters.ts"
 import { countedBytes, usedPercent } from "../../store/tree/pool.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"

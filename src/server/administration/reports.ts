@@ -4,7 +4,8 @@
  */
 import { printable } from "../../base/printable.ts"
 import { format } from "../../base/zxid.ts"
-import type { ConnectionStats, ServiceStatus } from "../../service/statistics.ts"
+import type { ConnectionStats } from "../../service/statistics/counters.ts"
+import type { ServiceStatus } from "../../service/status.ts"
 import { ephemeralPaths } from "../../store/tree/reading.ts"
 import { formatAddress } from "../../wire/address.ts"
 import { configurationText } from "../config/membership.ts"

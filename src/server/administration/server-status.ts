@@ -1,8 +1,8 @@
 /** The server state that is reported by four-letter words, the AdminServer and metrics. Functions return the current values. */
 import type { Member, ServerId } from "../../base/ensemble.ts"
 import type { State } from "../../protocol/server/state.ts"
-import type { Load } from "../../service/load.ts"
-import type { ServiceStatus } from "../../service/statistics.ts"
+import type { Load } from "../../service/statistics/load.ts"
+import type { ServiceStatus } from "../../service/status.ts"
 import type { ReplayedTree } from "../../store/storage/replica.ts"
 import type { Counters } from "../client-port/connections.ts"
 import type { ServerConfig, StandaloneConfig } from "../config/load.ts"

@@ -2,7 +2,7 @@
  * The names and descriptions of all metrics, and the registry of those that the disk and the protocol measure. Names, meanings and order are
  * those of ZooKeeper's mntr. (Apache: ServerMetrics, ZooKeeperServer.registerMetrics, LeaderZooKeeperServer.registerMetrics.)
  */
-import { countLatency, type Latency, noLatency } from "../../service/statistics.ts"
+import { countLatency, type Latency, noLatency } from "../../service/statistics/counters.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 
 /** Metrics whose values are computed each time the metrics are read. */

@@ -16,7 +16,7 @@ import {
   extendedServiceOf,
 } from "../../service/extensions/extended-service.ts"
 import { isProbe, probeSession } from "../../service/extensions/leases/probing.ts"
-import { isMove, writes } from "../../service/ordering.ts"
+import { isMove, writes } from "../../service/ordering/ordering.ts"
 import type { Client } from "../../service/service.ts"
 import { sessionOf, zxidOf } from "../../store/tree/apply.ts"
 import { emptyLayout, type Layout, locate } from "../../store/tree/txn-layout.ts"

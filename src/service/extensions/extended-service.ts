@@ -11,8 +11,9 @@ import { txnType } from "../../store/tree/txn.ts"
 import type { ServiceDependencies, Settings } from "../dependencies.ts"
 import type { Guard } from "../guard.ts"
 import { endRole } from "../leaving.ts"
-import { contextOf, type Service, serviceOf, serviceOver } from "../service.ts"
-import { ordersTransactions, type ServiceContext } from "../service-context.ts"
+import { type Parts, partsOf } from "../parts.ts"
+import { ordersTransactions } from "../role.ts"
+import { type Service, serviceOf, serviceOver } from "../service.ts"
 import { entryPoints, readTime } from "../time.ts"
 import { afterHold, beginHold, closeUnfit, endHold, giveUp } from "./holds/holding.ts"
 import { type HoldDependencies, type Holds, holdsOf } from "./holds/holds.ts"
@@ -28,7 +29,7 @@ import {
   pollAnswered,
   sessionEnded,
 } from "./leases/granting.ts"
-import { endLeaseRole, type LeaseDependencies, type Leases, leasesOf } from "./leases/leases.ts"
+import { endLeaseRole, leasesOf } from "./leases/leases.ts"
 import {
   awaitedSinceMs,
   beginProbes,
@@ -41,6 +42,7 @@ import {
   requireLease,
   takeReport,
 } from "./leases/probing.ts"
+import type { LeaseDependencies, Leases } from "./leases/state.ts"
 import { refusesClients, sendAway } from "./trouble.ts"
 
 /** The functions of the surrounding server that the extensions need. */
@@ -98,16 +100,16 @@ const guardOf = (leases: Leases, holds: Holds): Guard => ({
   permitExpiry: (expire) => permitExpiry(leases, expire),
 })
 
-const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): ExtendedService => {
-  const plain = serviceOver(context)
+const withExtensions = (parts: Parts, leases: Leases, holds: Holds): ExtendedService => {
+  const plain = serviceOver(parts)
   const { lease, gate } = leases
   const leaveRole = (): void => {
     endMoves(holds)
     endLeaseRole(leases)
-    endRole(context)
+    endRole(parts)
   }
   const stop = (): void => {
-    context.mode = undefined
+    parts.role.mode = undefined
     giveUp(holds)
     leaveRole()
   }
@@ -115,7 +117,7 @@ const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): 
     ...plain,
     accept: (transport) => (refusesClients(leases, holds) ? undefined : plain.accept(transport)),
     serve: (mode, epoch) => {
-      const isSameEpoch = epoch === context.epoch
+      const isSameEpoch = epoch === parts.role.epoch
       closeUnfit(holds, mode, epoch)
       beginMoves(holds, mode)
       // The registry forgets the sessions that were heard since the last report.
@@ -126,24 +128,25 @@ const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): 
     },
     stop,
     suspend: () => {
-      if (context.mode === undefined) return
+      if (parts.role.mode === undefined) return
       if (!holds.recordsMoves) return stop()
       beginHold(holds, awaitedSinceMs(lease))
       leaveRole()
     },
     owesAnswers: () =>
       plain.owesAnswers() ||
-      (context.mode !== undefined && [...context.connections].some((one) => gate.of(one).withheld?.hasAnswer === true)),
+      (parts.role.mode !== undefined &&
+        [...parts.connections.all].some((one) => gate.of(one).withheld?.hasAnswer === true)),
     cutOff: (isCutOff) => {
-      lease.cutOffUntilMs = isCutOff ? Number.POSITIVE_INFINITY : readTime(context)
+      lease.cutOffUntilMs = isCutOff ? Number.POSITIVE_INFINITY : readTime(parts.time)
     },
-    isHolding: context.guard.keepsConnections,
+    isHolding: parts.guard.keepsConnections,
     treeReplaced: () => (holds.hold === undefined ? undefined : giveUp(holds)),
     leadConfirmed: () => leadConfirmed(leases),
     committing: (zxid) => committing(leases, zxid),
-    applying: (txn) => answerSyncsBefore(context, txn),
+    applying: (txn) => answerSyncsBefore(parts, txn),
     applied: (result) => {
-      if (context.mode !== undefined) lease.contactAtMs = readTime(context)
+      if (parts.role.mode !== undefined) lease.contactAtMs = readTime(parts.time)
       plain.applied(result)
     },
     tick: () => {
@@ -156,7 +159,7 @@ const withExtensions = (context: ServiceContext, leases: Leases, holds: Holds): 
     },
     polled: (learner) => pollAnswered(leases, learner),
     revalidate: (learner, session, respond) => {
-      if (!isProbe(session.sessionId) || !ordersTransactions(context))
+      if (!isProbe(session.sessionId) || !ordersTransactions(parts.role))
         return plain.revalidate(learner, session, respond)
       grantLease(leases, learner, session.timeoutMs)
       answerProbe(leases, session.sessionId === probeSession, () => respond(true, Zxid.zero))
@@ -196,14 +199,14 @@ export const extendedServiceOf = (
 ): ExtendedService => {
   const { failOver } = dependencies
   if (failOver === undefined) return withoutExtensions(serviceOf(settings, dependencies, sizes))
-  const context = contextOf(settings, dependencies, sizes)
+  const parts = partsOf(settings, dependencies, sizes)
   // A leader that answers a check as valid also records moves.
-  const leases = leasesOf(context, failOver, (isValid) => void (holds.recordsMoves = isValid))
+  const leases = leasesOf(parts, failOver, (isValid) => void (holds.recordsMoves = isValid))
   const { shut, open, of } = leases.gate
-  const holds: Holds = holdsOf(context, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
-  context.guard = guardOf(leases, holds)
-  const service = withExtensions(context, leases, holds)
-  const entries = entryPoints(context, service)
+  const holds: Holds = holdsOf(parts, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
+  Object.assign(parts.guard, guardOf(leases, holds))
+  const service = withExtensions(parts, leases, holds)
+  const entries = entryPoints(parts.time, service)
   return {
     ...entries,
     // A trace asks this within other calls, which must not cause further readings of the clock.

@@ -3,11 +3,11 @@
  * clients while they can still keep their sessions on another server.
  */
 import type { Connection } from "../connection.ts"
-import { closeConnection } from "../service-context.ts"
+import { closeConnection } from "../connections.ts"
 import { giveUp } from "./holds/holding.ts"
 import type { Holds } from "./holds/holds.ts"
-import type { Leases } from "./leases/leases.ts"
 import { awaitedSinceMs } from "./leases/probing.ts"
+import type { Leases } from "./leases/state.ts"
 
 /**
  * The share of a client's timeout for which it stays on a server in trouble. With the interval of
@@ -29,9 +29,9 @@ const acceptsMinMs = 1000
  * heartbeats have shown since the last lease that the link works in only one direction. The
  * heartbeats of such a link end before its commits do.
  */
-const troubleMsOf = ({ context, lease }: Leases, { hold }: Holds): number => {
+const troubleMsOf = ({ parts, lease }: Leases, { hold }: Holds): number => {
   const { cutOffUntilMs, contactAtMs } = lease
-  const nowMs = context.dependencies.elapsedMs()
+  const nowMs = parts.dependencies.elapsedMs()
   const silentMs = nowMs - (lease.beganAtMs < cutOffUntilMs ? lease.beganAtMs : contactAtMs)
   // After a pause of this process the silence is long, but the next probe may end it at once. So a
   // client stays until the server has really waited for a third of its timeout.
@@ -47,8 +47,8 @@ const returnMs = 1500
  * clients do better there. After a silence, the rule for trouble applies instead, because Apache's
  * servers keep their clients through most of it, too.
  */
-const staysDisconnected = ({ context: { mode, dependencies }, hold, server }: Holds): boolean =>
-  mode === undefined &&
+const staysDisconnected = ({ parts: { role, dependencies }, hold, server }: Holds): boolean =>
+  role.mode === undefined &&
   hold !== undefined &&
   hold.beganAtMs - hold.sinceMs < returnMs &&
   dependencies.elapsedMs() - hold.beganAtMs >= returnMs &&
@@ -56,12 +56,12 @@ const staysDisconnected = ({ context: { mode, dependencies }, hold, server }: Ho
 
 /** True if a client without a connection does better on another server. */
 export const refusesClients = (leases: Leases, holds: Holds): boolean =>
-  troubleMsOf(leases, holds) >= Math.max(leases.context.settings.tickTimeMs, acceptsMinMs) || staysDisconnected(holds)
+  troubleMsOf(leases, holds) >= Math.max(leases.parts.settings.tickTimeMs, acceptsMinMs) || staysDisconnected(holds)
 
 /** The test for the connections that must end now; undefined if there can be none. */
 const riskOf = (leases: Leases, holds: Holds): ((connection: Connection) => boolean) | undefined => {
-  const { context, lease, gate } = leases
-  const { settings, dependencies } = context
+  const { parts, lease, gate } = leases
+  const { settings, dependencies } = parts
   const { hold } = holds
   const troubleMs = staysDisconnected(holds) ? Number.POSITIVE_INFINITY : troubleMsOf(leases, holds)
   const refuses = refusesClients(leases, holds)
@@ -84,10 +84,12 @@ const riskOf = (leases: Leases, holds: Holds): ((connection: Connection) => bool
 
 /** Disconnects the clients whose sessions are at risk on this server. A hold ends with the last one. */
 export const sendAway = (leases: Leases, holds: Holds): void => {
-  const { context } = leases
+  const { parts } = leases
   const isAtRisk = riskOf(leases, holds)
   if (isAtRisk === undefined) return
-  for (const connection of context.connections)
-    if (connection.phase !== "new" && isAtRisk(connection)) closeConnection(context, connection, "leader_silent")
-  if (context.mode === undefined && context.bySession.size === 0 && refusesClients(leases, holds)) giveUp(holds)
+  for (const connection of parts.connections.all)
+    if (connection.phase !== "new" && isAtRisk(connection))
+      closeConnection(parts.connections, connection, "leader_silent")
+  if (parts.role.mode === undefined && parts.connections.bySession.size === 0 && refusesClients(leases, holds))
+    giveUp(holds)
 }

@@ -99,6 +99,7 @@ it("a learner's backlog exceeds the limit by less than a packet, and its disk ne
         if (event === "election") backPressure.roleEnded()
         else backPressure.connectionEnded(leader)
         leader = connect()
+        backPressure.received(stranger)
         // The first packet of a leader has no transaction.
         backPressure.received(leader)
       } else if (!wasPaused) {

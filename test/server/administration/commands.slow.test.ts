@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { commandNames } from "../../../src/server/administration/commands.ts"
 import { versionText } from "../../../src/server/administration/version.ts"
-import { noCounters } from "../../../src/service/statistics.ts"
+import { noCounters } from "../../../src/service/statistics/counters.ts"
 import { sample, samples } from "./samples.ts"
 import { commandText, connection, owner, type StandIn, standIn } from "./stand-in.ts"
 

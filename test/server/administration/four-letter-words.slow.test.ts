@@ -1,7 +1,7 @@
 /** Compares the answers to four-letter words with those of Apache ZooKeeper 3.8.0. The intended differences are listed here. */
 import { describe, expect, it } from "vitest"
 import { versionText } from "../../../src/server/administration/version.ts"
-import { noCounters } from "../../../src/service/statistics.ts"
+import { noCounters } from "../../../src/service/statistics/counters.ts"
 import { sample } from "./samples.ts"
 import { connection, owner, type StandIn, standIn, wordText } from "./stand-in.ts"
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { counterNames, counters, distributions, gauges, measure, summaries, summaryNames } from "../../../src/server/log/metrics.ts"
 import { prometheusText } from "../../../src/server/administration/prometheus.ts"
-import type { Mode } from "../../../src/service/statistics.ts"
+import type { Mode } from "../../../src/service/role.ts"
 import { sample } from "./samples.ts"
 import { creating, leaderWith } from "../../request/prepare/leader.ts"
 import { commandText, type StandIn, standIn, wordText } from "./stand-in.ts"

@@ -10,7 +10,7 @@ import type { TimeSlices } from "../../../src/platform/time-slices.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import type { ClientTransport } from "../../../src/service/dependencies.ts"
 import { type Journal, journal } from "../election-port/journal.ts"
-import { noCost } from "../../../src/service/cost.ts"
+import { noCost } from "../../../src/service/requests/cost.ts"
 import { poolWith } from "../../store/pools.ts"
 
 /** A connection from the view of the service. */

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { readConnectResponse } from "../../../src/request/connect.ts"
-import { isPassword, passwordOf } from "../../../src/service/password.ts"
+import { isPassword, passwordOf } from "../../../src/service/sessions/password.ts"
 import { isMalformed, readerOf } from "../../../src/wire/jute.ts"
 import { clientStreams } from "../../request/client-streams.ts"
 

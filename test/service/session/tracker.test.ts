@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Tracker, trackerOf } from "../../../src/service/session-tracker.ts"
+import { type Tracker, trackerOf } from "../../../src/service/registry/session-tracker.ts"
 
 const tickTimeMs = 2000
 

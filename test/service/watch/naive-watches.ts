@@ -1,5 +1,5 @@
 /** A simple, slow implementation of watches for comparison: one list of registrations, as ZooKeeper's documentation describes them. */
-import type { WatchKind, WatchSelection } from "../../../src/service/watch/watches.ts"
+import type { WatchKind, WatchSelection } from "../../../src/service/watches/watches.ts"
 
 type Mode = "once" | "persistent" | "recursive"
 type Registration<W> = { readonly watcher: W; readonly table: "data" | "child"; readonly path: string; readonly mode: Mode }

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8"
 import { runInNewContext } from "node:vm"
 import { expect, it } from "vitest"
 import { Random } from "../../../src/base/random.ts"
-import * as Table from "../../../src/service/watch/table.ts"
+import * as Table from "../../../src/service/watches/table.ts"
 
 const { once, recursive } = Table.mode
 

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { eventType } from "../../../src/request/reply.ts"
-import { type Notify, type Watches, watchesOf, type WatchSelection } from "../../../src/service/watch/watches.ts"
+import { type Notify, type Watches, watchesOf, type WatchSelection } from "../../../src/service/watches/watches.ts"
 import { type NaiveWatches, naiveWatches, type Told } from "./naive-watches.ts"
 
 type Watcher = { readonly name: string }

@@ -1,14 +1,14 @@
 /** The beginning and the end of a hold. */
 import { assert } from "../../../base/assert.ts"
 import { opCode } from "../../../request/request.ts"
-import { beginSession } from "../../connecting.ts"
 import { awaitsCommit, type Connection } from "../../connection.ts"
-import { continueReading, pauseAll } from "../../pauses.ts"
+import { closeConnection, continueReading, pauseAll } from "../../connections.ts"
 import { closeAll } from "../../leaving.ts"
-import { syncSelf } from "../../own-requests.ts"
-import { requestSession } from "../../requests.ts"
-import { closeConnection, forgetAbandoned } from "../../service-context.ts"
-import type { Mode } from "../../statistics.ts"
+import { requestSession } from "../../ordering/ordering.ts"
+import { syncSelf } from "../../requests/own-requests.ts"
+import { forgetAbandoned } from "../../requests/state.ts"
+import type { Mode } from "../../role.ts"
+import { beginSession } from "../../sessions/connecting.ts"
 import type { Holds } from "./holds.ts"
 import { hasFailedTooOften, repeatRequests } from "./repeating.ts"
 
@@ -25,12 +25,12 @@ const isUncertain = ({ gate }: Holds, connection: Connection): boolean =>
  * question that the leader has not answered. (Spec: BeginHold in module Holding.)
  */
 export const beginHold = (holds: Holds, awaitedSinceMs: number): void => {
-  const { context } = holds
+  const { parts } = holds
   assert(holds.recordsMoves, "a server holds only after a leader that records moves")
-  const beganAtMs = context.dependencies.elapsedMs()
+  const beganAtMs = parts.dependencies.elapsedMs()
   holds.hold ??= { closing: [], beganAtMs, sinceMs: Math.min(awaitedSinceMs, beganAtMs) }
   holds.gate.shut()
-  pauseAll(context, "between roles")
+  pauseAll(parts.connections, "between roles")
 }
 
 /** Calls `end` with true when a connection's last answer may be sent, or with false if it never may. */
@@ -41,11 +41,11 @@ export const afterHold = ({ hold }: Holds, end: (isAnswered: boolean) => void): 
 
 /** Closes all connections, and drops all requests. (Spec: GiveUp in module Holding.) */
 export const giveUp = (holds: Holds): void => {
-  const { context } = holds
-  closeAll(context)
+  const { parts } = holds
+  closeAll(parts)
   for (const end of holds.hold?.closing ?? []) end(false)
   holds.hold = undefined
-  context.pauses.delete("between roles")
+  parts.connections.pauses.delete("between roles")
   holds.gate.shut()
 }
 
@@ -54,16 +54,16 @@ export const giveUp = (holds: Holds): void => {
  * the two roles whose leader may have moved sessions without a record.
  */
 export const closeUnfit = (holds: Holds, mode: Mode, epoch: number): void => {
-  const { context, server } = holds
+  const { parts, server } = holds
   if (holds.hold === undefined) return
-  const knowsAllMoves = epoch <= context.epoch + 1 || server.allRecordMoves()
+  const knowsAllMoves = epoch <= parts.role.epoch + 1 || server.allRecordMoves()
   if (!knowsAllMoves || mode === "read-only" || (mode === "leader" && !server.leaderServes)) return giveUp(holds)
-  for (const connection of context.connections)
+  for (const connection of parts.connections.all)
     if (connection.phase === "open" && isUncertain(holds, connection))
-      closeConnection(context, connection, "server_stops_serving")
+      closeConnection(parts.connections, connection, "server_stops_serving")
     else if (hasFailedTooOften(holds, connection))
       closeConnection(
-        context,
+        parts.connections,
         connection,
         "repeated_too_often",
         "the leader was lost each time that its request was sent; check that all servers have the same jute.maxbuffer",
@@ -72,33 +72,34 @@ export const closeUnfit = (holds: Holds, mode: Mode, epoch: number): void => {
 
 /** Continues with the held connections. No write of the former role can take effect any more. */
 const release = (holds: Holds): void => {
-  const { context, hold } = holds
-  const { connections, abandoned, dependencies } = context
-  assert(context.mode !== undefined, "a hold ends in a role")
+  const { parts, hold } = holds
+  const { connections, dependencies } = parts
+  assert(parts.role.mode !== undefined, "a hold ends in a role")
   holds.hold = undefined
-  context.pauses.delete("between roles")
-  for (const session of abandoned.keys()) forgetAbandoned(context, session)
+  parts.connections.pauses.delete("between roles")
+  for (const session of parts.requests.abandoned.keys()) forgetAbandoned(parts.requests, session)
   holds.gate.open()
   for (const end of hold?.closing ?? []) end(true)
-  for (const connection of connections) {
+  for (const connection of connections.all) {
     const { phase, isLocal, session, stats } = connection
     if (phase !== "open") continue
     // The transaction that makes a local session global can be lost, too.
-    if (!isLocal && !dependencies.tree().sessions.has(session)) requestSession(context, session, stats.timeoutMs)
+    if (!isLocal && !dependencies.tree().sessions.has(session)) requestSession(parts.ordering, session, stats.timeoutMs)
     repeatRequests(holds, connection)
-    continueReading(context, connection)
+    continueReading(parts.connections, connection)
   }
   // A resumed session closes its former connection. The writes of that one count as abandoned, so
   // they must have been repeated before.
-  for (const connection of connections) if (connection.phase === "connecting") beginSession(context, connection)
+  for (const connection of connections.all)
+    if (connection.phase === "connecting") beginSession(parts.sessions, connection)
 }
 
 /** Ends the hold, now or soon, after the service has got its new role. (Spec: EndHold in module Holding.) */
 export const endHold = (holds: Holds, isSameEpoch: boolean): void => {
-  const { context } = holds
-  const hasWrites = context.abandoned.size > 0 || [...context.connections].some(awaitsCommit)
+  const { parts } = holds
+  const hasWrites = parts.requests.abandoned.size > 0 || [...parts.connections.all].some(awaitsCommit)
   if (!isSameEpoch || !hasWrites) return release(holds)
-  syncSelf(context, (isSynced) => {
+  syncSelf(parts.requests, (isSynced) => {
     if (isSynced) release(holds)
   })
 }

@@ -21,9 +21,9 @@
  * never be committed, so it is safe to repeat. The same leader can still commit it, so there the
  * hold lasts until the leader has answered a sync.
  */
+import type * as Zxid from "../../../base/zxid.ts"
 import type { Connection, Pending } from "../../connection.ts"
-import type { ServiceContext } from "../../service-context.ts"
-import { type Moves, noMoves } from "./moves.ts"
+import type { Parts } from "../../parts.ts"
 
 /** The functions of the surrounding server. */
 export type HoldDependencies = {
@@ -55,9 +55,23 @@ type Hold = {
   readonly closing: ((isAnswered: boolean) => void)[]
 }
 
+/** The state of one role as leader. */
+export type Moves = {
+  /** The answers that wait until a transaction is applied, in the order of their zxids. */
+  readonly answers: { readonly after: Zxid.Zxid; readonly done: () => void }[]
+  /** The refusals that wait for the commit of a session's end. */
+  readonly refusals: Map<bigint, (() => void)[]>
+}
+
+/** The state at the beginning of a role. */
+export const noMoves = (): Moves => ({ answers: [], refusals: new Map() })
+
 /** The state of the extension. */
 export type Holds = {
-  readonly context: Readonly<ServiceContext>
+  readonly parts: Pick<
+    Parts,
+    "sizes" | "dependencies" | "guard" | "role" | "connections" | "registry" | "ordering" | "requests" | "sessions"
+  >
   readonly server: HoldDependencies
   readonly gate: Gate
   /** Undefined unless the server keeps its connections between two roles. */
@@ -70,8 +84,8 @@ export type Holds = {
 }
 
 /** The state of a new process. */
-export const holdsOf = (context: ServiceContext, server: HoldDependencies, gate: Gate): Holds => ({
-  context,
+export const holdsOf = (parts: Holds["parts"], server: HoldDependencies, gate: Gate): Holds => ({
+  parts,
   server,
   gate,
   hold: undefined,

@@ -8,20 +8,9 @@ import { lastZxid, zxidOf } from "../../../store/tree/apply.ts"
 import { txnType } from "../../../store/tree/txn.ts"
 import type { Layout } from "../../../store/tree/txn-layout.ts"
 import type { Move, MoveAnswer } from "../../guard.ts"
-import { recordMove } from "../../ordering.ts"
-import type { Mode } from "../../statistics.ts"
-import type { Holds } from "./holds.ts"
-
-/** The state of one role as leader. */
-export type Moves = {
-  /** The answers that wait until a transaction is applied, in the order of their zxids. */
-  readonly answers: { readonly after: Zxid.Zxid; readonly done: () => void }[]
-  /** The refusals that wait for the commit of a session's end. */
-  readonly refusals: Map<bigint, (() => void)[]>
-}
-
-/** The state at the beginning of a role. */
-export const noMoves = (): Moves => ({ answers: [], refusals: new Map() })
+import { recordMove } from "../../ordering/ordering.ts"
+import type { Mode } from "../../role.ts"
+import { type Holds, type Moves, noMoves } from "./holds.ts"
 
 /** Begins a role. A learner knows for sure only after its first check whether its leader records moves. */
 export const beginMoves = (holds: Holds, mode: Mode): void => {
@@ -54,19 +43,19 @@ const afterEnd = ({ refusals }: Moves, session: bigint, refuse: () => void): voi
  * Answers when the move is committed. A refusal makes the client give up its session, so it waits
  * until it is certain.
  */
-export const answerMove = ({ context, moves }: Holds, move: Move, answer: MoveAnswer): void => {
+export const answerMove = ({ parts, moves }: Holds, move: Move, answer: MoveAnswer): void => {
   const { sessionId, owner, isValid, hasMoved } = move
-  const state = context.sessions.tracker().stateOf(sessionId)
-  const refuse = (): void => answer(false, context.proposed)
+  const state = parts.registry.tracker().stateOf(sessionId)
+  const refuse = (): void => answer(false, parts.ordering.proposed)
   // No proposal concerns an unknown session, such as a local one that has ended. So its answer need
   // not wait for a commit, but a later leader may have created it.
-  if (state === "unknown") return context.guard.whenCurrent(owner, refuse)
+  if (state === "unknown") return parts.guard.whenCurrent(owner, refuse)
   if (state === "closing") return afterEnd(moves, sessionId, refuse)
   const answerAfter = (after: Zxid.Zxid): void => {
     moves.answers.push({ after, done: () => answer(isValid, after) })
-    answerUpTo(moves, lastZxid(context.dependencies.tree()))
+    answerUpTo(moves, lastZxid(parts.dependencies.tree()))
   }
-  if (isValid && hasMoved) recordMove(context, sessionId, answerAfter)
+  if (isValid && hasMoved) recordMove(parts.ordering, sessionId, answerAfter)
   else answerAfter(move.proposed)
 }
 

@@ -1,8 +1,7 @@
 /** The requests that a former leader has left unanswered. */
 import * as Jute from "../../../wire/jute.ts"
 import { type Connection, firstPending } from "../../connection.ts"
-import { answerReady, forwardSync, submit } from "../../requests.ts"
-import type { ServiceContext } from "../../service-context.ts"
+import { answerReady, forwardSync, submit } from "../../requests/requests.ts"
 import type { Holds } from "./holds.ts"
 
 /**
@@ -10,28 +9,29 @@ import type { Holds } from "./holds.ts"
  * are lost, but the tree now has all earlier commits. The reads between them must not see the write.
  * (Spec: EndHold in module Confirmation.)
  */
-export const answerSyncsBefore = (context: ServiceContext, txn: Uint8Array): void => {
+export const answerSyncsBefore = (parts: Holds["parts"], txn: Uint8Array): void => {
   const header = Jute.readerOf(txn)
-  const connection = context.bySession.get(Jute.readLong(header, "clientId"))
+  const connection = parts.connections.bySession.get(Jute.readLong(header, "clientId"))
   if (connection === undefined || firstPending(connection)?.awaits !== "sync") return
   const unanswered = connection.pending.slice(connection.pendingFrom)
   const writeAt = unanswered.findIndex(({ awaits }) => awaits === "commit")
-  if (unanswered[writeAt]?.xid !== Jute.readInt(header, "cxid") || context.abandoned.has(connection.session)) return
+  if (unanswered[writeAt]?.xid !== Jute.readInt(header, "cxid") || parts.requests.abandoned.has(connection.session))
+    return
   for (const pending of unanswered.slice(0, writeAt)) pending.awaits = "turn"
-  answerReady(context, connection)
+  answerReady(parts.requests, connection)
 }
 
 /**
  * Submits the writes and syncs of a connection again, in their order, because the former leader
  * will never answer them.
  */
-export const repeatRequests = ({ context, repetitions }: Holds, connection: Connection): void => {
+export const repeatRequests = ({ parts, repetitions }: Holds, connection: Connection): void => {
   for (const pending of connection.pending.slice(connection.pendingFrom)) {
     repetitions.set(pending, (repetitions.get(pending) ?? 0) + 1)
-    if (pending.awaits === "commit") submit(context, connection, pending)
-    else if (pending.awaits === "sync") forwardSync(context, connection, pending)
+    if (pending.awaits === "commit") submit(parts.requests, connection, pending)
+    else if (pending.awaits === "sync") forwardSync(parts.requests, connection, pending)
   }
-  answerReady(context, connection)
+  answerReady(parts.requests, connection)
 }
 
 /** The number of times that a large write, and any other one, is repeated. */
@@ -43,7 +43,7 @@ const repetitionsMax = 8
  * the connection of a learner whose request exceeds its `jute.maxbuffer`.
  */
 export const hasFailedTooOften = (
-  { context: { sizes }, repetitions }: Holds,
+  { parts: { sizes }, repetitions }: Holds,
   { pending, pendingFrom }: Connection,
 ): boolean =>
   pending

@@ -8,20 +8,8 @@
 import { assert } from "../../../base/assert.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { lastZxid } from "../../../store/tree/apply.ts"
-import { ordersTransactions } from "../../service-context.ts"
-import type { Leases } from "./leases.ts"
-
-/** The state of one role as leader. */
-export type Confirmations = {
-  /** The functions that wait for the open confirmation, and for the next one. */
-  open: readonly (() => void)[] | undefined
-  readonly next: (() => void)[]
-  /** The calls of `whenCurrent` that wait, oldest first, each with the last proposal before it. */
-  readonly answers: { readonly after: Zxid.Zxid; readonly done: () => void }[]
-}
-
-/** The state at the beginning of a role. */
-export const noConfirmations = (): Confirmations => ({ open: undefined, next: [], answers: [] })
+import { ordersTransactions } from "../../role.ts"
+import type { Leases } from "./state.ts"
 
 const beginConfirmation = ({ confirmations, server }: Leases): void => {
   if (confirmations.open !== undefined || confirmations.next.length === 0) return
@@ -31,7 +19,7 @@ const beginConfirmation = ({ confirmations, server }: Leases): void => {
 
 /** Calls `done` after a confirmation that begins now or later. (Spec: IsEchoedLater.) */
 export const whenConfirmed = (leases: Leases, done: () => void): void => {
-  assert(ordersTransactions(leases.context), "only a leader confirms its lead")
+  assert(ordersTransactions(leases.parts.role), "only a leader confirms its lead")
   leases.confirmations.next.push(done)
   beginConfirmation(leases)
 }
@@ -50,11 +38,14 @@ export const leadConfirmed = (leases: Leases): void => {
  * (Spec: IsConfirmed.)
  */
 export const whenCurrent = (leases: Leases, server: number, done: () => void): void => {
-  const { context } = leases
-  const { tree } = context.dependencies
+  const { parts } = leases
+  const { tree } = parts.dependencies
   if (leases.server.isQuorumWith(server)) return done()
   const { answers } = leases.confirmations
-  const answer = { after: Zxid.equal(context.proposed, Zxid.zero) ? lastZxid(tree()) : context.proposed, done }
+  const answer = {
+    after: Zxid.equal(parts.ordering.proposed, Zxid.zero) ? lastZxid(tree()) : parts.ordering.proposed,
+    done,
+  }
   answers.push(answer)
   whenConfirmed(leases, () => {
     if (answers[0] === answer) answers.shift()?.done()

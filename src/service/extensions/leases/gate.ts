@@ -7,11 +7,13 @@
  * Between two roles the gate is shut, because the tree can then contain transactions that are
  * never committed. (Spec: SendPacket in module Leases.)
  */
-import type { Connection } from "../../connection.ts"
-import { continueReading, pauseAll } from "../../pauses.ts"
-import { closeConnection, type ServiceContext } from "../../service-context.ts"
-import { readTime, timeOfCall } from "../../time.ts"
 import { freeBytes } from "../../../store/tree/pool.ts"
+import type { Connection } from "../../connection.ts"
+import { closeConnection, continueReading, pauseAll } from "../../connections.ts"
+import type { Parts } from "../../parts.ts"
+import { readTime, timeOfCall } from "../../time.ts"
+
+export type GateParts = Pick<Parts, "settings" | "sizes" | "time" | "connections">
 
 /** The output that waits for the gate. */
 type Withheld = { readonly sinceMs: number; readonly frames: Uint8Array[]; bytes: number; hasAnswer: boolean }
@@ -50,22 +52,24 @@ export type Gate = {
  * stops reading one connection, and then all. Events and queued reads can still add output, so a
  * connection with much of it is closed at last.
  */
-const limitWithheld = (context: ServiceContext, connection: Connection, bytes: number, totalBytes: number): void => {
-  const { withheldBytesPaused, allWithheldBytesPaused } = context.sizes
+const limitWithheld = (parts: GateParts, connection: Connection, bytes: number, totalBytes: number): void => {
+  const { withheldBytesPaused, allWithheldBytesPaused } = parts.sizes
   const isLong = bytes >= withheldBytesPaused
   if (isLong) connection.pauses.add("output waits")
   else connection.pauses.delete("output waits")
   if (totalBytes > allWithheldBytesPaused) {
-    if (!context.pauses.has("output waits")) pauseAll(context, "output waits")
-  } else if (context.pauses.delete("output waits")) for (const one of context.connections) continueReading(context, one)
-  if (bytes === 0) return continueReading(context, connection)
+    if (!parts.connections.pauses.has("output waits")) pauseAll(parts.connections, "output waits")
+  } else if (parts.connections.pauses.delete("output waits"))
+    for (const one of parts.connections.all) continueReading(parts.connections, one)
+  if (bytes === 0) return continueReading(parts.connections, connection)
   if (!isLong) return
-  if (totalBytes > freeBytes(context.settings.prepare.pool)) closeConnection(context, connection, "too_much_withheld")
+  if (totalBytes > freeBytes(parts.settings.prepare.pool))
+    closeConnection(parts.connections, connection, "too_much_withheld")
   else connection.transport.pause()
 }
 
 /** Creates an open gate. */
-export const gateOf = (context: ServiceContext, lease: { readonly beganAtMs: number }): Gate => {
+export const gateOf = (parts: GateParts, lease: { readonly beganAtMs: number }): Gate => {
   let isShut = false
   let totalBytes = 0
   /**
@@ -84,7 +88,7 @@ export const gateOf = (context: ServiceContext, lease: { readonly beganAtMs: num
   }
 
   const passes = ({ isResuming, openChecks, leaseMs }: Passage): boolean =>
-    !isShut && !isResuming && openChecks === 0 && timeOfCall(context) - lease.beganAtMs < leaseMs
+    !isShut && !isResuming && openChecks === 0 && timeOfCall(parts.time) - lease.beganAtMs < leaseMs
 
   const release = (connection: Connection, isSent: boolean): void => {
     const passage = of(connection)
@@ -94,11 +98,11 @@ export const gateOf = (context: ServiceContext, lease: { readonly beganAtMs: num
     passage.withheld = undefined
     totalBytes -= withheld.bytes
     if (isSent) for (const frame of withheld.frames) connection.transport.send(frame)
-    limitWithheld(context, connection, 0, totalBytes)
+    limitWithheld(parts, connection, 0, totalBytes)
   }
 
   const review = (checked?: Connection): void => {
-    readTime(context)
+    readTime(parts.time)
     if (checked !== undefined && of(checked).withheld !== undefined) waiting.add(checked)
     for (const connection of waiting)
       if (passes(of(connection))) release(connection, true)
@@ -111,13 +115,13 @@ export const gateOf = (context: ServiceContext, lease: { readonly beganAtMs: num
       const passage = of(connection)
       if (passage.withheld === undefined && passes(passage)) return connection.transport.send(frame)
       if (connection.phase === "closed") return
-      const withheld = (passage.withheld ??= { sinceMs: readTime(context), frames: [], bytes: 0, hasAnswer: false })
-      withheld.frames.push(frame.length > context.sizes.keptFrameBytes ? frame : frame.slice())
+      const withheld = (passage.withheld ??= { sinceMs: readTime(parts.time), frames: [], bytes: 0, hasAnswer: false })
+      withheld.frames.push(frame.length > parts.sizes.keptFrameBytes ? frame : frame.slice())
       withheld.bytes += frame.length
       withheld.hasAnswer ||= isAnswer
       totalBytes += frame.length
       waiting.add(connection)
-      limitWithheld(context, connection, withheld.bytes, totalBytes)
+      limitWithheld(parts, connection, withheld.bytes, totalBytes)
     },
     review,
     forget: (connection, isRefused) => release(connection, isRefused && !isShut),

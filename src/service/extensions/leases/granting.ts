@@ -7,39 +7,10 @@
  * timeout. (Spec: module Leases.)
  */
 import type { SessionTimeout } from "../../../wire/quorum-packet-data.ts"
-import { expireGlobal } from "../../expiring.ts"
-import type { MayEnd } from "../../session-tracker.ts"
+import type { MayEnd } from "../../registry/session-tracker.ts"
+import { expireGlobal } from "../../sessions/expiring.ts"
 import { whenConfirmed } from "./confirming.ts"
-import type { Leases } from "./leases.ts"
-
-/** One process of a learner. The next process does not know which clients this one has answered. */
-type Holder = {
-  readonly learner: number
-  /** The number in its probes; undefined before the first one. */
-  process: number | undefined
-  /** The open sessions that it has created, resumed or reported, and their longest timeout. */
-  readonly sessions: Set<bigint>
-  longestTimeoutMs: number
-  /** The arrival of its last probe. None of its leases has begun later. */
-  grantedAtMs: number
-  /** True if the learner's present connection is known to lead to this process. */
-  isConnected: boolean
-  /** The time of the unanswered poll. */
-  polledAtMs: number | undefined
-  /** The process has reported all clients that it has heard before this time. */
-  reportedUntilMs: number
-}
-
-/** The state of one role as leader. */
-export type Grants = {
-  /** The last entry of a learner is its present process. */
-  holders: Holder[]
-  /** The checks that wait until the ends of all expired sessions are committed. */
-  readonly checks: (() => void)[]
-}
-
-/** The state at the beginning of a role. */
-export const noGrants = (): Grants => ({ holders: [], checks: [] })
+import type { Grants, Holder, Leases } from "./state.ts"
 
 /**
  * Calls `answer` when a probe may be answered. Only a check waits for a commit, so that reads go on
@@ -47,7 +18,7 @@ export const noGrants = (): Grants => ({ holders: [], checks: [] })
  */
 export const answerProbe = (leases: Leases, isCheck: boolean, answer: () => void): void => {
   const { grants } = leases
-  const { expiry } = leases.context
+  const { expiry } = leases.parts.sessions
   const afterExpiries = (): void => (expiry.ending.size > 0 ? void grants.checks.push(answer) : answer())
   whenConfirmed(leases, isCheck ? afterExpiries : answer)
 }
@@ -72,8 +43,8 @@ const presentHolder = ({ holders }: Grants, learner: number): Holder | undefined
 
 /** Notes the arrival of a probe. Learners that lease each session by itself send the process 0. */
 export const grantLease = (leases: Leases, learner: number, process: number): void => {
-  const { context, grants } = leases
-  const { dependencies } = context
+  const { parts, grants } = leases
+  const { dependencies } = parts
   if (process === 0) return
   const known = presentHolder(grants, learner)
   const holder = known !== undefined && (known.process ?? process) === process ? known : addHolder(grants, learner)
@@ -85,17 +56,17 @@ export const grantLease = (leases: Leases, learner: number, process: number): vo
     (one) => one === holder || one.learner !== learner || holder.grantedAtMs < one.grantedAtMs + one.longestTimeoutMs,
   )
   // A learner that is away at each tick would never be polled, and its lease would never end.
-  expireGlobal(context)
+  expireGlobal(parts.sessions)
 }
 
 /** Notes that a learner may answer the clients of these sessions. */
 export const noteHolder = (leases: Leases, learner: number, held: readonly SessionTimeout[]): void => {
   const { grants } = leases
-  const { sessions } = leases.context
+  const { registry } = leases.parts
   if (held.length === 0) return
   const holder = presentHolder(grants, learner) ?? addHolder(grants, learner)
   for (const { sessionId, timeoutMs } of held) {
-    if (sessions.tracker().stateOf(sessionId) === "open") holder.sessions.add(sessionId)
+    if (registry.tracker().stateOf(sessionId) === "open") holder.sessions.add(sessionId)
     holder.longestTimeoutMs = Math.max(holder.longestTimeoutMs, timeoutMs)
   }
 }
@@ -112,8 +83,8 @@ export const holderLeft = ({ grants }: Leases, learner: number): void => {
  * Lets the sessions expire that no lease covers, and polls the holders of the others. (Spec:
  * ProposeEnd in module Leases.)
  */
-export const permitExpiry = ({ context, grants, server }: Leases, expire: (mayEnd: MayEnd) => void): void => {
-  const { tickedAtMs } = context.expiry
+export const permitExpiry = ({ parts, grants, server }: Leases, expire: (mayEnd: MayEnd) => void): void => {
+  const { tickedAtMs } = parts.sessions.expiry
   const awaited = new Set<Holder>()
   expire(({ id, timeoutMs, expiresAtMs }) => {
     const covering = grants.holders.filter(
@@ -124,15 +95,15 @@ export const permitExpiry = ({ context, grants, server }: Leases, expire: (mayEn
   })
   for (const holder of awaited) {
     if (!holder.isConnected || holder.polledAtMs !== undefined) continue
-    holder.polledAtMs = context.dependencies.elapsedMs()
+    holder.polledAtMs = parts.dependencies.elapsedMs()
     server.poll(holder.learner)
   }
 }
 
 /** Handles the commit of a session's end. */
-export const sessionEnded = ({ context, grants: { holders, checks } }: Leases, session: bigint): void => {
+export const sessionEnded = ({ parts, grants: { holders, checks } }: Leases, session: bigint): void => {
   for (const holder of holders) holder.sessions.delete(session)
-  if (context.expiry.ending.size === 0) for (const answer of checks.splice(0)) answer()
+  if (parts.sessions.expiry.ending.size === 0) for (const answer of checks.splice(0)) answer()
 }
 
 /** Handles the answer to a poll, after the sessions in it are renewed. */
@@ -141,5 +112,5 @@ export const pollAnswered = (leases: Leases, learner: number): void => {
   if (holder?.polledAtMs === undefined) return
   holder.reportedUntilMs = holder.polledAtMs
   holder.polledAtMs = undefined
-  expireGlobal(leases.context)
+  expireGlobal(leases.parts.sessions)
 }

@@ -13,13 +13,12 @@
  * Apache's leaders answer both kinds with "invalid" at once. A lease then only shows that the
  * leader has got the sessions. (Spec: module Leases.)
  */
-import type { SessionTimeout } from "../../../wire/quorum-packet-data.ts"
 import type { Connection } from "../../connection.ts"
-import { ordersTransactions } from "../../service-context.ts"
-import { firstReserved } from "../../session-id.ts"
+import { firstReserved } from "../../registry/session-id.ts"
+import { ordersTransactions } from "../../role.ts"
 import { timeOfCall } from "../../time.ts"
 import { answerProbe } from "./granting.ts"
-import type { Leases } from "./leases.ts"
+import type { Lease, Leases, Report } from "./state.ts"
 
 /** The ids in a check, and in any other probe. */
 export const probeSession = firstReserved
@@ -37,78 +36,32 @@ export const probesPerTimeout = 16
 /** The limit for unanswered probes. Each one delays the expiry of sessions, also if its answer is lost. */
 const openProbesMax = 8
 
-type Report = readonly SessionTimeout[]
-
-type Probe = {
-  readonly sentAtMs: number
-  /** The reports since the probe before. Only the answer shows that they have arrived. */
-  readonly reports: readonly Report[]
-  readonly checked: Connection | undefined
-}
-
-/** The lease outlasts a role, because a new leader begins all timeouts again. */
-export type Lease = {
-  /** A positive number that tells this process from earlier ones of the same server. */
-  readonly process: number
-  /** The time at which the newest answered probe was sent. */
-  beganAtMs: number
-  /** The time at which the last probe was sent. */
-  probedAtMs: number
-  /** No connection with a global session has a shorter timeout. */
-  shortestTimeoutMs: number
-  /** The unanswered probes of each kind, oldest first. */
-  readonly probes: Probe[]
-  readonly checks: Probe[]
-  /** The reports that no unanswered probe follows, and that may not have arrived. */
-  reports: Report[]
-  /** True if the leader does not know `leaseSession`. It may still confirm its lead for a check. */
-  needsChecks: boolean
-  /** The time of the last sign that a leader works with this server. */
-  contactAtMs: number
-  /** The time until which heartbeats have shown no working leader; infinite while they do so. */
-  cutOffUntilMs: number
-}
-
-/** The state of a process that has never had a lease. */
-export const noLease = (wallClockMs: number): Lease => ({
-  process: 1 + (Math.floor(wallClockMs) % 0x7fff_ffff),
-  beganAtMs: Number.MIN_SAFE_INTEGER,
-  probedAtMs: Number.MIN_SAFE_INTEGER,
-  shortestTimeoutMs: Number.POSITIVE_INFINITY,
-  probes: [],
-  checks: [],
-  reports: [],
-  needsChecks: false,
-  contactAtMs: 0,
-  cutOffUntilMs: Number.NEGATIVE_INFINITY,
-})
-
 const needsLease = ({ gate }: Leases, connection: Connection): boolean =>
   gate.of(connection).leaseMs !== Number.POSITIVE_INFINITY
 
-const canProbe = ({ context: { mode } }: Leases): boolean => mode !== undefined && mode !== "read-only"
+const canProbe = ({ parts: { role } }: Leases): boolean => role.mode !== undefined && role.mode !== "read-only"
 
 /** The time at which the oldest unanswered probe was sent; infinite if there is none. */
 export const awaitedSinceMs = ({ probes, checks }: Lease): number =>
   Math.min(probes[0]?.sentAtMs ?? Number.POSITIVE_INFINITY, checks[0]?.sentAtMs ?? Number.POSITIVE_INFINITY)
 
 /** On a learner: returns the sessions that were heard since the last report. */
-export const takeReport = ({ context: { sessions }, lease }: Leases): Report => {
-  const report = sessions.takeTouched()
+export const takeReport = ({ parts: { registry }, lease }: Leases): Report => {
+  const report = registry.takeTouched()
   if (report.length > 0) lease.reports.push(report)
   return report
 }
 
 /** Asks for a lease that begins now. (Spec: BeginProbe in module Leases.) */
 const sendProbe = (leases: Leases, sessionId: bigint, checked?: Connection): void => {
-  const { context, lease } = leases
-  const { dependencies } = context
+  const { parts, lease } = leases
+  const { dependencies } = parts
   const isCheck = sessionId === probeSession
   const unanswered = isCheck ? lease.checks : lease.probes
   const report = takeReport(leases)
   lease.probedAtMs = dependencies.elapsedMs()
   unanswered.push({ sentAtMs: lease.probedAtMs, reports: lease.reports.splice(0), checked })
-  if (ordersTransactions(context)) return answerProbe(leases, isCheck, () => probeAnswered(leases, sessionId, true))
+  if (ordersTransactions(parts.role)) return answerProbe(leases, isCheck, () => probeAnswered(leases, sessionId, true))
   if (report.length > 0) leases.server.report(report)
   dependencies.revalidate({ sessionId, timeoutMs: lease.process })
 }
@@ -123,7 +76,7 @@ export const checkSession = (leases: Leases, connection: Connection): void => {
 /** Handles the answer to the oldest probe of a kind. (Spec: ExtendLease in module Leases.) */
 export const probeAnswered = (leases: Leases, sessionId: bigint, isValid: boolean): void => {
   const { lease } = leases
-  const { connections, dependencies } = leases.context
+  const { connections, dependencies } = leases.parts
   const probe = (sessionId === probeSession ? lease.checks : lease.probes).shift()
   if (probe === undefined) return
   if (sessionId === probeSession) leases.checkAnswered(isValid)
@@ -137,7 +90,7 @@ export const probeAnswered = (leases: Leases, sessionId: bigint, isValid: boolea
     leases.gate.of(checked).isResuming = false
   }
   if (formerAgeMs >= lease.shortestTimeoutMs) {
-    const lapsed = [...connections].filter(
+    const lapsed = [...connections.all].filter(
       (one) => one.phase === "open" && needsLease(leases, one) && formerAgeMs >= one.stats.timeoutMs,
     )
     // A leader without followers answers each check at once, so all of them are counted first.
@@ -150,7 +103,7 @@ export const probeAnswered = (leases: Leases, sessionId: bigint, isValid: boolea
 /** Sends a probe if one is due. A server without clients needs them only to notice its trouble. */
 export const renewLease = (leases: Leases): void => {
   const { lease } = leases
-  const { settings, dependencies } = leases.context
+  const { settings, dependencies } = leases.parts
   const intervalMs = Math.min(lease.shortestTimeoutMs / probesPerTimeout, settings.tickTimeMs / 2)
   // The caller's timer can end a little early.
   const isDue = dependencies.elapsedMs() - lease.probedAtMs >= 0.9 * intervalMs
@@ -171,9 +124,9 @@ export const requireLease = (leases: Leases, connection: Connection, isResumed: 
 /** Lets the probes become rarer after the clients with the shortest timeout have left. */
 export const recountTimeouts = (leases: Leases): void => {
   const { lease } = leases
-  const { connections } = leases.context
+  const { connections } = leases.parts
   lease.shortestTimeoutMs = Number.POSITIVE_INFINITY
-  for (const connection of connections)
+  for (const connection of connections.all)
     if (needsLease(leases, connection))
       lease.shortestTimeoutMs = Math.min(lease.shortestTimeoutMs, connection.stats.timeoutMs)
 }
@@ -191,18 +144,18 @@ export const endProbes = ({ lease }: Leases): void => {
  * fails again and again would otherwise keep the locks of dead clients.
  */
 export const beginProbes = (leases: Leases, isSameEpoch: boolean): void => {
-  const { context, lease } = leases
-  const { connections, sessions, dependencies } = context
+  const { parts, lease } = leases
+  const { connections, registry, dependencies } = parts
   lease.cutOffUntilMs = Number.NEGATIVE_INFINITY
-  lease.contactAtMs = timeOfCall(context)
+  lease.contactAtMs = timeOfCall(parts.time)
   if (!canProbe(leases)) return
   const nowMs = dependencies.elapsedMs()
   const lost = lease.reports.splice(0).flat()
-  const open = [...connections].filter(({ phase }) => phase === "open")
-  if (isSameEpoch) for (const { sessionId, timeoutMs } of lost) sessions.renew(sessionId, timeoutMs, nowMs)
-  else for (const { session, stats } of open) sessions.renew(session, stats.timeoutMs, nowMs)
+  const open = [...connections.all].filter(({ phase }) => phase === "open")
+  if (isSameEpoch) for (const { sessionId, timeoutMs } of lost) registry.renew(sessionId, timeoutMs, nowMs)
+  else for (const { session, stats } of open) registry.renew(session, stats.timeoutMs, nowMs)
   const unchecked = open.filter((one) => leases.gate.of(one).openChecks > 0)
-  for (const connection of connections) leases.gate.of(connection).openChecks = 0
+  for (const connection of connections.all) leases.gate.of(connection).openChecks = 0
   for (const connection of unchecked) leases.gate.of(connection).openChecks = 1
   // The answers to both kinds show what the leader can do.
   sendProbe(leases, leaseSession)

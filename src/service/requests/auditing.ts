@@ -2,25 +2,18 @@
  * The audit log: a line for each write of a client, in ZooKeeper's format. (Apache: AuditHelper,
  * AuditEvent.)
  */
-import { printable } from "../base/printable.ts"
-import { userOf } from "../request/prepare/access.ts"
-import { errorCode } from "../request/error-code.ts"
-import { readRequest } from "../request/reading.ts"
-import type { Operation, Request } from "../request/request.ts"
-import type { Acl } from "../store/tree/acl.ts"
-import { type Applied, pathOf, sessionOf } from "../store/tree/apply.ts"
-import { emptyBody, locateSub } from "../store/tree/txn-layout.ts"
-import { txnType } from "../store/tree/txn.ts"
-import * as Jute from "../wire/jute.ts"
-import { type Connection, type Pending, readerOfCopy } from "./connection.ts"
-import type { ServiceContext } from "./service-context.ts"
-
-/** Appends a line to the audit log. */
-export type Audit = {
-  readonly line: (text: string, isFailure: boolean) => void
-  /** The user of this server process, who deletes the ephemeral nodes of ended sessions. */
-  readonly serverUser: string
-}
+import { printable } from "../../base/printable.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { userOf } from "../../request/prepare/access.ts"
+import { readRequest } from "../../request/reading.ts"
+import type { Operation, Request } from "../../request/request.ts"
+import type { Acl } from "../../store/tree/acl.ts"
+import { type Applied, pathOf, sessionOf } from "../../store/tree/apply.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { emptyBody, locateSub } from "../../store/tree/txn-layout.ts"
+import * as Jute from "../../wire/jute.ts"
+import { type Connection, type Pending, readerOfCopy } from "../connection.ts"
+import type { ServiceDependencies } from "../dependencies.ts"
 
 type Fields = {
   readonly session?: string
@@ -111,7 +104,7 @@ const pathsIn = ({ bytes, txn: { body } }: Applied): readonly string[] => {
 
 /** Records the result of a write. */
 export const auditWrite = (
-  { dependencies: { audit } }: ServiceContext,
+  { audit }: ServiceDependencies,
   connection: Connection,
   pending: Pending,
   applied: Applied,
@@ -152,10 +145,7 @@ export const auditWrite = (
 }
 
 /** Records the deletions of the ephemeral nodes by a transaction that ends a session. */
-export const auditDeletions = (
-  { dependencies: { audit } }: ServiceContext,
-  { txn, changes, changeCount }: Applied,
-): void => {
+export const auditDeletions = ({ audit }: ServiceDependencies, { txn, changes, changeCount }: Applied): void => {
   if (audit === undefined) return
   const fields = {
     session: sessionText(sessionOf(txn)),

@@ -2,15 +2,11 @@
  * Counters of the service and its connections, shown by srvr, stat, cons and mntr.
  * (Apache: ServerStats, ServerCnxn.) Times are in milliseconds; wall-clock times count from 1970.
  */
-import { type Sizes, usualSizes } from "../base/sizes.ts"
-import { opCode } from "../request/request.ts"
-import { txnType } from "../store/tree/txn.ts"
-import { type Body, emptyBody, locateSub } from "../store/tree/txn-layout.ts"
-import * as Jute from "../wire/jute.ts"
-import type { ServiceContext } from "./service-context.ts"
-
-/** The server's role towards clients. */
-export type Mode = "standalone" | "leader" | "follower" | "observer" | "read-only"
+import { type Sizes, usualSizes } from "../../base/sizes.ts"
+import { opCode } from "../../request/request.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { type Body, emptyBody, locateSub } from "../../store/tree/txn-layout.ts"
+import * as Jute from "../../wire/jute.ts"
 
 /** Response times. `count` is the number of responses; `min` is 0 before the first response. */
 export type Latency = {
@@ -171,7 +167,7 @@ export const noCounters = ({ latenciesMax, countedChildrenMax } = usualSizes.ser
 })
 
 /** Resets all counters except the numbers of closed connections, and the sizes by child of the root. */
-const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
+export const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
   const { closed, quotaErrors, latency, readLatency, updateLatency, readTraffic, writeTraffic } = counters
   for (const name of quotaErrors.keys()) quotaErrors.set(name, 0)
   for (const one of [latency, readLatency, updateLatency]) resetLatency(one)
@@ -184,46 +180,6 @@ const resetCounters = (counters: Counters, sizes: Sizes["service"]): void => {
     readTraffic,
     writeTraffic,
   })
-}
-
-/** The status of a running service. Functions that return an array create a new one at each call. */
-export type ServiceStatus = {
-  /** Undefined while no clients are served. */
-  readonly mode: () => Mode | undefined
-  readonly counters: Counters
-  readonly connections: () => readonly ConnectionStats[]
-  /** The number of unanswered requests on all connections. */
-  readonly outstanding: () => number
-  /**
-   * The global sessions that this server expires, by expiry time on a monotonic clock. Empty on a
-   * learner, because only the leader expires global sessions.
-   */
-  readonly sessionBuckets: () => readonly { readonly expiresAtMs: number; readonly sessions: readonly bigint[] }[]
-  /** All global sessions with their timeouts, from the tree. */
-  readonly sessions: () => ReadonlyMap<bigint, number>
-  readonly localSessions: () => number
-  readonly localSessionBuckets: ServiceStatus["sessionBuckets"]
-  /** The number of learners' syncs that wait for a commit on this leader. */
-  readonly pendingSyncs: () => number
-  /**
-   * `watches` is the number of watches for nodes and their data. `paths` and `connections` are the
-   * numbers of their paths and connections. `childWatches` is the number of watches for children.
-   * Persistent and recursive watches count in both numbers.
-   */
-  readonly watches: () => {
-    readonly connections: number
-    readonly paths: number
-    readonly watches: number
-    readonly childWatches: number
-  }
-  /** The watched paths of each session. The iterator produces entries on demand. */
-  readonly watchesBySession: () => Iterable<readonly [session: bigint, paths: Iterable<string>]>
-  /** The sessions that watch each path. The iterator produces entries on demand. */
-  readonly watchesByPath: () => Iterable<readonly [path: string, sessions: readonly bigint[]]>
-  /** Resets the counters of the server (srst). */
-  readonly resetCounters: () => void
-  /** Resets the counters of all connections (crst). */
-  readonly resetConnections: () => void
 }
 
 /**
@@ -324,35 +280,14 @@ export const shortNames: Readonly<Record<number, string>> = {
   [opCode.closeSession]: "CLOS",
 }
 
-/** Creates the status interface. Each call returns current values. */
-export const serviceStatusOf = (context: ServiceContext): ServiceStatus => ({
-  mode: () => context.mode,
-  counters: context.counters,
-  connections: () => Array.from(context.connections, ({ stats }) => stats),
-  outstanding: () => context.outstanding,
-  sessionBuckets: () => context.sessions.tracker().buckets(),
-  sessions: () => context.dependencies.tree().sessions,
-  localSessions: () => context.sessions.localTracker().size,
-  localSessionBuckets: () => context.sessions.localTracker().buckets(),
-  pendingSyncs: () => context.learnerSyncs.length,
-  watches: () => context.watches.counts(),
-  *watchesBySession() {
-    for (const [{ session }, paths] of context.watches.byWatcher()) yield [session, paths]
-  },
-  *watchesByPath() {
-    for (const [path, watchers] of context.watches.byPath()) yield [path, watchers.map(({ session }) => session)]
-  },
-  resetCounters: () => resetCounters(context.counters, context.sizes),
-  resetConnections: () => {
-    for (const { stats } of context.connections) {
-      stats.received = 0
-      stats.sent = 0
-      stats.lastOperation = "NA"
-      stats.lastCxid = -1
-      stats.lastZxidHigh = -1
-      stats.lastZxidLow = -1
-      stats.lastResponseAtMs = 0
-      resetLatency(stats.latency)
-    }
-  },
-})
+/** Resets the counters of a connection. */
+export const resetConnection = (stats: ConnectionStats): void => {
+  stats.received = 0
+  stats.sent = 0
+  stats.lastOperation = "NA"
+  stats.lastCxid = -1
+  stats.lastZxidHigh = -1
+  stats.lastZxidLow = -1
+  stats.lastResponseAtMs = 0
+  resetLatency(stats.latency)
+}

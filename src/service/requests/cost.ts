@@ -3,18 +3,18 @@
  * request: the leader replaces each entry with the scheme `auth` in an access control list by all
  * identities of the client. An answer can be far larger than its read, too.
  */
-import { intAt } from "../base/int-bytes.ts"
-import { bytesIn } from "../request/prepare/path.ts"
-import { readRequest } from "../request/reading.ts"
-import { opCode } from "../request/request.ts"
-import { findPath, findText } from "../store/tree/reading.ts"
-import * as Row from "../store/tree/row.ts"
-import type { Tree } from "../store/tree/tree.ts"
-import { readerOf } from "../wire/jute.ts"
-import { type Cost, isAmple } from "./admission.ts"
-import { type Connection, isIdle } from "./connection.ts"
-import { writes } from "./ordering.ts"
-import type { ServiceContext } from "./service-context.ts"
+import { intAt } from "../../base/int-bytes.ts"
+import { bytesIn } from "../../request/prepare/path.ts"
+import { readRequest } from "../../request/reading.ts"
+import { opCode } from "../../request/request.ts"
+import { findPath, findText } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import { readerOf } from "../../wire/jute.ts"
+import { type Cost, isAmple } from "../admission.ts"
+import { type Connection, isIdle } from "../connection.ts"
+import { writes } from "../ordering/ordering.ts"
+import type { Requests } from "./state.ts"
 
 const withLists: ReadonlySet<number> = new Set([
   opCode.create,
@@ -48,7 +48,7 @@ const authEntriesIn = (bytes: Uint8Array, from: number, to: number): number => {
 
 /** The most bytes that the leader adds to the request from `from` up to `to`. */
 const growthOf = (
-  { settings }: ServiceContext,
+  { settings }: Requests,
   { identities }: Connection,
   type: number,
   bytes: Uint8Array,
@@ -76,7 +76,7 @@ const contentBytes = ({ table: { rows } }: Tree, { longestWrite }: Connection, t
 
 /** Estimates the answer to a request from the present tree; 0 if it is small. */
 const expectedAnswerBytes = (
-  { dependencies, settings, sizes }: ServiceContext,
+  { dependencies, settings, sizes }: Requests,
   connection: Connection,
   type: number,
   bytes: Uint8Array,
@@ -102,7 +102,7 @@ export const noCost: Cost = { isOrdered: false, bytes: 0, answerBytes: 0 }
 
 /** The cost of a request, whose body has the bytes from `from` up to `to`. */
 export const costOf = (
-  context: ServiceContext,
+  requests: Requests,
   connection: Connection,
   type: number,
   bytes: Uint8Array,
@@ -118,9 +118,9 @@ export const costOf = (
     return {
       isOrdered: false,
       bytes: to - from,
-      answerBytes: expectedAnswerBytes(context, connection, type, bytes, from, to),
+      answerBytes: expectedAnswerBytes(requests, connection, type, bytes, from, to),
     }
   // Each request to the leader repeats the identities.
-  const added = growthOf(context, connection, type, bytes, from, to) + connection.identitiesBytes
+  const added = growthOf(requests, connection, type, bytes, from, to) + connection.identitiesBytes
   return { isOrdered: true, bytes: to - from + added, answerBytes: 0 }
 }

@@ -3,9 +3,9 @@
  * the next data. Many copies share a block with one reader, because an array and a reader for each
  * request would cost more than the answer to a read.
  */
-import { usualSizes } from "../base/sizes.ts"
-import { type Reader, readerOf, rewind } from "../wire/jute.ts"
-import { writeBytes, writerOf } from "../wire/jute-writer.ts"
+import { usualSizes } from "../../base/sizes.ts"
+import { type Reader, readerOf, rewind } from "../../wire/jute.ts"
+import { writeBytes, writerOf } from "../../wire/jute-writer.ts"
 
 /**
  * Copies the rest of a request. Returns the reader of the block, at the start of the copy. Its next

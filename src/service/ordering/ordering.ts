@@ -2,17 +2,43 @@
  * Creates transactions from requests, on a leader or standalone server.
  * (Apache: PrepRequestProcessor.pRequest, ZooKeeperServer.close.)
  */
-import { equal, type Zxid } from "../base/zxid.ts"
-import type { Identity } from "../request/prepare/access.ts"
-import { isStep } from "../request/prepare/reconfiguring.ts"
-import { errorCode } from "../request/error-code.ts"
-import { readRequest } from "../request/reading.ts"
-import { opCode, type WriteRequest } from "../request/request.ts"
-import type { Layout } from "../store/tree/txn-layout.ts"
-import { txnType } from "../store/tree/txn.ts"
-import * as Jute from "../wire/jute.ts"
-import type { ServiceContext } from "./service-context.ts"
-import type { Owner } from "./session-registry.ts"
+import type { Sizes } from "../../base/sizes.ts"
+import { equal, zero, type Zxid } from "../../base/zxid.ts"
+import { errorCode } from "../../request/error-code.ts"
+import type { Identity } from "../../request/prepare/access.ts"
+import type { Preparation } from "../../request/prepare/prepare.ts"
+import { isStep } from "../../request/prepare/reconfiguring.ts"
+import { readRequest } from "../../request/reading.ts"
+import { opCode, type WriteRequest } from "../../request/request.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import type { Layout } from "../../store/tree/txn-layout.ts"
+import * as Jute from "../../wire/jute.ts"
+import type { ServiceDependencies, Settings } from "../dependencies.ts"
+import type { Guard } from "../guard.ts"
+import type { Owner, SessionRegistry } from "../registry/session-registry.ts"
+import { ordersTransactions, type Role } from "../role.ts"
+import type { Counters } from "../statistics/counters.ts"
+
+export type Ordering = {
+  readonly preparation: Preparation
+  /**
+   * The zxid of the last transaction that this server has proposed in its current role; zero if
+   * there is none.
+   */
+  proposed: Zxid
+  /** Unfinished reconfig requests, by session, on the server that orders transactions. */
+  readonly memberChanges: Map<bigint, MemberChange>
+  /** Syncs of learners, in order. Each waits for a confirmation, and for the commit of `after`. */
+  learnerSyncs: { readonly learner: number; readonly after: Zxid; isConfirmed: boolean }[]
+
+  readonly settings: Settings
+  readonly sizes: Sizes["service"]
+  readonly dependencies: ServiceDependencies
+  readonly role: Readonly<Role>
+  readonly guard: Guard
+  readonly counters: Counters
+  readonly registry: SessionRegistry
+}
 
 /** A parsed request; undefined for an operation that is not a write. */
 type ParsedRequest = WriteRequest | Jute.Malformed | undefined
@@ -82,19 +108,19 @@ export const createsEphemeral = (request: ParsedRequest): boolean => {
 const refused = (err: number): { readonly _tag: "refused"; readonly err: number } => ({ _tag: "refused", err })
 
 /** Returns the request if its session can send it now, and an error code otherwise. */
-const checkedRequest = (context: ServiceContext, write: SubmittedWrite): WriteRequest | ReturnType<typeof refused> => {
-  const { sessions } = context
+const checkedRequest = (ordering: Ordering, write: SubmittedWrite): WriteRequest | ReturnType<typeof refused> => {
+  const { registry } = ordering
   const { session, owner, request } = write
   // A session that has moved gets `sessionMoved` even for a malformed request. Its new server would
   // take any other error for the result of a request with the same xid.
   if (request === undefined || Jute.isMalformed(request))
-    return refused(hasMoved(context, write) ? errorCode.sessionMoved : errorCode.marshallingError)
+    return refused(hasMoved(ordering, write) ? errorCode.sessionMoved : errorCode.marshallingError)
   if (owner === "server" || request._tag === "createSession") return request
-  const err = sessions.refusal(session, owner)
+  const err = registry.refusal(session, owner)
   if (err !== errorCode.ok) return refused(err)
   // An unknown session can be a local one or one that has ended. In both cases nothing would delete
   // its ephemeral nodes, so it may create none.
-  return createsEphemeral(request) && sessions.tracker().stateOf(session) !== "open"
+  return createsEphemeral(request) && registry.tracker().stateOf(session) !== "open"
     ? refused(errorCode.sessionExpired)
     : request
 }
@@ -104,17 +130,17 @@ const checkedRequest = (context: ServiceContext, write: SubmittedWrite): WriteRe
  * type error with the error code.
  */
 const transactionOf = (
-  context: ServiceContext,
+  ordering: Ordering,
   write: SubmittedWrite,
   request: ReturnType<typeof checkedRequest>,
   zxid: Zxid,
 ): Uint8Array => {
-  const { dependencies, preparation, sessions, counters } = context
-  context.proposed = zxid
-  if (request._tag === "closeSession") sessions.markClosing(write.session)
+  const { dependencies, preparation, registry, counters } = ordering
+  ordering.proposed = zxid
+  if (request._tag === "closeSession") registry.markClosing(write.session)
   // Register the session now, because its next request may be proposed before this transaction is
   // applied. This happens when a local session becomes global to create an ephemeral node.
-  if (request._tag === "createSession") sessions.add(write.session, request.timeOut, dependencies.elapsedMs())
+  if (request._tag === "createSession") registry.add(write.session, request.timeOut, dependencies.elapsedMs())
   const bytes = preparation.prepare({ ...write, request }, zxid, dependencies.wallClockMs())
   const { length } = bytes
   counters.lastProposalBytes = length
@@ -124,8 +150,8 @@ const transactionOf = (
 }
 
 /** True if the session has moved to another server since its request. */
-const hasMoved = ({ sessions }: ServiceContext, { session, owner }: SubmittedWrite): boolean =>
-  owner !== "server" && sessions.refusal(session, owner) === errorCode.sessionMoved
+const hasMoved = ({ registry }: Ordering, { session, owner }: SubmittedWrite): boolean =>
+  owner !== "server" && registry.refusal(session, owner) === errorCode.sessionMoved
 
 /**
  * The session and xid in the transaction of a reconfig request whose client has moved to another
@@ -146,24 +172,24 @@ export const isMove = ({ cxid, body }: Layout): boolean =>
  * Proposes the record that a session has moved to another server, and calls `proposed` with its
  * zxid.
  */
-export const recordMove = (context: ServiceContext, session: bigint, proposed: (zxid: Zxid) => void): void =>
-  context.dependencies.propose((zxid) => {
+export const recordMove = (ordering: Ordering, session: bigint, proposed: (zxid: Zxid) => void): void =>
+  ordering.dependencies.propose((zxid) => {
     const write = { session, cxid: moveXid, owner: "server", identities: [], request: undefined } as const
-    const bytes = transactionOf(context, write, refused(errorCode.sessionMoved), zxid)
+    const bytes = transactionOf(ordering, write, refused(errorCode.sessionMoved), zxid)
     proposed(zxid)
     return bytes
   })
 
-const changeMembers = (context: ServiceContext, change: MemberChange): void =>
-  context.dependencies.propose((zxid) => {
+const changeMembers = (ordering: Ordering, change: MemberChange): void =>
+  ordering.dependencies.propose((zxid) => {
     const { latest, request, write } = change
     // A change that has started is completed, even if its session moves or ends.
-    const isUnanswered = latest !== undefined && hasMoved(context, write)
+    const isUnanswered = latest !== undefined && hasMoved(ordering, write)
     const submitted = isUnanswered ? { ...write, ...noClient } : write
     const bytes = transactionOf(
-      context,
+      ordering,
       submitted,
-      latest === undefined ? checkedRequest(context, write) : request,
+      latest === undefined ? checkedRequest(ordering, write) : request,
       zxid,
     )
     change.latest = { zxid, isStep: isStep(bytes), isUnanswered }
@@ -171,32 +197,55 @@ const changeMembers = (context: ServiceContext, change: MemberChange): void =>
   })
 
 /** Continues a reconfig request after its transaction with this zxid is applied. */
-export const continueMemberChange = (context: ServiceContext, zxid: Zxid): void => {
-  const change = [...context.memberChanges.values()].find(
+export const continueMemberChange = (ordering: Ordering, zxid: Zxid): void => {
+  const change = [...ordering.memberChanges.values()].find(
     ({ latest }) => latest !== undefined && equal(latest.zxid, zxid),
   )
   if (change === undefined) return
   const { latest, write, waiting } = change
-  if (latest?.isStep === true) return changeMembers(context, change)
-  context.memberChanges.delete(write.session)
+  if (latest?.isStep === true) return changeMembers(ordering, change)
+  ordering.memberChanges.delete(write.session)
   // The server that has forwarded the request waits for a transaction with the session and xid of
   // the request, so it gets one with an error.
   if (latest?.isUnanswered === true)
-    context.dependencies.propose((next) => transactionOf(context, write, refused(errorCode.sessionMoved), next))
-  for (const next of waiting) orderRequest(context, next)
+    ordering.dependencies.propose((next) => transactionOf(ordering, write, refused(errorCode.sessionMoved), next))
+  for (const next of waiting) orderRequest(ordering, next)
 }
 
 /**
  * Proposes the transaction of a request. A request that fails becomes a transaction of type error.
  * A reconfig can need several transactions. (Spec: Order in module Sessions.)
  */
-export const orderRequest = (context: ServiceContext, write: SubmittedWrite): void => {
+export const orderRequest = (ordering: Ordering, write: SubmittedWrite): void => {
   const { session, request } = write
-  const before = context.memberChanges.size === 0 ? undefined : context.memberChanges.get(session)
+  const before = ordering.memberChanges.size === 0 ? undefined : ordering.memberChanges.get(session)
   if (before !== undefined) before.waiting.push(write)
   else if (request?._tag === "reconfig") {
     const change: MemberChange = { write, request, latest: undefined, waiting: [] }
-    context.memberChanges.set(session, change)
-    changeMembers(context, change)
-  } else context.dependencies.propose((zxid) => transactionOf(context, write, checkedRequest(context, write), zxid))
+    ordering.memberChanges.set(session, change)
+    changeMembers(ordering, change)
+  } else ordering.dependencies.propose((zxid) => transactionOf(ordering, write, checkedRequest(ordering, write), zxid))
+}
+
+/** Requests the createSession transaction of a global session. */
+export const requestSession = (ordering: Ordering, session: bigint, timeoutMs: number): void => {
+  if (ordersTransactions(ordering.role))
+    return orderRequest(ordering, {
+      session,
+      cxid: 0,
+      owner: ordering.settings.serverId,
+      identities: [],
+      request: { _tag: "createSession", timeOut: timeoutMs },
+    })
+  const request = new Uint8Array(4)
+  new DataView(request.buffer).setInt32(0, timeoutMs)
+  ordering.dependencies.forward({ sessionId: session, cxid: 0, opcode: opCode.createSession, request, authinfo: null })
+}
+
+/** Forgets the proposals of a role that ends. */
+export const endOrdering = (ordering: Ordering): void => {
+  ordering.learnerSyncs.length = 0
+  ordering.proposed = zero
+  ordering.memberChanges.clear()
+  ordering.preparation.forget()
 }

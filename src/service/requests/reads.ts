@@ -1,4 +1,5 @@
 /** Responses to reads, from this server's current tree. (Apache: FinalRequestProcessor.) */
+import { errorCode } from "../../request/error-code.ts"
 import {
   type AccessSettings,
   hasPermissionAt,
@@ -6,11 +7,11 @@ import {
   maskedAcl,
   permission,
   userOf,
-} from "../request/prepare/access.ts"
-import { errorCode } from "../request/error-code.ts"
-import { opCode, type ReadRequest, writePartHeader, writePartsEnd } from "../request/request.ts"
-import { readRequest } from "../request/reading.ts"
-import { writeAcl } from "../store/tree/acl.ts"
+} from "../../request/prepare/access.ts"
+import { readRequest } from "../../request/reading.ts"
+import { opCode, type ReadRequest, writePartHeader, writePartsEnd } from "../../request/request.ts"
+import { writeAcl } from "../../store/tree/acl.ts"
+import { freeBytes } from "../../store/tree/pool.ts"
 import {
   aclAt,
   childrenBytesAt,
@@ -22,26 +23,26 @@ import {
   writeChildrenAt,
   writeDataAt,
   writeStatAt,
-} from "../store/tree/reading.ts"
-import * as Row from "../store/tree/row.ts"
-import type { Tree } from "../store/tree/tree.ts"
-import { countTraffic } from "./statistics.ts"
-import type { WatchSelection } from "./watch/watches.ts"
-import * as Jute from "../wire/jute.ts"
-import { makeRoom, type Writer, writeInt, writeText, writeVector } from "../wire/jute-writer.ts"
-import { encodeUtf8 } from "../wire/utf8.ts"
-import type { Connection } from "./connection.ts"
-import { beginReply, type ServiceContext, send } from "./service-context.ts"
-import { addWatch, refusesWatch, setWatches } from "./watching.ts"
-import { freeBytes } from "../store/tree/pool.ts"
+} from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import * as Jute from "../../wire/jute.ts"
+import { makeRoom, writeInt, type Writer, writeText, writeVector } from "../../wire/jute-writer.ts"
+import { encodeUtf8 } from "../../wire/utf8.ts"
+import type { Connection } from "../connection.ts"
+import { beginReply, send } from "../output.ts"
+import { countTraffic } from "../statistics/counters.ts"
+import type { WatchSelection } from "../watches/watches.ts"
+import { addWatch, refusesWatch, setWatches } from "../watches/watching.ts"
+import type { Requests } from "./state.ts"
 
 /** Sends a response that consists only of a header. */
-const answerError = (context: ServiceContext, connection: Connection, tree: Tree, xid: number, err: number): void => {
-  beginReply(context, tree, xid, err)
-  send(context, connection)
+const answerError = (requests: Requests, connection: Connection, tree: Tree, xid: number, err: number): void => {
+  beginReply(requests.output, tree, xid, err)
+  send(requests.output, connection)
 }
 
-const access = ({ settings }: ServiceContext): AccessSettings => settings.prepare
+const access = ({ settings }: Requests): AccessSettings => settings.prepare
 
 const textBetween = (bytes: Uint8Array, from: number, to: number): string => {
   const text = Jute.textOf(bytes, from, to)
@@ -81,7 +82,7 @@ const besideContentBytes = 100
  * Prepares the writer for the names of a node's children, because a long list must not be copied
  * while it grows. Returns false if the list exceeds the free memory, and logs that.
  */
-const makeRoomForList = ({ settings, sizes }: ServiceContext, writer: Writer, tree: Tree, row: number): boolean => {
+const makeRoomForList = ({ settings, sizes }: Requests, writer: Writer, tree: Tree, row: number): boolean => {
   const { pool, refused } = settings.prepare
   const bytes = childrenBytesAt(tree, row) + besideContentBytes
   if (bytes > sizes.firstFrameBytes && writer.at + bytes > freeBytes(pool)) {
@@ -100,7 +101,7 @@ const makeRoomForList = ({ settings, sizes }: ServiceContext, writer: Writer, tr
  * path is read directly from the request's bytes, without an intermediate object.
  */
 const answerPathRead = (
-  context: ServiceContext,
+  requests: Requests,
   connection: Connection,
   tree: Tree,
   xid: number,
@@ -112,31 +113,31 @@ const answerPathRead = (
   const to = reader.at
   const from = to - Math.max(length, 0)
   const watch = Jute.readBoolean(reader, "watch")
-  if (reader.failure !== null) return answerError(context, connection, tree, xid, errorCode.marshallingError)
+  if (reader.failure !== null) return answerError(requests, connection, tree, xid, errorCode.marshallingError)
   if (type === opCode.exists && (length === -1 || reader.bytes.subarray(from, to).includes(0)))
-    return answerError(context, connection, tree, xid, errorCode.badArguments)
+    return answerError(requests, connection, tree, xid, errorCode.badArguments)
   const row = findPath(tree, reader.bytes, from, to)
-  if (row !== Row.none && !hasPermissionAt(tree, row, permission.read, identities, access(context)))
-    return answerError(context, connection, tree, xid, errorCode.noAuth)
+  if (row !== Row.none && !hasPermissionAt(tree, row, permission.read, identities, access(requests)))
+    return answerError(requests, connection, tree, xid, errorCode.noAuth)
   // An exists request can set a watch on a missing node.
   const isWatched = row === Row.none ? watch && type === opCode.exists : watch
   const path = isWatched ? textBetween(reader.bytes, from, to) : ""
-  if (isWatched && refusesWatch(context, connection, path, watchTable[type]))
-    return answerError(context, connection, tree, xid, errorCode.marshallingError)
+  if (isWatched && refusesWatch(requests.watching, connection, path, watchTable[type]))
+    return answerError(requests, connection, tree, xid, errorCode.marshallingError)
   if (row === Row.none) {
-    if (isWatched) addWatch(context, connection, path, "data")
-    return answerError(context, connection, tree, xid, errorCode.noNode)
+    if (isWatched) addWatch(requests.watching, connection, path, "data")
+    return answerError(requests, connection, tree, xid, errorCode.noNode)
   }
-  const writer = beginReply(context, tree, xid)
+  const writer = beginReply(requests.output, tree, xid)
   const begin = writer.at
-  if ((type === opCode.getChildren || type === opCode.getChildren2) && !makeRoomForList(context, writer, tree, row))
-    return answerError(context, connection, tree, xid, errorCode.marshallingError)
+  if ((type === opCode.getChildren || type === opCode.getChildren2) && !makeRoomForList(requests, writer, tree, row))
+    return answerError(requests, connection, tree, xid, errorCode.marshallingError)
   writeNode(writer, tree, row, type)
-  countTraffic(context.counters.readTraffic, reader.bytes, from, to, writer.at - begin)
-  send(context, connection)
+  countTraffic(requests.counters.readTraffic, reader.bytes, from, to, writer.at - begin)
+  send(requests.output, connection)
   // Only a successful request sets a watch, except for exists on a missing node. No change can be
   // applied between the answer and this line, so the watch does not miss one.
-  if (watch) addWatch(context, connection, path, watchTable[type])
+  if (watch) addWatch(requests.watching, connection, path, watchTable[type])
 }
 
 const lengthBytes = 4
@@ -156,13 +157,13 @@ const resultSizes = (tree: Tree, row: number, type: PathRead): readonly [content
  * reads the same data many times could create a huge response.
  */
 const writeMultiRead = (
-  context: ServiceContext,
+  requests: Requests,
   identities: readonly Identity[],
   tree: Tree,
   writer: Writer,
   { operations }: Extract<ReadRequest, { readonly _tag: "multiRead" }>,
 ): number => {
-  const { multiRead, prepare } = context.settings
+  const { multiRead, prepare } = requests.settings
   // Unlike a list, the request can be divided, so it leaves room for others.
   const answerBytesMax = Math.floor(freeBytes(prepare.pool) / 4)
   const refuse = (what: string, key: string): number => {
@@ -179,7 +180,7 @@ const writeMultiRead = (
     const err =
       row === Row.none
         ? errorCode.noNode
-        : hasPermissionAt(tree, row, permission.read, identities, access(context))
+        : hasPermissionAt(tree, row, permission.read, identities, access(requests))
           ? errorCode.ok
           : errorCode.noAuth
     const [contentBytes, resultBytes] =
@@ -203,7 +204,7 @@ const writeMultiRead = (
     if (err === errorCode.ok) {
       writeNode(writer, tree, row, opCode[_tag])
       const bytes = encodeUtf8(path)
-      countTraffic(context.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
+      countTraffic(requests.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
     } else writeInt(writer, err)
   }
   writePartsEnd(writer)
@@ -228,15 +229,15 @@ const watchModes = ["persistent", "recursive"] as const
  * they are parsed into objects. Returns an error code, or 0 if the response was written.
  */
 const writeRead = (
-  context: ServiceContext,
+  requests: Requests,
   connection: Connection,
   tree: Tree,
   request: ReadRequest,
   identities: readonly Identity[],
   begin: () => Writer,
 ): number => {
-  const { watches } = context
-  const may = (row: number, perms: number): boolean => hasPermissionAt(tree, row, perms, identities, access(context))
+  const { watches } = requests.watching
+  const may = (row: number, perms: number): boolean => hasPermissionAt(tree, row, perms, identities, access(requests))
   switch (request._tag) {
     case "getACL": {
       const row = findText(tree, request.path)
@@ -262,7 +263,7 @@ const writeRead = (
       return errorCode.ok
     }
     case "multiRead":
-      return writeMultiRead(context, identities, tree, begin(), request)
+      return writeMultiRead(requests, identities, tree, begin(), request)
     case "checkWatches":
     case "removeWatches": {
       const kind = watchKinds[request.type]
@@ -277,14 +278,15 @@ const writeRead = (
     }
     case "addWatch": {
       const mode = watchModes[request.mode]
-      if (mode === undefined || refusesWatch(context, connection, request.path, mode)) return errorCode.marshallingError
-      addWatch(context, connection, request.path, mode)
+      if (mode === undefined || refusesWatch(requests.watching, connection, request.path, mode))
+        return errorCode.marshallingError
+      addWatch(requests.watching, connection, request.path, mode)
       // An ErrorResponse with code 0.
       writeInt(begin(), errorCode.ok)
       return errorCode.ok
     }
     case "setWatches":
-      setWatches(context, connection, tree, request)
+      setWatches(requests.watching, connection, tree, request)
       begin()
       return errorCode.ok
     case "whoAmI":
@@ -303,7 +305,7 @@ const writeRead = (
  * request's body.
  */
 export const answerRead = (
-  context: ServiceContext,
+  requests: Requests,
   connection: Connection,
   tree: Tree,
   xid: number,
@@ -311,13 +313,13 @@ export const answerRead = (
   reader: Jute.Reader,
   identities: readonly Identity[],
 ): void => {
-  if (isPathRead(type)) return answerPathRead(context, connection, tree, xid, type, reader, identities)
+  if (isPathRead(type)) return answerPathRead(requests, connection, tree, xid, type, reader, identities)
   const request = readRequest(reader, type)
   if (request === undefined || Jute.isMalformed(request))
-    return answerError(context, connection, tree, xid, errorCode.marshallingError)
-  const err = writeRead(context, connection, tree, request as ReadRequest, identities, () =>
-    beginReply(context, tree, xid),
+    return answerError(requests, connection, tree, xid, errorCode.marshallingError)
+  const err = writeRead(requests, connection, tree, request as ReadRequest, identities, () =>
+    beginReply(requests.output, tree, xid),
   )
-  if (err !== errorCode.ok) return answerError(context, connection, tree, xid, err)
-  send(context, connection)
+  if (err !== errorCode.ok) return answerError(requests, connection, tree, xid, err)
+  send(requests.output, connection)
 }

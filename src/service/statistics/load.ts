@@ -6,16 +6,15 @@
  * `/app/a/lock` into `/app/a/*` and then into `/app/*`, and a session into those with its address
  * and identity. The sums stay, so a crowd of small clients shows as one large line.
  */
-import type { Sizes } from "../base/sizes.ts"
-import { userOf } from "../request/prepare/access.ts"
-import { opCode } from "../request/request.ts"
-import type { Applied } from "../store/tree/apply.ts"
-import { emptyBody, locateSub } from "../store/tree/txn-layout.ts"
-import { txnType } from "../store/tree/txn.ts"
-import * as Jute from "../wire/jute.ts"
-import type { Connection } from "./connection.ts"
-import type { ServiceContext } from "./service-context.ts"
-import type { ConnectionStats } from "./statistics.ts"
+import type { Sizes } from "../../base/sizes.ts"
+import { userOf } from "../../request/prepare/access.ts"
+import { opCode } from "../../request/request.ts"
+import type { Applied } from "../../store/tree/apply.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { emptyBody, locateSub } from "../../store/tree/txn-layout.ts"
+import * as Jute from "../../wire/jute.ts"
+import type { Connection } from "../connection.ts"
+import type { ConnectionStats, Counters } from "./counters.ts"
 
 /**
  * `bytes` are received and sent ones. `ms` is the time in which the service has handled requests,
@@ -292,7 +291,7 @@ const lengthBytes = 4
  * Creates a counter. The clock counts whole milliseconds: a request that takes a hundredth of one
  * sees it advance once in a hundred times, so the sums are right.
  */
-const loadCounterOf = ({ dependencies: { elapsedMs }, counters, sizes }: ServiceContext): LoadCounter => {
+export const loadCounterOf = (elapsedMs: () => number, counters: Counters, sizes: Sizes["service"]): LoadCounter => {
   const { record, result } = tablesOf(sizes.loadLinesMax)
   const [sampleRequest, sampleChange] = [samplerOf(sizes), samplerOf(sizes)]
   /**
@@ -363,15 +362,5 @@ const loadCounterOf = ({ dependencies: { elapsedMs }, counters, sizes }: Service
     },
     end,
     result,
-  }
-}
-
-/** Counts until the returned function is called. */
-export const countLoad = (context: ServiceContext): (() => Load) => {
-  const load = loadCounterOf(context)
-  context.load = load
-  return () => {
-    context.load = undefined
-    return load.result()
   }
 }

@@ -4,10 +4,10 @@
  * (Apache: SessionTrackerImpl, LeaderSessionTracker, LearnerSessionTracker,
  * UpgradeableSessionTracker.)
  */
-import { usualSizes } from "../base/sizes.ts"
-import { errorCode } from "../request/error-code.ts"
-import type { SessionTimeout } from "../wire/quorum-packet-data.ts"
-import type { Settings } from "./dependencies.ts"
+import { usualSizes } from "../../base/sizes.ts"
+import { errorCode } from "../../request/error-code.ts"
+import type { SessionTimeout } from "../../wire/quorum-packet-data.ts"
+import type { Settings } from "../dependencies.ts"
 import { firstSessionId, isAllocatedBy, sessionIdAfter } from "./session-id.ts"
 import { type MayEnd, type Tracker, trackerOf } from "./session-tracker.ts"
 

@@ -2,19 +2,32 @@
  * Watches. The events of a transaction are sent as soon as it is applied, before any response that
  * shows the change. (Apache: DataTree's watch managers, NIOServerCnxn.process.)
  */
-import type { Zxid } from "../base/zxid.ts"
-import { hasPermission, hasPermissionAt, permission } from "../request/prepare/access.ts"
-import { eventType, writeReplyHeader, writeWatchEvent } from "../request/reply.ts"
-import type { ReadRequest } from "../request/request.ts"
-import { type OneTimeList, oneTimeLists, type WatchKind } from "./watch/watches.ts"
-import { type Applied, type Change, pathOf } from "../store/tree/apply.ts"
-import { findText } from "../store/tree/reading.ts"
-import * as Row from "../store/tree/row.ts"
-import type { Tree } from "../store/tree/tree.ts"
-import type { Layout } from "../store/tree/txn-layout.ts"
-import type { Connection } from "./connection.ts"
-import { beginFrame, closeConnection, type ServiceContext, send } from "./service-context.ts"
-import { clientRefusal, type Need } from "../store/tree/pool.ts"
+import type { Sizes } from "../../base/sizes.ts"
+import type { Zxid } from "../../base/zxid.ts"
+import { hasPermission, hasPermissionAt, permission } from "../../request/prepare/access.ts"
+import { eventType, writeReplyHeader, writeWatchEvent } from "../../request/reply.ts"
+import type { ReadRequest } from "../../request/request.ts"
+import { type Applied, type Change, pathOf } from "../../store/tree/apply.ts"
+import { clientRefusal, type Need } from "../../store/tree/pool.ts"
+import { findText } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import type { Layout } from "../../store/tree/txn-layout.ts"
+import type { Connection } from "../connection.ts"
+import { closeConnection, type Connections } from "../connections.ts"
+import type { ServiceDependencies, Settings } from "../dependencies.ts"
+import { beginFrame, type Output, send } from "../output.ts"
+import { type OneTimeList, oneTimeLists, type Watches, type WatchKind } from "./watches.ts"
+
+export type Watching = {
+  readonly watches: Watches<Connection>
+
+  readonly settings: Settings
+  readonly sizes: Sizes["service"]
+  readonly dependencies: ServiceDependencies
+  readonly output: Readonly<Output>
+  readonly connections: Readonly<Connections>
+}
 
 /** KeeperState.SyncConnected, the only state in events from a server. */
 const connected = 3
@@ -27,68 +40,63 @@ const eventXid = -1
  * unknown.
  */
 const sendEvent = (
-  context: ServiceContext,
+  watching: Watching,
   connection: Connection,
   type: number,
   path: string,
   zxidHigh = -1,
   zxidLow = -1,
 ): void => {
-  const writer = beginFrame(context)
+  const writer = beginFrame(watching.output)
   writeReplyHeader(writer, eventXid, zxidHigh, zxidLow, 0)
   writeWatchEvent(writer, { type, state: connected, path })
-  send(context, connection, false)
+  send(watching.output, connection, false)
 }
 
 /**
  * Fires the watches of one change. A client that may not read a node gets no event for it, as in
  * ZooKeeper since 3.8.4.
  */
-const fireWatches = (context: ServiceContext, change: Change, { zxidHigh, zxidLow }: Layout): void =>
-  context.watches[change.type](pathOf(change), (connection, type, path) => {
+const fireWatches = (watching: Watching, change: Change, { zxidHigh, zxidLow }: Layout): void =>
+  watching.watches[change.type](pathOf(change), (connection, type, path) => {
     const acl = (type === eventType.childrenChanged ? change.parentAcl : undefined) ?? change.acl
-    if (!hasPermission(acl, permission.read, connection.identities, context.settings.prepare)) return
-    sendEvent(context, connection, type, path, zxidHigh, zxidLow)
+    if (!hasPermission(acl, permission.read, connection.identities, watching.settings.prepare)) return
+    sendEvent(watching, connection, type, path, zxidHigh, zxidLow)
   })
 
 /** Sends the watch events for the changes of a transaction. */
-export const sendEvents = (context: ServiceContext, { txn, changes, changeCount }: Applied): void => {
-  for (let index = 0; index < changeCount && !context.watches.isEmpty; index += 1)
-    fireWatches(context, changes[index] as Change, txn)
+export const sendEvents = (watching: Watching, { txn, changes, changeCount }: Applied): void => {
+  for (let index = 0; index < changeCount && !watching.watches.isEmpty; index += 1)
+    fireWatches(watching, changes[index] as Change, txn)
 }
 
 /**
  * Closes the connections with the most watches, while the pool is overfull. That happens on a
  * learner, because it cannot refuse the growth of its tree.
  */
-export const limitWatches = (context: ServiceContext): void => {
-  const { watches, settings, sizes } = context
+export const limitWatches = (watching: Watching): void => {
+  const { watches, settings, sizes } = watching
   const { pool } = settings.prepare
   if (clientRefusal(pool, "survival") === undefined) return
   for (const watcher of watches.largestFirst()) {
     const why = clientRefusal(pool, "survival")
     if (why === undefined || watches.bytesFor(watcher) <= sizes.fewWatchesBytes) return
-    closeConnection(context, watcher, "too_many_watches", why)
+    closeConnection(watching.connections, watcher, "too_many_watches", why)
   }
 }
 
 /** A client must leave this share of its watches' memory free, so that a single one cannot fill the pool. */
 const leftShare = 1 / 8
 
-const watchRefusal = ({ watches, settings }: ServiceContext, connection: Connection, need: Need): string | undefined =>
+const watchRefusal = ({ watches, settings }: Watching, connection: Connection, need: Need): string | undefined =>
   clientRefusal(settings.prepare.pool, need, leftShare * watches.bytesFor(connection))
 
 /** True if the pool has no room for this watch. Its request must then fail. Logs the reason. */
-export const refusesWatch = (
-  context: ServiceContext,
-  connection: Connection,
-  path: string,
-  kind: WatchKind,
-): boolean => {
-  const { watches, settings, sizes } = context
+export const refusesWatch = (watching: Watching, connection: Connection, path: string, kind: WatchKind): boolean => {
+  const { watches, settings, sizes } = watching
   const bytes = watches.bytesFor(connection)
   // A client that waits for a lock needs a watch.
-  const why = watchRefusal(context, connection, bytes + path.length <= sizes.fewWatchesBytes ? "return" : "growth")
+  const why = watchRefusal(watching, connection, bytes + path.length <= sizes.fewWatchesBytes ? "return" : "growth")
   if (why === undefined || watches.has(connection, path, kind)) return false
   settings.prepare.refused(
     `too_many_watches: a client at ${connection.stats.address} has watches of ${bytes} bytes, and ${why}`,
@@ -97,9 +105,9 @@ export const refusesWatch = (
 }
 
 /** Adds a watch. */
-export const addWatch = (context: ServiceContext, connection: Connection, path: string, kind: WatchKind): void => {
+export const addWatch = (watching: Watching, connection: Connection, path: string, kind: WatchKind): void => {
   // The answer or an event can have ended the connection.
-  if (connection.phase !== "closed") context.watches.add(connection, path, kind)
+  if (connection.phase !== "closed") watching.watches.add(connection, path, kind)
 }
 
 const isAfter = (rows: Int32Array, at: number, { epoch, counter }: Zxid): boolean =>
@@ -118,7 +126,7 @@ const missedEvents = {
  * that it is missing. So every client gets the event for its deletion.
  */
 const restore = (
-  context: ServiceContext,
+  watching: Watching,
   connection: Connection,
   tree: Tree,
   list: OneTimeList,
@@ -129,17 +137,17 @@ const restore = (
   const row = findText(tree, path)
   if (row === Row.none)
     return list === "exist"
-      ? addWatch(context, connection, path, "data")
-      : sendEvent(context, connection, eventType.deleted, path)
+      ? addWatch(watching, connection, path, "data")
+      : sendEvent(watching, connection, eventType.deleted, path)
   if (
     list !== "exist" &&
     since !== undefined &&
     !isAfter(tree.table.rows, row + (list === "data" ? Row.mzxid : Row.pzxid), since)
   )
-    return addWatch(context, connection, path, list)
-  if (hasPermissionAt(tree, row, permission.read, connection.identities, context.settings.prepare))
-    return sendEvent(context, connection, missedEvents[list], path)
-  context.watches.withhold(connection, path, list)
+    return addWatch(watching, connection, path, list)
+  if (hasPermissionAt(tree, row, permission.read, connection.identities, watching.settings.prepare))
+    return sendEvent(watching, connection, missedEvents[list], path)
+  watching.watches.withhold(connection, path, list)
 }
 
 /**
@@ -147,18 +155,18 @@ const restore = (
  * permissions since 3.9.6.)
  */
 export const setWatches = (
-  context: ServiceContext,
+  watching: Watching,
   connection: Connection,
   tree: Tree,
   request: Extract<ReadRequest, { readonly _tag: "setWatches" }>,
 ): void => {
   for (const list of oneTimeLists)
-    for (const path of request[list]) restore(context, connection, tree, list, path, request.relativeZxid)
-  for (const path of request.persistent) addWatch(context, connection, path, "persistent")
-  for (const path of request.persistentRecursive) addWatch(context, connection, path, "recursive")
+    for (const path of request[list]) restore(watching, connection, tree, list, path, request.relativeZxid)
+  for (const path of request.persistent) addWatch(watching, connection, path, "persistent")
+  for (const path of request.persistentRecursive) addWatch(watching, connection, path, "recursive")
   // Clients ignore an error of this request, and would wait for their events in vain.
-  const why = watchRefusal(context, connection, "return")
-  if (why !== undefined) closeConnection(context, connection, "too_many_watches", why)
+  const why = watchRefusal(watching, connection, "return")
+  if (why !== undefined) closeConnection(watching.connections, connection, "too_many_watches", why)
 }
 
 /**
@@ -166,7 +174,7 @@ export const setWatches = (
  * its credentials after its watches. ZooKeeper handles the two requests in different threads, so
  * such a client can get the events there, too.
  */
-export const sendWithheldEvents = (context: ServiceContext, connection: Connection): void => {
-  for (const [list, path] of context.watches.takeWithheld(connection))
-    restore(context, connection, context.dependencies.tree(), list, path)
+export const sendWithheldEvents = (watching: Watching, connection: Connection): void => {
+  for (const [list, path] of watching.watches.takeWithheld(connection))
+    restore(watching, connection, watching.dependencies.tree(), list, path)
 }

@@ -1,16 +1,16 @@
 /** Responses to writes, from their applied transactions. (Apache: FinalRequestProcessor.) */
-import { errorCode } from "../request/error-code.ts"
-import { opCode, writePartHeader, writePartsEnd } from "../request/request.ts"
-import type { Applied } from "../store/tree/apply.ts"
-import { writeDataAt, writeStatAt } from "../store/tree/reading.ts"
-import * as Row from "../store/tree/row.ts"
-import type { Tree } from "../store/tree/tree.ts"
-import { type Body, emptyBody, locateSub } from "../store/tree/txn-layout.ts"
-import { txnType } from "../store/tree/txn.ts"
-import * as Jute from "../wire/jute.ts"
-import { type Writer, writeBytes, writeInt } from "../wire/jute-writer.ts"
-import type { Connection, Pending } from "./connection.ts"
-import { beginReply, type ServiceContext, send } from "./service-context.ts"
+import { errorCode } from "../../request/error-code.ts"
+import { opCode, writePartHeader, writePartsEnd } from "../../request/request.ts"
+import type { Applied } from "../../store/tree/apply.ts"
+import { writeDataAt, writeStatAt } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import type { Tree } from "../../store/tree/tree.ts"
+import { txnType } from "../../store/tree/txn.ts"
+import { type Body, emptyBody, locateSub } from "../../store/tree/txn-layout.ts"
+import * as Jute from "../../wire/jute.ts"
+import { writeBytes, writeInt, type Writer } from "../../wire/jute-writer.ts"
+import type { Connection, Pending } from "../connection.ts"
+import { beginReply, type Output, send } from "../output.ts"
 
 const statBytes = 68
 
@@ -85,7 +85,7 @@ const writeResults = (
  * the tree.
  */
 export const answerCommit = (
-  context: ServiceContext,
+  output: Output,
   connection: Connection,
   tree: Tree,
   { xid, create2Parts }: Pending,
@@ -93,7 +93,7 @@ export const answerCommit = (
 ): void => {
   const { bytes, row } = applied
   const { body } = applied.txn
-  const writer = beginReply(context, tree, xid, body.type === txnType.error ? body.err : errorCode.ok)
+  const writer = beginReply(output, tree, xid, body.type === txnType.error ? body.err : errorCode.ok)
   switch (body.type) {
     case txnType.create:
       writePath(writer, bytes, body)
@@ -116,5 +116,5 @@ export const answerCommit = (
       writeResults(writer, applied, create2Parts)
       break
   }
-  send(context, connection)
+  send(output, connection)
 }

@@ -1,9 +1,9 @@
 /** Deletes nodes without a client's request, at the ticks of a leader or standalone server. */
-import * as Zxid from "../base/zxid.ts"
-import { lastZxid } from "../store/tree/apply.ts"
-import { ownerlessPathsOf, removableNodes } from "../store/tree/reading.ts"
-import { orderRequest } from "./ordering.ts"
-import { ordersTransactions, type ServiceContext } from "./service-context.ts"
+import * as Zxid from "../../base/zxid.ts"
+import { lastZxid } from "../../store/tree/apply.ts"
+import { ownerlessPathsOf, removableNodes } from "../../store/tree/reading.ts"
+import { ordersTransactions } from "../role.ts"
+import { type Ordering, orderRequest } from "./ordering.ts"
 
 const minuteMs = 60_000
 
@@ -12,36 +12,36 @@ const minuteMs = 60_000
  * tick. It starts a search at each check interval, and deletes no more nodes than `perMinuteMax`
  * allows. (Apache: ContainerManager.)
  */
-export const containerRemoval = (context: ServiceContext): (() => void) => {
-  const { checkIntervalMs, perMinuteMax, neverUsedMs } = context.settings.containers
-  const { tickTimeMs } = context.settings
+export const containerRemoval = (ordering: Ordering): (() => void) => {
+  const { checkIntervalMs, perMinuteMax, neverUsedMs } = ordering.settings.containers
+  const { tickTimeMs } = ordering.settings
   // A search begins only at a tick, so it has the allowance for whole ticks.
   const searchMs = Math.max(Math.ceil(checkIntervalMs / tickTimeMs), 1) * tickTimeMs
   const pathsPerSearch = Math.max(1, Math.floor((perMinuteMax * searchMs) / minuteMs))
-  let checkedMs = context.dependencies.elapsedMs()
+  let checkedMs = ordering.dependencies.elapsedMs()
   /** The position of the current search; undefined if it is complete. */
   let from: number | undefined
   /** The number of nodes that the current search may still delete. */
   let pathsMax = 0
   return () => {
-    if (!ordersTransactions(context)) return
-    const now = context.dependencies.elapsedMs()
+    if (!ordersTransactions(ordering.role)) return
+    const now = ordering.dependencies.elapsedMs()
     if (now - checkedMs >= checkIntervalMs) {
       checkedMs = now
       from ??= 0
       pathsMax = pathsPerSearch
     }
     if (from === undefined || pathsMax === 0) return
-    const age = { nowMs: context.dependencies.wallClockMs(), neverUsedMs }
-    const { paths, next } = removableNodes(context.dependencies.tree(), age, {
+    const age = { nowMs: ordering.dependencies.wallClockMs(), neverUsedMs }
+    const { paths, next } = removableNodes(ordering.dependencies.tree(), age, {
       from,
-      rowsMax: context.sizes.searchedRowsMax,
+      rowsMax: ordering.sizes.searchedRowsMax,
       pathsMax,
     })
     from = next
     pathsMax -= paths.length
     for (const path of paths)
-      orderRequest(context, {
+      orderRequest(ordering, {
         session: 0n,
         cxid: 0,
         owner: "server",
@@ -62,27 +62,27 @@ const sessionZero = 0n
  * did not delete its nodes. The leader deletes them after session 0 has ended, with a transaction
  * that names them. So all servers, including Apache's, delete the same nodes.
  */
-export const ownerlessRemoval = (context: ServiceContext): (() => void) => {
+export const ownerlessRemoval = (ordering: Ordering): (() => void) => {
   let ordered = Zxid.zero
   return () => {
-    const tree = context.dependencies.tree()
+    const tree = ordering.dependencies.tree()
     // While session 0 exists, there is nothing to do: the transaction that closes it also names
     // these nodes, and so deletes them.
     if (
-      !ordersTransactions(context) ||
+      !ordersTransactions(ordering.role) ||
       ownerlessPathsOf(tree).length === 0 ||
-      context.sessions.tracker().stateOf(sessionZero) !== "unknown"
+      ordering.registry.tracker().stateOf(sessionZero) !== "unknown"
     )
       return
     // Wait until the last deletion is applied.
     if (Zxid.compare(ordered, lastZxid(tree)) > 0) return
-    orderRequest(context, {
+    orderRequest(ordering, {
       session: sessionZero,
       cxid: 0,
       owner: "server",
       identities: [],
       request: { _tag: "closeSession" },
     })
-    ordered = context.proposed
+    ordered = ordering.proposed
   }
 }

@@ -1,0 +1,162 @@
+/**
+ * Creates the parts of the service. Each part is a record: first its own state, and then the parts
+ * that it uses. These are read-only there, so no part assigns the fields of another one.
+ *
+ *     sessions      requests       logins
+ *        └───────┬─────┴───────┬─────┘
+ *            ordering       watching
+ *                │             │
+ *     registry, connections, output, statistics, role, time
+ */
+import type { Sizes } from "../base/sizes.ts"
+import * as Zxid from "../base/zxid.ts"
+import { preparationOf } from "../request/prepare/prepare.ts"
+import { aclAndQuotaBytesOf, freeRowBytesOf, sessionBytes, treeBytesOf } from "../store/tree/limits.ts"
+import { writerOf } from "../wire/jute-writer.ts"
+import type { Connection } from "./connection.ts"
+import type { Connections } from "./connections.ts"
+import type { ServiceDependencies, Settings } from "./dependencies.ts"
+import { type Guard, passThrough } from "./guard.ts"
+import { forgetIdentities, type Logins } from "./logins/logins.ts"
+import type { Ordering } from "./ordering/ordering.ts"
+import type { Output } from "./output.ts"
+import { type SessionRegistry, sessionRegistryOf } from "./registry/session-registry.ts"
+import { requestCopies } from "./requests/request-copies.ts"
+import { abandon, type Requests } from "./requests/state.ts"
+import type { Role } from "./role.ts"
+import { noExpiry, type Sessions } from "./sessions/state.ts"
+import { noCounters } from "./statistics/counters.ts"
+import type { Statistics } from "./statistics/statistics.ts"
+import { throttleOf } from "./throttle.ts"
+import type { Time } from "./time.ts"
+import { watchesOf } from "./watches/watches.ts"
+import type { Watching } from "./watches/watching.ts"
+
+export type Parts = {
+  readonly settings: Settings
+  readonly sizes: Sizes["service"]
+  readonly dependencies: ServiceDependencies
+  /** Extensions replace its functions before the first call. */
+  readonly guard: Guard
+  readonly role: Role
+  readonly time: Time
+  readonly statistics: Readonly<Statistics>
+  readonly output: Readonly<Output>
+  readonly connections: Readonly<Connections>
+  readonly registry: SessionRegistry
+  readonly watching: Readonly<Watching>
+  readonly logins: Readonly<Logins>
+  readonly ordering: Readonly<Ordering>
+  readonly requests: Readonly<Requests>
+  readonly sessions: Readonly<Sessions>
+}
+
+/** The parts of a service without a role and without clients. */
+export const partsOf = (
+  settings: Settings,
+  dependencies: ServiceDependencies,
+  { service: sizes, prepare: prepareSizes }: Sizes,
+): Parts => {
+  const guard = { ...passThrough }
+  const role: Role = { mode: undefined, epoch: 0 }
+  const time: Time = { nowMs: undefined, dependencies }
+  const counters = noCounters(sizes)
+  const statistics: Statistics = {
+    counters,
+    answered: { atMs: Number.NaN, wallMs: 0 },
+    load: undefined,
+    sizes,
+    dependencies,
+  }
+  const output: Output = { frame: writerOf(sizes.firstFrameBytes), sizes, guard, counters }
+  const watches = watchesOf<Connection>(dependencies.wallClockMs())
+  const closed = (connection: Connection): void => {
+    watches.forget(connection)
+    forgetIdentities(logins, connection)
+    abandon(requests, connection)
+  }
+  const connections: Connections = { all: new Set(), bySession: new Map(), pauses: new Set(), closed, guard, counters }
+  const registry = sessionRegistryOf(settings, dependencies.wallClockMs, sizes)
+  const watching: Watching = { watches, settings, sizes, dependencies, output, connections }
+  const logins: Logins = { identitiesBytes: 0, settings, dependencies, time, counters, output, connections, watching }
+  const ordering: Ordering = {
+    preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
+    proposed: Zxid.zero,
+    memberChanges: new Map(),
+    learnerSyncs: [],
+    settings,
+    sizes,
+    dependencies,
+    role,
+    guard,
+    counters,
+    registry,
+  }
+  const requests: Requests = {
+    copyRequest: requestCopies(settings.lengthMax, sizes),
+    outstanding: 0,
+    abandoned: new Map(),
+    syncs: [],
+    ordered: undefined,
+    settings,
+    sizes,
+    dependencies,
+    role,
+    guard,
+    counters,
+    statistics,
+    output,
+    connections,
+    registry,
+    watching,
+    ordering,
+  }
+  const sessions: Sessions = {
+    throttle: throttleOf(settings.throttle, settings.serverId),
+    revalidating: new Map(),
+    expiry: noExpiry(),
+    pingedAtMs: 0,
+    settings,
+    sizes,
+    dependencies,
+    role,
+    time,
+    guard,
+    counters,
+    output,
+    connections,
+    registry,
+    ordering,
+  }
+  return {
+    settings,
+    sizes,
+    dependencies,
+    guard,
+    role,
+    time,
+    statistics,
+    output,
+    connections,
+    registry,
+    watching,
+    logins,
+    ordering,
+    requests,
+    sessions,
+  }
+}
+
+/** Lets the pool count the data of this service. */
+export const joinPool = ({ settings, dependencies, guard, registry, watching: { watches }, logins }: Parts): void => {
+  const { lasting, onHeap, transit } = settings.prepare.pool
+  lasting.tree = () => treeBytesOf(dependencies.tree())
+  settings.prepare.pool.freeRows = () => freeRowBytesOf(dependencies.tree())
+  onHeap.tree = () => aclAndQuotaBytesOf(dependencies.tree())
+  lasting.sessions = () =>
+    sessionBytes * (dependencies.tree().sessions.size + registry.localTracker().size) + logins.identitiesBytes
+  onHeap.sessions = lasting.sessions
+  lasting.watches = () => watches.bytes
+  onHeap.watches = () => watches.heapBytes
+  transit.withheld = guard.waitingBytes
+}
