@@ -97,6 +97,8 @@ export type Service = {
    * an owner. Must be called at every tick.
    */
   readonly tick: () => void
+  /** Must be called at each check interval of containers, if that is shorter than a tick. */
+  readonly checkContainers: () => void
   /** On a leader: handles a request that a learner forwarded for one of its clients. */
   readonly forwarded: (learner: number, request: ForwardedRequest) => void
   /**
@@ -329,11 +331,12 @@ export const serviceOver = (parts: Parts): Service => {
     },
     tick: () => {
       expireSessions(sessions)
-      removeContainers()
+      removeContainers.atTick()
       removeOwnerless()
       limitWatches(watching)
       if (role.mode !== undefined) compactChunks(dependencies.tree())
     },
+    checkContainers: removeContainers.betweenTicks,
     forwarded,
     learnerLeft: (learner) => dropLearnerSyncs(ordering, learner),
     touched: (learner, touched) => {

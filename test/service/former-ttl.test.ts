@@ -6,7 +6,7 @@ import { childrenOf } from "../../src/store/tree/content.ts"
 import { emptyTree, type Tree } from "../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../src/store/tree/txn.ts"
-import { alone } from "./alone.ts"
+import { alone, settings } from "./alone.ts"
 
 const creates = (path: string): Txn => ({ _tag: "create", path, data: null, acl: openAcl, ephemeral: true, parentCVersion: -1 })
 const ttlMs = 5000n
@@ -34,7 +34,7 @@ it.each([
   [false, ["lock", "timed", "zookeeper"]],
 ])("expire only with emulate353TTLNodes: %s", (ttlOf353Enabled, left) => {
   const tree = treeBefore()
-  const containers = { checkIntervalMs: 1000, perMinuteMax: 10_000, neverUsedMs: 0 }
+  const containers = { checkIntervalMs: settings.tickTimeMs, perMinuteMax: 10_000, neverUsedMs: 0 }
   const { pass } = alone({ tree, settings: { ttlOf353Enabled, containers } })
   pass(4000)
   expect(childrenOf(tree, "/")).toEqual(["lock", "timed", "zookeeper"])

@@ -4,7 +4,7 @@ import { emptyTree } from "../../src/store/tree/tree.ts"
 import { alone, settings } from "./alone.ts"
 import { asking, connecting } from "./talking.ts"
 
-it.each([0.05, 1, 1.5])("with an interval of %d ticks, expired nodes go at the allowed rate", (ticks) => {
+it.each([1, 1.5])("with an interval of %d ticks, expired nodes go at the allowed rate", (ticks) => {
   const { tickTimeMs } = settings
   const tree = emptyTree()
   const containers = { checkIntervalMs: ticks * tickTimeMs, perMinuteMax: (10 * 60_000) / tickTimeMs, neverUsedMs: 0 }
@@ -15,4 +15,26 @@ it.each([0.05, 1, 1.5])("with an interval of %d ticks, expired nodes go at the a
     client.say(asking(at, { _tag: "createTTL", path: `/${at}`, data: null, acl: openAcl, flags: 5, ttl: 1n }))
   for (let tick = 0; tick < 4; tick += 1) pass(tickTimeMs)
   expect(tree.timed).toHaveLength(60)
+})
+
+it("with an interval below a tick, nodes go between the ticks, each by one transaction, and at the allowed rate", () => {
+  const { tickTimeMs } = settings
+  const containers = { checkIntervalMs: 1, perMinuteMax: (10 * 60_000) / tickTimeMs, neverUsedMs: 0 }
+  const { connect, pass, flush, service, tree } = alone({ settings: { containers } })
+  const client = connect()
+  client.say(connecting())
+  const leftOf = (added: number): number => {
+    for (let at = 0; at < added; at += 1) {
+      const path = `/${added}-${at}`
+      client.say(asking(1, { _tag: "createContainer", path, data: null, acl: openAcl, flags: 4, ttl: 0n }))
+      client.say(asking(2, { _tag: "create", path: `${path}/a`, data: null, acl: openAcl, flags: 0, ttl: 0n }))
+      client.say(asking(3, { _tag: "delete", path: `${path}/a`, version: -1 }))
+    }
+    for (let check = 0; check < 5; check += 1) service.checkContainers()
+    flush()
+    return tree.containers.length
+  }
+  expect([leftOf(3), leftOf(27), leftOf(0)]).toEqual([0, 20, 20])
+  pass(tickTimeMs)
+  expect(leftOf(0)).toBe(10)
 })

@@ -126,6 +126,7 @@ const write = (draft: Draft, request: Create, path: string, acl: ParsedAcl, pare
 
 /** True if this node would make the session's closeSession transaction too long. */
 const makesClosingTooLong = ({ outstanding, tree, session, settings }: Draft, path: string): boolean =>
+  settings.closeSessionTxnEnabled &&
   closingBytesAhead(outstanding, tree, session) + bytesIn(path) + closingOverheadBytes > settings.txnBytesMax
 
 /** Writes a create record. Returns an error code if the request fails. */

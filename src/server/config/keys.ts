@@ -114,6 +114,7 @@ const propertyKeys = [
   "keepConnections",
   "skipACL",
   "enforceQuota",
+  "closeSessionTxn.enabled",
   "extendedTypesEnabled",
   "emulate353TTLNodes",
   "4lw.commands.whitelist",
@@ -256,7 +257,7 @@ export const ignoredKeys: Readonly<Record<string, readonly string[]>> = {
   ),
   "snapshots are written uncompressed; compressed snapshots of Apache ZooKeeper can be read": words("snapshot.compression.method"),
   "snapshots are written in the format of ZooKeeper 3.8; those of 3.9 can be read": words("serializeLastProcessedZxid.enabled"),
-  "this is always enabled": words("digest.enabled closeSessionTxn.enabled syncEnabled observer.syncEnabled"),
+  "this is always enabled": words("digest.enabled syncEnabled observer.syncEnabled"),
   "fixed limits decide if a learner gets transactions or a snapshot": words("commitLogCount snapshotSizeFactor forceSnapshotSync"),
   "a leader synchronizes all learners at once": words(
     "leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs maxConcurrentSnapSyncs maxConcurrentDiffSyncs",

@@ -160,6 +160,7 @@ const readRequests = ({ get }: SettingsReader, defaults: RequestSettings): Reque
   },
   aclSkipped: get("skipACL", wordOr("yes", "no"), defaults.aclSkipped),
   quotaEnforced: get("enforceQuota", flag(false), defaults.quotaEnforced),
+  closeSessionTxnEnabled: get("closeSessionTxn.enabled", flag(true), defaults.closeSessionTxnEnabled),
   ttlEnabled: get("extendedTypesEnabled", flag(false), defaults.ttlEnabled),
   ttlOf353Enabled: get("emulate353TTLNodes", flag(false), defaults.ttlOf353Enabled),
 })

@@ -121,6 +121,8 @@ export type RequestSettings = {
   readonly aclSkipped: boolean
   /** True if requests that exceed a hard quota are refused. */
   readonly quotaEnforced: boolean
+  /** True if the transaction that closes a session lists its ephemeral nodes. */
+  readonly closeSessionTxnEnabled: boolean
   /** True if nodes with a time to live can be created. */
   readonly ttlEnabled: boolean
   /** True if nodes with a time to live in the format of ZooKeeper 3.5.3 expire. */
@@ -223,6 +225,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     multiRead: { operationsMax: 0, bytesMax: 2 ** 26 },
     aclSkipped: false,
     quotaEnforced: false,
+    closeSessionTxnEnabled: true,
     ttlEnabled: false,
     ttlOf353Enabled: false,
   },

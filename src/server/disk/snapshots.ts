@@ -10,7 +10,7 @@ import type { LogWriter } from "../../store/storage/log-writer.ts"
 import { neededInSnapshot } from "../../store/storage/purge.ts"
 import { beginSnapshot, continueSnapshot, endSnapshot } from "../../store/storage/snapshot-writing.ts"
 import { digestOf, lastZxid } from "../../store/tree/apply.ts"
-import { beginSnapshot as beginTree, type Snapshot } from "../../store/tree/snapshot.ts"
+import { beginSnapshot as beginTree, freeze } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import type { System } from "../system/system.ts"
@@ -123,7 +123,12 @@ export const snapshotsOf = ({
   const remove = (label: Zxid.Zxid): Promise<void> => disk.run([unlink(inData(temporaryName(snapshotName(label))))])
 
   /** Writes a snapshot of a tree. Returns its zxid, or undefined if it was abandoned. */
-  const writeTree = async (source: Tree, { zxid: label, chunks }: Snapshot, isAbandoned: () => boolean): Promise<Zxid.Zxid | undefined> => {
+  const writeTree = async (
+    source: Tree,
+    label: Zxid.Zxid,
+    chunks: Iterator<Uint8Array>,
+    isAbandoned: () => boolean,
+  ): Promise<Zxid.Zxid | undefined> => {
     const begun = beginSnapshot(label)
     let { writer } = begun
     await disk.run(begun.steps)
@@ -157,14 +162,26 @@ export const snapshotsOf = ({
     }, endsLog)
     if (!(await until(() => isRolled, isAbandoned))) return undefined
     const source = tree()
-    const snapshot = beginTree(source, partBytes)
+    let label = lastZxid(source)
     try {
-      return await writeTree(source, snapshot, isAbandoned)
+      if (!source.hasUnlistedDeletions) {
+        const written = await writeTree(
+          source,
+          label,
+          beginTree(source, partBytes).chunks,
+          () => isAbandoned() || source.hasUnlistedDeletions,
+        )
+        if (written !== undefined || isAbandoned()) return written
+      }
+      // A replay cannot find unlisted nodes that the snapshot already lacks (ZOOKEEPER-3145). So this snapshot shows a single moment.
+      const frozen = freeze(source, partBytes)
+      label = frozen.zxid
+      return await writeTree(source, label, frozen, isAbandoned).finally(frozen.return)
     } catch (error) {
       if (!isFull(error)) throw error
       // If the file could not even be created, there is nothing to remove.
       if ((error as NodeJS.ErrnoException).syscall !== "open")
-        await remove(snapshot.zxid).catch(() => {
+        await remove(label).catch(() => {
           throw error
         })
       one.full ??= error.message

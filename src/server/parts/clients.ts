@@ -104,7 +104,7 @@ export const serviceSettingsOf = (
       extendedTypesEnabled: requests.ttlEnabled,
       enforceQuota: requests.quotaEnforced,
       reconfigure,
-      closeSessionTxnEnabled: true,
+      closeSessionTxnEnabled: requests.closeSessionTxnEnabled,
       digestEnabled: true,
       txnBytesMax: 2 * clientPort.frameBytesMax,
       limits: budget.tree,
@@ -165,16 +165,19 @@ export const openService = Effect.fnUntraced(function* ({
   const sizes = yield* readSizes
   const clocks = clocksOf(clock)
   const service = create(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
+  const { checkIntervalMs } = settings.containers
   yield* Effect.acquireRelease(
     Effect.sync(() => ({
       endTicks: startTicks(service.tick, settings.tickTimeMs, clock),
       // After a pause of this process, the leader's answers may still be unread. So the event loop reads the sockets first.
       reviewing: clock.setInterval(() => clock.setImmediate(service.review), reviewMsOf(settings)),
+      checking: checkIntervalMs < settings.tickTimeMs ? clock.setInterval(service.checkContainers, checkIntervalMs) : undefined,
     })),
-    ({ endTicks, reviewing }) =>
+    ({ endTicks, reviewing, checking }) =>
       Effect.sync(() => {
         endTicks()
         clock.clearInterval(reviewing)
+        if (checking !== undefined) clock.clearInterval(checking)
         service.stop()
       }),
   )

@@ -311,6 +311,7 @@ const tracedService = (
     stop: endingRole(service.stop),
     suspend: endingRole(service.suspend),
     treeReplaced: traced("server", service.treeReplaced),
+    checkContainers: traced("server", service.checkContainers),
     review: traced("server", service.review),
     synced: traced("client", service.synced, () => record({ action: "Synced" })),
     committing: traced("server", service.committing),

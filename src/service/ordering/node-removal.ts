@@ -1,4 +1,4 @@
-/** Deletes nodes without a client's request, at the ticks of a leader or standalone server. */
+/** Deletes nodes without a client's request, on a leader or standalone server. */
 import * as Zxid from "../../base/zxid.ts"
 import { lastZxid } from "../../store/tree/apply.ts"
 import { ownerlessPathsOf, removableNodes } from "../../store/tree/reading.ts"
@@ -8,29 +8,24 @@ import { type Ordering, orderRequest } from "./ordering.ts"
 const minuteMs = 60_000
 
 /**
- * Creates a function that removes empty containers and expired TTL nodes, to be called at every
- * tick. It starts a search at each check interval, and deletes no more nodes than `perMinuteMax`
- * allows. (Apache: ContainerManager.)
+ * Creates the functions that remove empty containers and expired TTL nodes. A search starts at
+ * each check interval: in `atTick`, or in `betweenTicks` if the interval is shorter than a tick. They
+ * delete no more nodes than `perMinuteMax` allows. (Apache: ContainerManager.)
  */
-export const containerRemoval = (ordering: Ordering): (() => void) => {
+export const containerRemoval = (ordering: Ordering): Record<"atTick" | "betweenTicks", () => void> => {
   const { checkIntervalMs, perMinuteMax, neverUsedMs } = ordering.settings.containers
   const { tickTimeMs } = ordering.settings
-  // A search begins only at a tick, so it has the allowance for whole ticks.
+  // Only a tick renews the allowance, so it is that of whole ticks.
   const searchMs = Math.max(Math.ceil(checkIntervalMs / tickTimeMs), 1) * tickTimeMs
   const pathsPerSearch = Math.max(1, Math.floor((perMinuteMax * searchMs) / minuteMs))
   let checkedMs = ordering.dependencies.elapsedMs()
   /** The position of the current search; undefined if it is complete. */
   let from: number | undefined
-  /** The number of nodes that the current search may still delete. */
-  let pathsMax = 0
-  return () => {
-    if (!ordersTransactions(ordering.role)) return
-    const now = ordering.dependencies.elapsedMs()
-    if (now - checkedMs >= checkIntervalMs) {
-      checkedMs = now
-      from ??= 0
-      pathsMax = pathsPerSearch
-    }
+  /** The number of nodes that searches may still delete. */
+  let pathsMax = pathsPerSearch
+  /** The zxid of the last deletion. */
+  let ordered = Zxid.zero
+  const search = (): void => {
     if (from === undefined || pathsMax === 0) return
     const age = { nowMs: ordering.dependencies.wallClockMs(), neverUsedMs }
     const { paths, next } = removableNodes(ordering.dependencies.tree(), age, {
@@ -48,7 +43,27 @@ export const containerRemoval = (ordering: Ordering): (() => void) => {
         identities: [],
         request: { _tag: "deleteContainer", path },
       })
+    if (paths.length > 0) ordered = ordering.proposed
   }
+  const atTick = (): void => {
+    if (!ordersTransactions(ordering.role)) return
+    const now = ordering.dependencies.elapsedMs()
+    if (now - checkedMs >= checkIntervalMs) {
+      checkedMs = now
+      from ??= 0
+      pathsMax = pathsPerSearch
+    }
+    if (checkIntervalMs >= tickTimeMs) search()
+  }
+  const betweenTicks = (): void => {
+    if (!ordersTransactions(ordering.role)) return
+    // Until the deletions of this role are applied, a search would find the same nodes again.
+    const applied = lastZxid(ordering.dependencies.tree())
+    if (Zxid.compare(ordered, applied) > 0 && Zxid.compare(ordering.proposed, applied) > 0) return
+    from ??= 0
+    search()
+  }
+  return { atTick, betweenTicks }
 }
 
 const sessionZero = 0n

@@ -7,6 +7,7 @@
  * exact:
  *
  * 1. A transaction contains results, such as new versions and the names of deleted ephemeral nodes, and never an instruction to compute them.
+ *    The exception is a closeSession without these names; see `hasUnlistedDeletions`.
  * 2. It sets the version and times of its node, even to lower values. Later transactions set them again.
  * 3. The cversion and pzxid of a parent never decrease. A deletion raises pzxid even if the child is already gone, because the stored parent may be
  *    older than the deletion.
@@ -357,6 +358,7 @@ export const zxidOf = ({ zxidHigh, zxidLow }: Layout): Zxid => ({ epoch: zxidHig
 /** Deletes the ephemeral nodes of a session. The zxid of the closing transaction becomes the pzxid of their parents. */
 const removeOwned = (tree: Tree, session: bigint, applied: Applied): void => {
   for (const row of tree.ephemerals.get(session) ?? []) {
+    tree.hasUnlistedDeletions = true
     const path = pathView(tree, row).slice()
     remove(tree, path, 0, path.length, applied)
   }

@@ -83,6 +83,8 @@ export type Tree = OwnedRows & {
   digestLow: number
   /** The digest from the tree's snapshot, until the check of this digest is complete; then null. */
   awaited: Awaited | null
+  /** True since a closeSession has deleted a node that it does not list. Its replay is exact only over a snapshot without its effects. */
+  hasUnlistedDeletions: boolean
   /** The consistent snapshots in progress (`freeze`), and the kept versions of nodes (`versionsOf`). */
   readonly frozen: Set<Keeper>
 }
@@ -304,6 +306,7 @@ export const bareTree = (sizes = usualSizes.tree): Tree => ({
   digestHigh: 0,
   digestLow: 0,
   awaited: null,
+  hasUnlistedDeletions: false,
   frozen: new Set(),
 })
 

@@ -185,6 +185,11 @@ describe("the end of a session", () => {
     expect(leader.tree.ephemerals.has(session)).toBe(false)
   })
 
+  it("does not limit the ephemeral nodes of a session if it does not list them", () => {
+    const { ask } = leaderWith({ closeSessionTxnEnabled: false, txnBytesMax: 200 })
+    for (let made = 0; made < 20; made += 1) expect(ask(creating(`/mine-${made}`, { flags: 1 }))).toMatchObject({ ephemeral: true })
+  })
+
   it("fits into a transaction, also if an earlier, higher limit allowed more ephemeral nodes", () => {
     const { ask, apply, tree } = leaderWith()
     for (let made = 0; made < 20; made += 1) ask(creating(`/mine-${made}`, { flags: 1 }))

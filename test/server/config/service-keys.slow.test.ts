@@ -68,6 +68,7 @@ describe("the settings of the service", () => {
       "multiRead.maxResponseBytes=4294967296",
       "skipACL=yes",
       "enforceQuota=true",
+      "closeSessionTxn.enabled=false",
       "extendedTypesEnabled=true",
       "emulate353TTLNodes=true",
       "znode.container.checkIntervalMs=1",
@@ -102,6 +103,7 @@ describe("the settings of the service", () => {
       multiRead: { operationsMax: 0, bytesMax: 2 ** 32 },
       aclSkipped: true,
       quotaEnforced: true,
+      closeSessionTxnEnabled: false,
       ttlEnabled: true,
       ttlOf353Enabled: true,
     })

@@ -6,6 +6,9 @@ import { constants } from "node:os"
 import { join } from "node:path"
 import fc from "fast-check"
 import { describe, expect, it, vi } from "vitest"
+import { openAcl } from "../../../src/store/tree/acl.ts"
+import type { Txn } from "../../../src/store/tree/txn.ts"
+import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { runs } from "../../deep.ts"
 import { journal } from "../election-port/journal.ts"
 import { lastLogged, newFolder, type Opened, openIn, txn } from "./folder.ts"
@@ -51,6 +54,11 @@ const largeBytes = 300 * 1024
 
 /** Waits for a turn of the event loop. */
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
+
+const ofSession = (clientId: bigint, counter: number, body: Txn) => {
+  const zxid = { epoch: 1, counter }
+  return { zxid, payload: encodeTxn({ header: { clientId, cxid: 0, zxid, time: 0n }, txn: body, digest: null, rest: new Uint8Array() }) }
+}
 
 describe("a snapshot", () => {
   it("is written after the configured number of transactions, begins a new log, and makes the older files unnecessary", async () => {
@@ -124,6 +132,29 @@ describe("a snapshot", () => {
       }),
       { numRuns: runs(30), endOnFailure: true },
     )
+  })
+
+  it("leads to the same tree if sessions end meanwhile whose transactions do not list their nodes", async () => {
+    const folder = newFolder()
+    const database = await openWithInterval(folder, () => 40)
+    // The ephemeral nodes are in the middle, so they are deleted after their parent is written, and before their own turn.
+    const owners = [20, 21]
+    const node = { _tag: "create", data: null, acl: openAcl, ephemeral: true } as const
+    const creates = Array.from({ length: 40 }, (_, at) => at + 1).map((at) =>
+      owners.includes(at) ? ofSession(BigInt(at), at, { ...node, path: `/${at}`, parentCVersion: at }) : txn(at, 100_000),
+    )
+    const closes = owners.map((owner, at) => ofSession(BigInt(owner), 41 + at, { _tag: "closeSession", paths: null }))
+    for (const one of [...creates, ...closes]) database.submit({ _tag: "Append", txn: one })
+    await database.results.until((results) => lastLogged(results) === 42)
+    const { restore } = failOnce((part) => {
+      if (part.length > 100_000) for (const one of closes.splice(0, 1)) database.deliver(one, true)
+      return false
+    }, {})
+    for (const one of creates) database.deliver(one, true)
+    await database.written().finally(restore)
+    await database.close()
+    const again = await openIn(folder)
+    expect([closes, again.notes, again.digest()]).toEqual([[], [], database.digest()])
   })
 
   it("waits until its transactions are logged, and is cancelled if the server closes before", async () => {
