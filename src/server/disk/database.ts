@@ -78,7 +78,7 @@ export type DatabaseOptions = {
   /** Called after each periodic snapshot. */
   readonly snapshotTaken?: (name: string, tookMs: number) => void
   /** Called with the reason if there is no space for a periodic snapshot. The server continues without it. */
-  readonly snapshotOmitted?: (why: string) => void
+  readonly snapshotOmitted?: (why: string, lacksMemory: boolean) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
   /** Called when files were set aside, before the leader's history replaces them. */
@@ -559,7 +559,7 @@ export const openDatabase = async ({
       lastSnapshot = label
       options.snapshotTaken?.(snapshotName(label), tookMs)
     },
-    omitted: (why) => options.snapshotOmitted?.(why),
+    omitted: (why, lacksMemory) => options.snapshotOmitted?.(why, lacksMemory),
     failed: (error) => fail(error),
   })
   snapshots.logsChanged(() => found.logs)

@@ -10,7 +10,7 @@ import type { LogWriter } from "../../store/storage/log-writer.ts"
 import { neededInSnapshot } from "../../store/storage/purge.ts"
 import { beginSnapshot, continueSnapshot, endSnapshot } from "../../store/storage/snapshot-writing.ts"
 import { digestOf, lastZxid } from "../../store/tree/apply.ts"
-import { beginSnapshot as beginTree, freeze } from "../../store/tree/snapshot.ts"
+import { beginSnapshot as beginTree, CopiesOverflow, freeze } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import type { System } from "../system/system.ts"
@@ -38,8 +38,8 @@ export type SnapshotsOptions = {
   readonly newest: () => Zxid.Zxid | undefined
   /** Called when a snapshot is complete. */
   readonly taken: (label: Zxid.Zxid, tookMs: number) => void
-  /** Called with the system's error when the disk has no space for a snapshot. The next snapshot is written after the usual interval. */
-  readonly omitted: (why: string) => void
+  /** Called with the error when disk or memory has no space for a snapshot. The next snapshot is written after the usual interval. */
+  readonly omitted: (why: string, lacksMemory: boolean) => void
   /** Called when a disk operation fails for another reason. */
   readonly failed: (error: unknown) => void
 }
@@ -78,8 +78,9 @@ export type Snapshots = {
 /** A snapshot that is being written. */
 type Current = {
   abandoned: boolean
-  /** The system's error if the disk has no space for this snapshot. */
+  /** The error if the disk or the memory has no space for this snapshot. */
   full: string | undefined
+  lacksMemory?: boolean
 }
 
 /** Creates the writer of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
@@ -178,7 +179,8 @@ export const snapshotsOf = ({
       label = frozen.zxid
       return await writeTree(source, label, frozen, isAbandoned).finally(frozen.return)
     } catch (error) {
-      if (!isFull(error)) throw error
+      one.lacksMemory = error instanceof CopiesOverflow
+      if (!(error instanceof CopiesOverflow || isFull(error))) throw error
       // If the file could not even be created, there is nothing to remove.
       if ((error as NodeJS.ErrnoException).syscall !== "open")
         await remove(label).catch(() => {
@@ -199,7 +201,7 @@ export const snapshotsOf = ({
         isFailing = label === undefined && (isFailing || one.full !== undefined)
         if (label !== undefined && requested !== undefined && Zxid.compare(label, requested) >= 0) requested = undefined
         if (label !== undefined) taken(label, system.clock.now() - begunAtMs)
-        else if (one.full !== undefined) omitted(one.full)
+        else if (one.full !== undefined) omitted(one.full, one.lacksMemory === true)
         return label
       })
       .catch((error: unknown) => {

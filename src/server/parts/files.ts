@@ -112,10 +112,10 @@ const openLocked = (
             snapshotTaken(tookMs)
             log("INFO", `wrote ${name}`, "Database", { _tag: "SnapshotWritten" })
           },
-          snapshotOmitted: (why) =>
+          snapshotOmitted: (why, lacksMemory) =>
             log(
               "WARN",
-              `no snapshot was written: ${why}; free some space, or the next start takes longer, and the log fills the disk`,
+              `no snapshot was written: ${why}; ${lacksMemory ? "add memory" : "free some space"}, or the next start takes longer, and the log fills the disk`,
               "Database",
             ),
           flushed,

@@ -1,9 +1,10 @@
-/** Gives the memory of deleted nodes back, by moving all others to a new table without free rows. */
+/** Gives memory of the tree back to the pool. To free the rows of deleted nodes, it packs all others into a new table. */
 import { freeRowBytesOf, nodeBytes } from "./limits.ts"
 import { allocateRow, emptyTable, enter } from "./node-table.ts"
-import { countedBytes, growthBytesLeft, type Pool } from "./pool.ts"
+import { countedBytes, freeBytes, growthBytesLeft, type Pool } from "./pool.ts"
 import { nextBelow } from "./reading.ts"
 import * as Row from "./row.ts"
+import { limitCopies } from "./snapshot.ts"
 import type { Tree } from "./tree.ts"
 
 /** The server pauses while it packs. With more nodes, its neighbours could suspect it. */
@@ -49,4 +50,5 @@ export const reclaimMemory = (tree: Tree, pool: Pool): void => {
   const { heap, sizes } = tree
   heap.eagerness = heap.freedBytes > sizes.keptChunkBytes && heap.freedBytes > growthBytesLeft(pool) ? 4 : 1
   packIfSparse(tree, pool)
+  if (tree.frozen.size > 0) limitCopies(tree, (freeBytes(pool) * 3) / 4)
 }

@@ -157,6 +157,9 @@ class RowSet {
   }
 }
 
+/** The failure of a consistent snapshot whose reader is too slow for the changes of the tree. */
+export class CopiesOverflow extends Error {}
+
 /**
  * Begins a consistent snapshot, which is written in parts of about `partBytes` bytes while transactions are applied. `ending` follows the
  * tree in the last part.
@@ -173,7 +176,7 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
   const filled: Uint8Array[] = []
   let filledBytes = 0
   let isOver = false
-  let isCleared = false
+  let failure: Error | undefined
 
   const takePart = (): Uint8Array => {
     const part = Write.written(writer)
@@ -198,10 +201,8 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
       filled.push(takePart())
     },
     created: (row: number) => done.add(row),
-    cleared: () => {
-      isCleared = true
-      end()
-    },
+    cleared: () => fail(new Error("the leader's data has replaced the tree")),
+    overflowed: () => fail(new CopiesOverflow("the nodes that clients have changed meanwhile do not fit into the free memory")),
     bytes: () => filledBytes,
   }
 
@@ -212,8 +213,13 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
     return { done: true, value: undefined }
   }
 
+  const fail = (error: Error): void => {
+    failure = error
+    end()
+  }
+
   const next = (): IteratorResult<Uint8Array, undefined> => {
-    if (isCleared) throw new Error("the leader's data has replaced the tree")
+    if (failure !== undefined) throw failure
     if (isOver) return end()
     const part = filled.shift()
     if (part !== undefined) {
@@ -241,3 +247,10 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
 
 /** The size of the old states that wait in the consistent snapshots of a tree, in bytes. */
 export const frozenBytesOf = ({ frozen }: Tree): number => [...frozen].reduce((sum, { bytes }) => sum + (bytes?.() ?? 0), 0)
+
+/** Ends the consistent snapshot with the most old states, if all together have more than `bytesMax`. */
+export const limitCopies = (tree: Tree, bytesMax: number): void => {
+  if (frozenBytesOf(tree) <= bytesMax) return
+  const [largest] = [...tree.frozen].toSorted((one, other) => (other.bytes?.() ?? 0) - (one.bytes?.() ?? 0))
+  largest?.overflowed?.()
+}

@@ -48,6 +48,8 @@ type Keeper = {
   readonly cleared?: () => void
   /** The size of the kept states. */
   readonly bytes?: () => number
+  /** Drops these bytes, because the memory is short. The snapshot fails. */
+  readonly overflowed?: () => void
 }
 
 /** The replicated state of one server. Only this folder changes it, except that recovery can set the last zxid. */

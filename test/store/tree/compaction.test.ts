@@ -6,6 +6,7 @@ import { znodeAt } from "../../../src/store/tree/content.ts"
 import { treeBytesOf } from "../../../src/store/tree/limits.ts"
 import { reclaimMemory } from "../../../src/store/tree/packing.ts"
 import { poolOf, treeRefusal } from "../../../src/store/tree/pool.ts"
+import { CopiesOverflow, freeze, frozenBytesOf } from "../../../src/store/tree/snapshot.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
@@ -81,4 +82,18 @@ it("values that grow in a scattered order fit into a pool that has 3 % more than
     reclaimMemory(tree, pool)
   }
   expect(refused).toBe(0)
+})
+
+it("ends the consistent snapshot whose copies would fill the free memory, and no other", () => {
+  const { tree, apply, create } = changedTree()
+  const pool = poolOf({ bytesMax: mebibyte, reserveBytes: 0, heapBytesMax: 0, freeBytesMin: 0 })
+  for (let index = 0; index < 100; index += 1) create(index, 20_000)
+  const [quick, stalled] = [freeze(tree, 1000), freeze(tree, 1000)]
+  for (let index = 0; index < 100; index += 1) {
+    apply({ _tag: "setData", path: `/${index}`, data: null, version: 1 })
+    reclaimMemory(tree, pool)
+    expect(frozenBytesOf(tree)).toBeLessThan(mebibyte)
+    expect(quick.next().value?.length).toBeGreaterThan(20_000)
+  }
+  expect(() => stalled.next()).toThrow(CopiesOverflow)
 })
