@@ -158,6 +158,19 @@ const resultOf = (result: ProcessStep, before?: MachineState | ProcessState): St
   return { ...result, state: adapted(result.state), outputs, moves }
 }
 
+/** A field that programs may leave out, and may also read without a check. */
+// oxlint-disable-next-line typescript/no-explicit-any -- No other type allows both.
+type Unchecked<Name extends string> = { readonly [name in Name]?: any }
+
+type Follow = Extract<ZabInput, { _tag: "Follow" }>
+
+/** The same as `StrictZabInput`, but `ensembleId` can be read without a check. Only complete servers set it. */
+export type ExportedZabInput =
+  | Exclude<ZabInput, Follow>
+  | (Omit<Follow, "info"> & {
+      readonly info?: (Omit<NonNullable<Follow["info"]>, "ensembleId"> & Unchecked<"ensembleId">) | undefined
+    })
+
 /** The state machine of a server. */
 export type Server = {
   /**
@@ -165,8 +178,8 @@ export type Server = {
    * leader.
    */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
-  /** Applies one input to a server's state. */
-  readonly step: (state: MachineState | ProcessState, input: Input) => StepResult
+  /** Applies one input to a server's state. A wrapper may accept only `MachineState`. */
+  step(this: void, state: MachineState | (ProcessState & Unchecked<"isSuccessor">), input: Input): StepResult
 }
 
 const settingsIn = (state: ProcessState): RoleSettings => state.end.settings

@@ -33,7 +33,7 @@ export type { Rules as ElectionRules } from "./zookeeper/election/rules.ts"
 export { initial as initialZab } from "./zookeeper/zab/state.ts"
 export type {
   Action as ZabAction,
-  Input as ZabInput,
+  Input as StrictZabInput,
   Output as ZabOutput,
   Recovered,
   Settings as ZabSettings,
@@ -46,6 +46,7 @@ export type { Rules as ZabRules } from "./zookeeper/zab/rules.ts"
 export { createZab } from "./server/server.ts"
 export type { Zab } from "./zookeeper/zab/zab.ts"
 
+export { emptyDisk, peerSettings } from "./defaults.ts"
 export { createPeer, type Peer } from "./zookeeper/peer/peer.ts"
 export type {
   Input as PeerInput,
@@ -60,6 +61,7 @@ export { type Rules, rules } from "./server/rules.ts"
 export type { Action as ServerAction } from "./zookeeper/peer/state.ts"
 export { createServer } from "./adapter.ts"
 export type {
+  ExportedZabInput as ZabInput,
   Input as ServerInput,
   MachineState,
   RoleSettings,
