@@ -1,5 +1,5 @@
 /** Draws a chapter of a run as a sequence diagram for Mermaid. */
-import type { Run } from "../../packages/viewer/run.ts"
+import type { Run, Step } from "../../packages/viewer/run.ts"
 
 /** The variables whose changes the diagram shows, with their names in the manual. */
 const shown: Readonly<Record<string, string>> = {
@@ -22,16 +22,23 @@ export const diagramOf = (run: Pick<Run, "lanes" | "steps" | "messages" | "chapt
     servers.add(id)
     return `S${id}`
   }
+  let asked: string | undefined
+  /** A client causes each proposal, and gets its answer when the same server changes its tree. */
+  const clientArrows = ({ action, lanes: [lane = 0], changes }: Step): readonly string[] => {
+    if (action === "Propose") return [`C->>${(asked = serverOf(lane))}: write`]
+    return changes.some(([at, variable]) => variable === "tree" && serverOf(at) === asked) ? [`${asked}->>C: done`] : []
+  }
   const lines = steps
     .slice(chapter.step, next?.step)
-    .flatMap(({ changes }, index) => [
+    .flatMap((step, index) => [
       ...messages
         .filter(({ ended, isLost }) => ended === chapter.step + index && !isLost)
         .map(({ from, to, text }) => `${serverOf(from)}->>${serverOf(to)}: ${text.replace(/ in round \d+$/, "")}`),
-      ...changes
+      ...step.changes
         .filter(([, variable, value]) => variable in shown && value !== "none")
         .map(([lane, variable, value]) => `Note over ${serverOf(lane)}: ${shown[variable]} ${value}`),
+      ...clientArrows(step),
     ])
   const participants = [...servers].toSorted().map((id) => `participant S${id} as server ${id}`)
-  return ["sequenceDiagram", ...participants, ...lines].join("\n  ")
+  return ["sequenceDiagram", ...participants, ...(asked === undefined ? [] : ["actor C as client"]), ...lines].join("\n  ")
 }

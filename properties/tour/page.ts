@@ -41,8 +41,7 @@ const violation = (args: readonly string[]): string => {
 
 /** The page with the present sources and results. @throws an error if a definition is missing, or a command finds no violation */
 export const renewed = (page: string): string => {
-  const run = tourRun()
-  const parts = { excerpt, violation, diagram: ([title = ""]: readonly string[]) => fenced("mermaid", diagramOf(run, title)) }
+  const parts = { excerpt, violation, diagram: ([title = ""]: readonly string[]) => fenced("mermaid", diagramOf(tourRun(title), title)) }
   return page.replaceAll(
     /^(<!-- (diagram|excerpt|violation) (.+) -->)\n[^]*?^<!-- end -->/gm,
     (_, comment: string, kind: keyof typeof parts, words: string) => `${comment}\n${parts[kind](words.split(" "))}\n<!-- end -->`,

@@ -9,8 +9,8 @@ const [lagging, successor, oldLeader] = [0, 1, 2] as const
 
 const isNoStart = ({ _tag }: Event): boolean => _tag !== "Start"
 
-/** A leader commits one write without server 1, logs another one alone, and crashes. Each chapter is a stop of the tour. */
-export const tourRun = () => {
+/** A leader commits one write without server 1, logs another one alone, and crashes. The others continue without it. */
+const failOver = () => {
   const usual = bounds["crash-delays"]
   const bound = { ...usual, maxRound: 3, budget: { ...usual.budget, txns: 3 } }
   const story = new Story(first(stageOf(settingOf(bound), protocol)))
@@ -24,6 +24,17 @@ export const tourRun = () => {
   story.rest((event) => isNoStart(event) && event._tag !== "Connect" && event._tag !== "Deliver")
   story.begin("synchronization")
   story.rest(isNoStart)
+  return story
+}
+
+/** The run with this chapter. In `truncation`, the old leader returns before the next write, and in `recovery` after it. */
+export const tourRun = (chapter: string) => {
+  const story = failOver()
+  if (chapter === "truncation") {
+    story.rest(({ _tag }) => _tag !== "Connect" && _tag !== "Deliver")
+    story.begin(chapter)
+    story.rest()
+  }
   story.begin("broadcast")
   story.take({ _tag: "Propose", server: successor, other: 0 })
   story.rest(isNoStart)

@@ -1,4 +1,7 @@
 /** Compares the metrics in `mntr`, `monitor` and /metrics with those of Apache ZooKeeper 3.8.0: names, order and format. */
+import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { counterNames, counters, distributions, gauges, measure, summaries, summaryNames } from "../../../src/server/log/metrics.ts"
 import { prometheusText } from "../../../src/server/administration/prometheus.ts"
@@ -162,5 +165,23 @@ describe("the answer for Prometheus", () => {
   it("has metrics of the process only if they are configured", () => {
     expect(text).toContain("\nprocess_cpu_seconds_total ")
     expect(prometheusText(server(3, "leader"), false)).not.toContain("process_")
+  })
+})
+
+describe("examples/alerts.yaml", () => {
+  const file = fileURLToPath(new URL("../../../examples/alerts.yaml", import.meta.url))
+
+  it("uses only metrics that a leader exports", () => {
+    const expressions = readFileSync(file, "utf8").match(/(?<=expr: ).*/g) ?? []
+    const words = new Set(expressions.join(" ").match(/\b[a-z]\w*/g))
+    const exported = prometheusText(server(3, "leader"), false)
+    const others = [...words].filter((word) => !exported.includes(`\n${word} `))
+    expect(others.toSorted()).toEqual(["by", "count", "increase", "job", "on", "or", "unless", "up", "zookeeper"])
+  })
+
+  it("is accepted by promtool", ({ skip }) => {
+    const { error, status, stderr } = spawnSync("promtool", ["check", "rules", file], { encoding: "utf8" })
+    skip(error !== undefined, "promtool is in Debian's package prometheus")
+    expect(status, stderr).toBe(0)
   })
 })

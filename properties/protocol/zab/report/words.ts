@@ -14,7 +14,7 @@ export const historyText = (history: readonly Txn[]): string => (history.length 
 /** A packet or a disk task, with its epoch or zxid. */
 export const contentText = (content: Packet | Task): string => {
   const { _tag } = content
-  if (_tag === "ACKEPOCH") return `${_tag} ${content.epoch === -1 ? "again" : `epoch ${content.epoch}`} ${zxidText(content.lastZxid)}`
+  if (_tag === "ACKEPOCH") return `${_tag} ${content.epoch === -1 ? "again" : `epoch ${content.epoch}`}, zxid ${zxidText(content.lastZxid)}`
   if ("acceptedEpoch" in content) return `${_tag} accepted ${content.acceptedEpoch}`
   if ("txn" in content) return `${_tag} ${zxidText(content.txn.zxid)}`
   if ("zxid" in content) return `${_tag} ${zxidText(content.zxid)}`

@@ -285,7 +285,7 @@ export const createElection = (rules: Rules): ((state: State, input: Input) => S
       const kept = received[position]
       return kept !== undefined && rules.sameVote(kept, proposal)
     }
-    // Two guests can share the vote for nobody, which elects no leader.
+    // Servers that cannot lead may agree on an empty vote, which elects no leader.
     const waiting = vote.leader !== nobody && rules.suffices(ensemble, isShared)
     const next: State = { ...state, clock, vote, received, waiting }
     const timer = restartTimer(next)

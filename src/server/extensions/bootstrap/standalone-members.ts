@@ -1,5 +1,5 @@
 /**
- * Asks other servers if they run in standalone mode, and warns of those that have newer data. `Bootstrap` in src/protocol/extensions/quick-election/quick-election.ts explains why a new
+ * Asks other servers if they run in standalone mode, and warns of those that have newer data. `Bootstrap` in src/protocol/extensions/bootstrap/bootstrap.ts explains why a new
  * ensemble must wait for them.
  */
 import type { ServerId } from "../../../base/ensemble.ts"
