@@ -182,8 +182,8 @@ export const spreadId = (step: Step): void => {
 }
 
 /**
- * Lets a server in an established epoch store the voters of a reconfiguration. Otherwise it would
- * not recognize copied files on a new voter, and could elect it.
+ * Lets a server in an established epoch store the voters of a reconfiguration. It needs them to
+ * recognize copied files on a new voter after a start without `reconfigEnabled`.
  */
 export const followVoters = (step: Step): void => {
   const { members, zab } = step.state

@@ -2,6 +2,7 @@
 import { isQuorumOf, type Member, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
+import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import { noId, type Origin } from "../messages.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import type { Identity, Refusal, State, StoredIdentity, View } from "./state.ts"
@@ -25,6 +26,19 @@ export const isCopy = (
   member: StoredIdentity | undefined,
 ): boolean => files === "unrecorded" && member !== undefined && member.id !== noId && member.voters.includes(voter)
 
+/**
+ * The id, and the voters that must have records. A reconfiguration counts as soon as this server
+ * elects with it: the server can have missed it, or have crashed before the record of its voters.
+ */
+const knownIdentity = ({ identity, members }: State): StoredIdentity => {
+  const { id = noId, voters = [] } = identity ?? {}
+  if (id === noId || members === undefined) return { id, voters }
+  const added = [members.last, members.borrowed].flatMap((one) =>
+    one === undefined || isInitial(one) ? [] : votersOf(one.ensemble),
+  )
+  return { id, voters: [...new Set([...voters, ...added])] }
+}
+
 /** The same origins, but with records in all complete files. */
 export const asRecorded = (origins: Identity["origins"]): Identity["origins"] =>
   Object.fromEntries(
@@ -33,11 +47,10 @@ export const asRecorded = (origins: Identity["origins"]): Identity["origins"] =>
 
 /** The origin in the notifications of this server. */
 export const originOf = (view: View, isEmpty: boolean): Origin => ({
-  id: view.state.identity?.id ?? noId,
+  ...knownIdentity(view.state),
   isEmpty,
   files: filesOf(view),
   restored: restoredHistory(view),
-  voters: view.state.identity?.voters ?? [],
 })
 
 /** The origin of a connected server; undefined if it sends none. */
@@ -73,7 +86,8 @@ export const refusalOf = (
  */
 export const isOutsider = (state: State, id: ServerId): boolean =>
   peerOf(state.peers, id).connection === "open" &&
-  (state.identity?.refused[id]?._tag === "OtherEnsemble" || isCopy(id, originOfPeer(state, id)?.files, state.identity))
+  (state.identity?.refused[id]?._tag === "OtherEnsemble" ||
+    isCopy(id, originOfPeer(state, id)?.files, knownIdentity(state)))
 
 /**
  * The voter for whose data this server must give up its empty tree; undefined if there is none.
@@ -109,7 +123,10 @@ export const voterToYieldTo = (view: View, from: ServerId, notification: Notific
     const isOvertaken =
       !isOwn(state, origin.id) && last !== undefined && last.state !== "LOOKING" && last.peerEpoch < zab.currentEpoch
     return (
-      origin.restored !== undefined || isForeign(state, origin.id) || isCopy(id, origin.files, identity) || isOvertaken
+      origin.restored !== undefined ||
+      isForeign(state, origin.id) ||
+      isCopy(id, origin.files, knownIdentity(state)) ||
+      isOvertaken
     )
   }
   const voters = otherVoters(election)
