@@ -50,6 +50,12 @@ describe("a server that agrees on its first leader", () => {
     expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
   })
 
+  it("also waits if the leader has the transactions of an ensemble, but no epoch", () => {
+    const due = take(deciding({ epoch: 3, counter: 1 }).state, timerEnded)
+    expect(due.outputs).toEqual([])
+    expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
+  })
+
   it("also asks if the wait ends before the election's timer", () => {
     const { state } = deciding()
     expect(take(state, startingEnded).outputs).toEqual([])

@@ -2,8 +2,8 @@
  * Bootstrap: prevents the loss of data when a standalone server becomes an ensemble. Before a server
  * first leads or follows, it asks all voters from which it has not received a notification since
  * its start. While one of them runs in standalone mode with newer data than the proposed leader,
- * the server waits. If no server has a transaction yet, it also waits briefly for members that are
- * about to start.
+ * the server waits. If that leader is empty or has lost its epoch files, the server also waits
+ * briefly for the other members, which may have the ensemble's history.
  *
  * Apache's servers do not ask. Two new ones are a majority of three, and can elect a leader among
  * themselves. The old server must then discard its data to follow that leader.
@@ -50,7 +50,7 @@ export type Bootstrap = {
   readonly isActive: boolean
   /**
    * The wait for members that are about to start. It begins when a quorum first agrees on a leader
-   * without data.
+   * that looks new.
    */
   readonly starting: "later" | "now" | "over"
   /** True if the timer of the election has ended, but the checks have not. */
@@ -120,10 +120,13 @@ export const mustAsk = (state: State): boolean =>
 export const isDeciding = (state: State): boolean =>
   state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
 
-/** True if `isDeciding` returns true, and the proposed leader has no transaction. */
+/**
+ * True if `isDeciding` returns true, and the proposed leader looks new: it has no epoch, and no
+ * transaction of a standalone server explains that.
+ */
 const isBootstrapping = (state: State): boolean => {
   const { vote } = state.election
-  return isDeciding(state) && vote.peerEpoch === 0 && Zxid.equal(vote.zxid, Zxid.zero)
+  return isDeciding(state) && vote.peerEpoch === 0 && (vote.zxid.epoch > 0 || Zxid.equal(vote.zxid, Zxid.zero))
 }
 
 const change = (step: Step, changed: Partial<Bootstrap>): void =>
@@ -166,9 +169,9 @@ export const askUnheard = (step: Step, withinMs = askBrieflyMs): void =>
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (step: Step): void => {
   change(step, { isDue: true })
-  const hasNoData = isBootstrapping(step.state)
-  if (hasNoData && step.state.founding.starting === "now") return
-  if (!awaitsStandalone(step)) askUnheard(step, hasNoData ? askEveryMs : askBrieflyMs)
+  const looksNew = isBootstrapping(step.state)
+  if (looksNew && step.state.founding.starting === "now") return
+  if (!awaitsStandalone(step)) askUnheard(step, looksNew ? askEveryMs : askBrieflyMs)
 }
 
 /** Ends the checks for the life of this process. */
