@@ -50,6 +50,11 @@ export const exemptions = {
     limit: ["the-service-can-pause", "can stop halfway"],
     run: "timed/exempt-ChangeNeedsFailed.json",
   },
+  VoterAddedEarly: {
+    reason: "Runs omit a loss of files while an added voter has never followed a leader, because both servers would be under repair",
+    limit: ["the-service-can-pause", "A voter that is added before it has the data"],
+    run: "timed/exempt-VoterAddedEarly.json",
+  },
   FarLaterEpoch: {
     reason: "A server need not follow if its epoch is far ahead of the leader's",
     limit: ["the-service-can-pause", "stays outside"],
@@ -88,11 +93,6 @@ export const exemptions = {
     limit: ["acknowledged-writes-can-be-lost", "without the server that has the newest data"],
     run: "server/exempt-OperatorContinues.json",
   },
-  MajorityLooksNew: {
-    reason: "a majority without epoch files can end an election before it hears an intact server, so no vote announces its lower epochs",
-    limit: ["acknowledged-writes-can-be-lost", "A majority loses its files"],
-    run: "server/exempt-MajorityLooksNew.json",
-  },
   UnheardClient: {
     reason: "a session ends a timeout after its last request, although its client has received something since",
     limit: ["a-lock-can-have-two-holders", "own packets are lost, while it still gets events"],
@@ -107,10 +107,31 @@ export const exemptions = {
 
 export type ExemptionName = keyof typeof exemptions
 
-/** The number of steps that each promise has judged, and in which each exemption has applied. */
-export type Coverage = { readonly judged: Record<string, number>; readonly exempt: Record<string, number> }
+/** The limits of single checks, each with the thing that the report counts. The server keeps its promises there, and all other checks go on. */
+export type Omission =
+  /** Events of a compared run after replaced files or a second `continue`. Traces have no step for the first, and too few epochs for the second. */
+  | "TraceAfterOperator"
+  /** Events of a compared run after its trace of elections has ended. Such a trace knows only fixed members, and no votes under repair. */
+  | "ElectionTraceEnded"
+  /** Runs of complete servers that are not compared with ZabCore, to save time. */
+  | "CoreNotSampled"
+  /** Packets after the first change of members. The wire rules know only fixed quorums, so CommittedIsDurable and ReconfigurationCore judge them. */
+  | "WireQuorumsAfterChange"
+  /** Packets with the older epoch or history of an observer under repair. It has no vote with which it could announce its loss. */
+  | "WireOfEmptiedObserver"
+  /** Runs without LimitsHold, because their epochs have too few zxids for its requests. */
+  | "LimitsInShortEpochs"
+  /** Properties that a mixed run leaves out, because they need limited faults. */
+  | "MixedFaults"
+  /** Replies in the campaign `leases`, if snapshots have replaced the beginning of the log on all servers. */
+  | "RepliesWithoutLog"
 
-export const noCoverage = (): Coverage => ({ judged: {}, exempt: {} })
+const tables = ["judged", "exempt", "omitted"] as const
+
+/** The number of steps that each promise has judged, and the uses of each exemption and omission. */
+export type Coverage = Readonly<Record<(typeof tables)[number], Record<string, number>>>
+
+export const noCoverage = (): Coverage => ({ judged: {}, exempt: {}, omitted: {} })
 
 /** A thread plays one run at a time, so all its checks share these. */
 let counted = noCoverage()
@@ -119,6 +140,10 @@ let withdrawn: string | undefined
 const add = (table: Record<string, number>, name: string, steps: number): void => void (table[name] = (table[name] ?? 0) + steps)
 
 export const countJudged = (promise: string, steps = 1): void => add(counted.judged, promise, steps)
+
+export const countOmitted = (name: Omission, times = 1): void => {
+  if (times > 0) add(counted.omitted, name, times)
+}
 
 /** Counts a step in the situation of an exemption, so it is the last part of a condition. False only within `withoutExemption`. */
 export const isExempt = (name: ExemptionName): boolean => {
@@ -146,7 +171,7 @@ export const takeCoverage = (): Coverage => {
 
 /** Adds the counts of another thread to `sum`, by default to those of this thread. */
 export const addCoverage = (more: Coverage, sum = counted): void => {
-  for (const table of ["judged", "exempt"] as const) for (const [name, steps] of Object.entries(more[table])) add(sum[table], name, steps)
+  for (const table of tables) for (const [name, steps] of Object.entries(more[table])) add(sum[table], name, steps)
 }
 
 const listOf = (table: Record<string, number>): string =>
@@ -156,8 +181,8 @@ const listOf = (table: Record<string, number>): string =>
     .join(", ")
 
 /** The line of a report; none for a campaign that counts nothing. */
-export const coverageLines = ({ judged, exempt }: Coverage): readonly string[] => {
-  const [promises, exempted] = [listOf(judged), listOf(exempt)]
+export const coverageLines = ({ judged, exempt, omitted }: Coverage): readonly string[] => {
+  const [promises, exempted, omissions] = [listOf(judged), listOf(exempt), listOf(omitted)]
   if (promises === "") return exempted === "" ? [] : [`exempt steps: ${exempted}`]
-  return [`judged steps: ${promises}; exempt: ${exempted === "" ? "none" : exempted}`]
+  return [`judged steps: ${promises}; exempt: ${exempted === "" ? "none" : exempted}${omissions === "" ? "" : `; omitted: ${omissions}`}`]
 }

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { loadFiles, parseConfig, type Spec } from "../../packages/tla/src/index.ts"
 import { causeIn, causeText } from "../../src/cli/spec/cause.ts"
 import { stateOf } from "../campaign/formulas.ts"
+import { countJudged, countOmitted } from "../exemptions.ts"
 import { validateTrace } from "../traces/embedded.ts"
 import { openFailOverTrace } from "../traces/fail-over.ts"
 import { observationOf } from "./observation.ts"
@@ -40,6 +41,9 @@ export const openJudge = async (only: string | undefined) => {
     if (++runs % runsPerCompilation === 0) spec = spec.withConstants({})
     const { inspector } = spec
     const state = observationOf(scenario, recording)
+    const replies = recording.conversations.flatMap(({ exchanges }) => exchanges.filter(({ reply }) => reply !== undefined)).length
+    if (recording.history === undefined) countOmitted("RepliesWithoutLog", replies)
+    else if (inspector.inspections.some(({ check }) => isChecked(check))) countJudged("ClientOutcomes", replies)
     const { value } = stateOf(inspector.variables, (name) => state[name])
     const broken = inspector.inspections.find((one) => isChecked(one.check) && !inspector.inspect(one, value).holds)
     return broken && { property: broken.check, explain: () => causeText(causeIn(spec, broken.check, [state])) }
@@ -51,7 +55,8 @@ export const openJudge = async (only: string | undefined) => {
       return { property: "ServersKeepRunning", explain: () => unexpectedEnds }
     for (const text of isChecked("FailOverTrace") ? traces : []) {
       const trace = openFailOverTrace("trace", Buffer.from(text))
-      const { rejected } = await validateTrace(trace)
+      const { steps, rejected } = await validateTrace(trace)
+      countJudged("FailOverTrace", steps)
       if (rejected !== undefined)
         return {
           property: "FailOverTrace",

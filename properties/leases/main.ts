@@ -3,6 +3,7 @@ import type { CampaignResult } from "../campaign/all.ts"
 import { writeFinding } from "../campaign/corpus.ts"
 import { type Counterexample, falsify } from "../campaign/falsify.ts"
 import { pathOption } from "../campaign/walk/command.ts"
+import { coverageLines, takeCoverage } from "../exemptions.ts"
 import { leasesMutants } from "../mutants/leases.ts"
 import { serviceMutants } from "../mutants/service.ts"
 import {
@@ -93,10 +94,11 @@ export const leasesCampaign = (args: readonly string[]): Promise<number> =>
     const again = `npm run campaign -- leases${given.map(([name, value]) => (value === undefined ? "" : ` --${name} ${value}`)).join("")}`
     const violations = found === undefined ? [] : [{ property: found.property, again }]
     const isIncomplete = runs >= decidingRuns && Object.values(sometimes).includes(0)
-    const result: CampaignResult = { campaign: "leases", seed, summary, processorSeconds, violations, runs, sometimes }
+    const coverage = takeCoverage()
+    const result: CampaignResult = { campaign: "leases", seed, summary, processorSeconds, violations, runs, sometimes, coverage }
     if (json) say(JSON.stringify(result, undefined, 2))
     else if (found === undefined) {
-      say(table("runs in which", Object.entries(sometimes)).join("\n"))
+      say([...coverageLines(coverage), ...table("runs in which", Object.entries(sometimes))].join("\n"))
       say(
         `\n${summary}, ${count(processorSeconds)} s of processor time, no violation${isIncomplete ? ", but a situation never occurred" : ""}`,
       )

@@ -2,7 +2,7 @@
 import { populate, type Population, type PopulationOptions } from "../../src/audit/live/clients/population.ts"
 import type { ClientSizes } from "../../src/base/sizes.ts"
 import { nodeTransport } from "../../src/client/transport.ts"
-import { takeCoverage, withoutExemption } from "../exemptions.ts"
+import { countOmitted, takeCoverage, withoutExemption } from "../exemptions.ts"
 import { playRound, type Round, type RoundOptions } from "../rounds/round.ts"
 import { isBetweenServers, isQuorumPort, routeIn } from "./addresses.ts"
 import { keepFailOverTraces } from "./checks/core-steps.ts"
@@ -37,6 +37,7 @@ export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 
 const openPart = ({ open, unlessMixed = [] }: ConditionDefinition, run: Run): Part => {
   const part = open?.(run) ?? {}
+  if (run.isMixed) countOmitted("MixedFaults", unlessMixed.length)
   return run.isMixed ? { ...part, wrong: () => part.wrong?.().filter((one) => !unlessMixed.includes(propertyOf(one))) ?? [] } : part
 }
 

@@ -48,8 +48,10 @@ export function* mixUpAtNewVoter(present: () => World, seed: number): Generator<
   const { members } = present().stage.ensemble
   const [leader, server] = [victimOf(scene, "leader"), members.length - 1]
   yield { _tag: "Reconfigure", server: leader, other: 0, members, moves: false }
-  yield* run(scene, { ms: 10 })
+  const isInterrupted = scene.random.chance(0.5)
+  yield* run(scene, { ms: 10, ...(isInterrupted && { stepsMax: scene.random.between(1, 16) }) })
   yield { _tag: "Replace", server, other: pick(scene.random, [foreignVolume, copy, copy, foreignBackup]) }
+  if (isInterrupted) for (const at of othersThan(scene, server)) yield* acts.restart(scene, at)
   yield* acts.kill(scene, leader)
   yield { _tag: "Start", server, other: 0 }
   yield* run(scene, { ms: 1000 })
@@ -260,6 +262,29 @@ export function* interruptedChange(present: () => World, seed: number): Generato
   yield { _tag: "Reconfigure", server: leader, other: 0, members, moves: false }
   yield* run(scene, { ms: 10, until: "a change of members", skipped: random.between(0, 2) })
   yield* acts[pick<Act>(random, ["restart", "power loss", "reset"])](scene, victimOf(scene, pick(random, ["actor", "leader"])))
+}
+
+/** A server loses its files while the servers learn of other members, or the members change during its repair. */
+export function* lossDuringChange(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  // With at least three voters before and after the change, the lost one is a minority of both.
+  const { members: all } = present().stage.ensemble
+  const removed = membersOf(present()).members.length === all.length ? pick(random, all) : undefined
+  const members = all.filter((one) => one !== removed)
+  function* change(): Generator<Event> {
+    yield { _tag: "Reconfigure", server: victimOf(scene, "leader"), other: 0, members, moves: false }
+    yield* run(scene, { ms: 10, until: "a change of members", skipped: random.between(0, 6) })
+  }
+  const changesFirst = random.chance(0.5)
+  // A new server needs some time to join as a guest.
+  if (removed === undefined && (!changesFirst || random.chance(0.8))) yield* rest(scene)
+  if (changesFirst) yield* change()
+  yield* acts["lost files"](scene, victimOf(scene, pick(random, ["actor", "any"])))
+  yield* run(scene, { ms: 1000, until: pick<Aim>(random, ["a repair", "a snapshot", "NEWLEADER"]) })
+  if (!changesFirst) yield* change()
+  if (random.chance(0.5)) yield* acts.restart(scene, victimOf(scene, "leader"))
 }
 
 /** The faults that servers notice at once, each with the steps that it causes. */

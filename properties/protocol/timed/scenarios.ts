@@ -320,4 +320,8 @@ export const operatorScenarios = fc.oneof(
   drill(ofSizes({}, 3), Drills.handOvers),
   drill(ofSizes({}, 3), Drills.mixUp),
   drill(ofSizes({ spares: 1 }, 3), Drills.mixUpAtNewVoter),
+  drill(
+    among(0, 1).chain((spares) => ofSizes({ spares, losses: "minority" }, 4)),
+    Drills.lossDuringChange,
+  ),
 )

@@ -148,6 +148,15 @@ const keepsId = (world: World, { members, server }: Extract<Event, { _tag: "Reco
   return !positionsOf(world.stage).some((at) => knows(at) || mayDraw(at)) || members.some(({ id }) => hasStored(id - 1))
 }
 
+/** True if a change of members has added a voter, other than `except`, that has never followed a leader. */
+const hasEarlyVoter = (world: World, except: Position): boolean => {
+  const all = positionsOf(world.stage)
+  const first = world.stage.configurations.membersAfter([])
+  const isAdded = (at: Position): boolean =>
+    !isVoter(first, at + 1) && all.some((one) => one !== at && isVoter(serverAt(world, one).peer?.members?.last.ensemble ?? first, at + 1))
+  return all.some((at) => at !== except && serverAt(world, at).identity === undefined && isAdded(at))
+}
+
 /** Takes one step. Returns false if the event is impossible. */
 const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean | void => {
   const surroundings = surroundingsOf(world)
@@ -172,7 +181,7 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Start":
       return peer === undefined && change.turn(at, (turn) => turn.start())
     case "LoseDisk":
-      return change.stop(event)
+      return !(hasEarlyVoter(world, at) && isExempt("VoterAddedEarly")) && change.stop(event)
     case "Replace":
       // Servers recognize foreign files only by the id of their ensemble.
       if (other < backup && positionsOf(world.stage).some((one) => (serverAt(world, one).identity?.id ?? noId) === noId)) return false

@@ -8,6 +8,7 @@ import { traceLine } from "../../../src/protocol/trace/writing.ts"
 import type { TraceFile } from "../../../src/server/tracing/trace-file.ts"
 import { tracingOf, zabTracingOf } from "../../../src/server/tracing/tracing.ts"
 import type { Rejection } from "../../campaign/conformance.ts"
+import { countOmitted } from "../../exemptions.ts"
 import { validateTrace } from "../../traces/embedded.ts"
 import { openTrace } from "../../traces/trace-file.ts"
 import { openServerTrace } from "../../traces/zab/server-trace.ts"
@@ -20,6 +21,10 @@ class Recording implements TraceFile {
   readonly lines: string[] = []
   readonly at: number[] = []
   position = 0
+  /** The position from which the trace takes no more events. */
+  endedAt: number | undefined
+
+  readonly end = (): void => void (this.endedAt ??= this.position)
 
   readonly begin: TraceFile["begin"] = (header, { first, again }) => {
     const isNew = this.lines.length === 0
@@ -29,33 +34,26 @@ class Recording implements TraceFile {
   }
 
   readonly write: TraceFile["write"] = (event) => {
+    if (this.endedAt !== undefined) return
     this.lines.push(traceLine(event))
     this.at.push(this.position)
   }
 }
 
-/** The state machine of all servers. That of `self` also records its steps; those of its elections only if `election` is given. */
-const recorded = (others: StateMachine, self: number, zab: Recording, election: Recording | undefined): StateMachine => {
+/** The state machine of all servers. That of `self` also records its steps. */
+const recorded = (others: StateMachine, self: number, zab: Recording, election: Recording): StateMachine => {
   let own = others
   let record: ((step: Step) => void) | undefined
   return {
     start: (settings, recovered) => {
       if (settings.zab.self !== self) return others.start(settings, recovered)
       const { ensemble } = settings.zab
-      const [ofZab, ofElection] = [
-        zabTracingOf(zab, self),
-        election &&
-          tracingOf(
-            election,
-            self,
-            () => ensemble,
-            () => undefined,
-          ),
-      ]
-      Effect.runSync(Effect.andThen(ofZab.begin(recovered, ensemble), ofElection?.begin(recovered) ?? Effect.void))
+      const [ofZab, ofElection] = [zabTracingOf(zab, self), tracingOf(election, self, () => ensemble, election.end)]
+      Effect.runSync(Effect.andThen(ofZab.begin(recovered, ensemble), ofElection.begin(recovered)))
       own = createServer(rules, ofZab.around(createZab(rules.zab)))
       record = (step) => {
-        ofElection?.record(step)
+        if (step.input?._tag === "Notified" && !ensemble.positions.has(step.input.notification.from)) election.end()
+        ofElection.record(step)
         ofZab.record(step)
       }
       const result = own.start(settings, recovered)
@@ -82,10 +80,11 @@ const traceable = (events: readonly Event[]): readonly Event[] => {
 /** Repeats a run, and returns the traces of one server. A trace of elections needs fixed members. */
 export const tracesOf = ({ stage, parts }: World, events: readonly Event[], server: number) => {
   const zab = new Recording()
-  const election = stage.constants.spares === undefined ? new Recording() : undefined
+  const election = new Recording()
   let world: World = { stage: { ...stage, machine: recorded(stage.machine, server, zab, election) }, parts }
   for (const [position, event] of events.entries()) {
-    for (const one of [zab, election]) if (one !== undefined) one.position = position
+    for (const one of [zab, election]) one.position = position
+    if (event._tag === "Reconfigure") election.end()
     ;({ world } = after(world, event))
   }
   // The specification allows any trace that ends early.
@@ -107,13 +106,16 @@ export const compare = async (
   events: readonly Event[],
   server = tracedIn(stage, events),
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
-  const { zab, election } = tracesOf({ stage, parts }, traceable(events), server)
+  const traced = traceable(events)
+  const { zab, election } = tracesOf({ stage, parts }, traced, server)
+  countOmitted("TraceAfterOperator", events.length - traced.length)
+  countOmitted("ElectionTraceEnded", traced.length - (election.endedAt ?? traced.length))
   let allowed = 0
   for (const [recording, open] of [
     [zab, openServerTrace],
     [election, openTrace],
   ] as const) {
-    if (recording === undefined || recording.lines.length === 0) continue
+    if (recording.lines.length === 0) continue
     const trace = open(`server-${server}.ndjson`, new TextEncoder().encode(recording.lines.join("")))
     const { steps, rejected } = await validateTrace(trace)
     allowed += steps

@@ -100,8 +100,6 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
     isUnderRepair: (id: number): boolean => underRepair.has(id),
     isPossiblyNew: (id: number): boolean => possiblyNew.has(id),
     wasDamaged: (id: number): boolean => damaged.has(id),
-    /** True for a server that has lost files together with a majority, and is not intact again. */
-    isOfLostMajority: (id: number): boolean => hasShortage && victims.has(id) && !intact.has(id),
     isIntact: (id: number): boolean => intact.has(id),
     /** True if a server that is not under repair has reported this epoch as established. */
     isEstablished: (epoch: number): boolean => epochs.has(epoch),

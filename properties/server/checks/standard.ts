@@ -82,7 +82,6 @@ export const standardChecks = (
     acknowledgesEarly,
     firstCounter,
     isUnderRepair,
-    isOfLostMajority: (id) => repairs?.isOfLostMajority(id) === true,
     isVoter: (id) => voters.usedBy(id).includes(id),
   })
   const hasLeases = !settings.includes("keepConnections=false")

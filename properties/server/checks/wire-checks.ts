@@ -4,7 +4,7 @@ import type { ObservedConnection } from "../../../src/audit/wire/observed-connec
 import { type WireRule, wireRules } from "../../../src/audit/wire/violation.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import { isExempt } from "../../exemptions.ts"
+import { countOmitted } from "../../exemptions.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Violation } from "./properties.ts"
 
@@ -17,7 +17,6 @@ export type WireChecksOptions = {
   readonly acknowledgesEarly: boolean
   readonly firstCounter: number | undefined
   readonly isUnderRepair: (id: number) => boolean
-  readonly isOfLostMajority: (id: number) => boolean
   readonly isVoter: (id: number) => boolean
 }
 
@@ -26,15 +25,7 @@ const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-
 const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
-export const wireChecks = ({
-  participants,
-  skipsFlushes,
-  acknowledgesEarly,
-  firstCounter,
-  isUnderRepair,
-  isVoter,
-  isOfLostMajority,
-}: WireChecksOptions) => {
+export const wireChecks = ({ participants, skipsFlushes, acknowledgesEarly, firstCounter, isUnderRepair, isVoter }: WireChecksOptions) => {
   const wrong: Violation[] = []
   const accepted = allRules.filter((rule) => (skipsFlushes && diskRules.includes(rule)) || (acknowledgesEarly && rule === "ack-early"))
   const accepts = new Set(accepted)
@@ -46,13 +37,12 @@ export const wireChecks = ({
       firstCounter,
       onViolation: ({ from, to, packet, what, rule }) => {
         const id = Number(from.split(" ").at(-1))
-        // An observer has no vote with which it could announce its loss.
-        if (!isVoter(id) && isUnderRepair(id) && lossRules.includes(rule)) return
-        if (isOfLostMajority(id) && rule === "epoch-decreases" && isExempt("MajorityLooksNew")) return
+        if (!isVoter(id) && isUnderRepair(id) && lossRules.includes(rule)) return countOmitted("WireOfEmptiedObserver")
         wrong.push(`PacketsAreLegal: a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
       },
     })
   let checker = newChecker()
+  let knowsQuorums = true
   /** The connections by the endpoint of their caller. */
   const connections = new WeakMap<Endpoint, ObservedConnection>()
   const connectionOf = (endpoint: Endpoint, port: "quorum" | "election"): ObservedConnection | undefined => {
@@ -69,13 +59,20 @@ export const wireChecks = ({
     sent: (endpoint: Endpoint, bytes: Uint8Array, each: (packet: WirePacket, end: number) => void): void => {
       connectionOf(endpoint, "quorum")?.read(endpoint.isCaller, bytes, 0, (message, end) => {
         if (message._tag === "Packet") each(message.packet, end)
+        if (!knowsQuorums) countOmitted("WireQuorumsAfterChange")
         return true
       })
     },
     /** The rules for quorums know only fixed members. From the first change on, quorum-traffic.ts and core-steps.ts judge the quorums. */
-    membersChange: (): void => checker.setEnsemble(undefined),
+    membersChange: (): void => {
+      checker.setEnsemble(undefined)
+      knowsQuorums = false
+    },
     /** Forgets the facts about the servers. None of them may be running. */
-    beginAgain: (): void => void (checker = newChecker()),
+    beginAgain: (): void => {
+      checker = newChecker()
+      knowsQuorums = true
+    },
     /** Must be called when an operator gives up committed transactions. */
     acceptLostCommits: (): void => void accepts.add("committed-kept"),
     /** The violations, one line each. */

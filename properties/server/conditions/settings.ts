@@ -1,4 +1,5 @@
 /** Random values for all settings that make sense in a simulation. */
+import { countOmitted } from "../../exemptions.ts"
 import { checkLimits } from "../checks/limits.ts"
 import type { ConditionDefinition } from "../condition.ts"
 import { ttlMaxMs } from "../service/clients/workload.ts"
@@ -48,9 +49,12 @@ export const settings = {
       }),
     }
   },
-  open: ({ simulation, shape: { limits, firstCounter, slowLinks, clients } }) => {
-    // With a high first counter, an epoch can end during a check, and the server would not answer.
-    if (limits === undefined || firstCounter !== undefined) return {}
+  open: ({ simulation, shape: { limits, firstCounter = 1, slowLinks, clients } }) => {
+    if (limits === undefined) return {}
+    if (firstCounter > 2 ** 31) {
+      countOmitted("LimitsInShortEpochs")
+      return {}
+    }
     const all = { ...limits, otherConnections: clients + otherConnectionsMax }
     return { checkServers: ({ members }) => checkLimits(simulation.world, members, all, slowLinks === true ? slowConfirmationMs : 0) }
   },
