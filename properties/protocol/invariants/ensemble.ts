@@ -12,7 +12,15 @@ import type { Bound } from "../machine/bounds.ts"
 import { machineWalk, untimedScenarios } from "../machine/campaign/walk.ts"
 import type { World } from "../machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../machine/zab-checks.ts"
-import { allScenarios, briefScenarios, denseScenarios, extremeScenarios, operatorScenarios, timedScenarios } from "../timed/scenarios.ts"
+import {
+  allScenarios,
+  briefScenarios,
+  denseScenarios,
+  extremeScenarios,
+  operatorScenarios,
+  singleScenarios,
+  timedScenarios,
+} from "../timed/scenarios.ts"
 import { isGivenUp } from "../timed/situation.ts"
 import { timedWalk, walkWithoutProbes } from "../timed/walk.ts"
 import { type Moment, type World as TimedWorld } from "../timed/world.ts"
@@ -42,7 +50,7 @@ const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbit
  */
 export const scenarios = {
   any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
-  timed: mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios]),
+  timed: mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios], [2, singleScenarios]),
   /** Short runs in which no server loses files. */
   intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
 }

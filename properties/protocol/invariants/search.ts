@@ -101,6 +101,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     for (const [name, isIn] of Object.entries({ ...ofEnsembles, ...ofLongRuns })) if (isIn(run)) tally.sometimes[name]! += 1
   }
   let storageMs = 0
+  const unseen = new Set(Object.values(ofStorage))
   const storage = storageWith(mutant, (operations, images) => {
     const tally = tallyOf()
     tally.cpuMs += storage.processorMs() - storageMs
@@ -108,6 +109,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     if (counted === undefined) return
     tally.images += images
     countJudged(recovery, images)
+    for (const { _tag } of operations) unseen.delete(_tag)
     for (const [name, tag] of Object.entries(ofStorage)) if (operations.some(({ _tag }) => _tag === tag)) tally.sometimes[name]! += 1
   })
 
@@ -156,6 +158,8 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
       const { plan } = found.run
       return { ...(await (plan === undefined ? shortenedByEnsemble(found, mutant) : shortenedByStorage(found, plan))), invariant }
     },
+    /** True until the storage has had each kind of operation that a verdict needs. */
+    lacksOperations: (): boolean => unseen.size > 0,
     close: storage.close,
   }
 }
@@ -163,6 +167,9 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
 /** The runs that a property takes from a seed. Those of recovery take longest. A formula that a user adds gets the usual number. */
 const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 70 }
 const usualRuns = 16
+
+/** The further runs of recovery in a turn, while an operation is missing. They cost less than a wait for the next turn. */
+const furtherRunsMax = 6
 
 /** Plays one turn of the short runs. Their seeds follow each other, because `machine` chooses the kind of its runs by the seed. */
 const searchSiblings = async (batch: Omit<Batch, "runs">, tallyOf: () => Tally): Promise<SiblingFinding | undefined> => {
@@ -193,13 +200,16 @@ export const searchInvariants = async ({
 }: Share<Tested & { readonly seed: number; readonly names: readonly InvariantName[] }, Tally>): Promise<
   Finding | SiblingFinding | undefined
 > => {
-  const { check, close } = openInvariants(options, tally)
+  const { check, lacksOperations, close } = openInvariants(options, tally)
   const batchOf = (index: number) => ({ seed: runSeedOf(options.seed, index), isOver, onViolation: violated })
   try {
     for (const number of numbers) {
       const first = number * options.names.length
       for (const [at, name] of options.names.entries()) {
-        const finding = await check(name, { ...batchOf(first + at), runs: runsOfSeed[name] ?? usualRuns })
+        const batch = batchOf(first + at)
+        let finding = await check(name, { ...batch, runs: runsOfSeed[name] ?? usualRuns })
+        for (let more = 1; name === recovery && finding === undefined && lacksOperations() && more <= furtherRunsMax; more++)
+          finding = await check(name, { ...batch, seed: batch.seed + more, runs: 1 })
         if (finding !== undefined) return finding
       }
       const finding = hasSiblings(options) ? await searchSiblings(batchOf(first), tally) : undefined

@@ -313,6 +313,9 @@ export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = f
 /** The smallest and the largest ensemble. Each report expects them, and `usual` draws them too seldom for a minute. */
 export const extremeScenarios = drill(ofSizes({}, 1, 7), Drills.secondFailure)
 
+/** A single server costs almost nothing, and is otherwise the situation for which a verdict waits longest. */
+export const singleScenarios = drill(ofSizes({}, 1), Drills.secondFailure)
+
 /** Short runs with the work of operators. */
 export const operatorScenarios = fc.oneof(
   drill(ofSizes({ spares: 0 }, 3, 4), Drills.changes),
