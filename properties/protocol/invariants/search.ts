@@ -208,7 +208,8 @@ export const searchInvariants = async ({
       for (const [at, name] of options.names.entries()) {
         const batch = batchOf(first + at)
         let finding = await check(name, { ...batch, runs: runsOfSeed[name] ?? usualRuns })
-        for (let more = 1; name === recovery && finding === undefined && lacksOperations() && more <= furtherRunsMax; more++)
+        const further = name === recovery ? furtherRunsMax : 0
+        for (let more = 1; more <= further && finding === undefined && lacksOperations(); more++)
           finding = await check(name, { ...batch, seed: batch.seed + more, runs: 1 })
         if (finding !== undefined) return finding
       }
