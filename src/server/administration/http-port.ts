@@ -64,7 +64,7 @@ const sendBytes = (response: ServerResponse, { status, headers }: HttpAnswer, by
     try {
       return sendParts()
     } catch {
-      // The tree of a backup was replaced. The client must not take the first parts for the whole file.
+      // The tree of a backup was replaced, or has changed too much. The client must not take the first parts for the whole file.
       response.destroy()
       return false
     }
