@@ -179,4 +179,13 @@ store/storage/lost-changes.ts
 server/disk/snapshots.ts
 -requested = neededInSnapshot(logs, newest())
 +void neededInSnapshot(logs, newest())`,
+  SnapshotRemovalUnsynced: mutant("a truncation syncs the wrong folder after it has removed a snapshot")`
+store/storage/truncation.ts
+-[syncDirectory("data")]
++[syncDirectory("log")]`,
+  OwnSnapshotGoesOn: mutant("a periodic snapshot continues while that of the leader is installed")`
+server/disk/database.ts
+-    await snapshots.abandon()
+-    const own =
++    const own =`,
 }

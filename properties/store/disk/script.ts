@@ -100,6 +100,8 @@ export const scripts = {
   shortened: [...epoch, ...log(2), ...snapshot, ...log(1), lose("newest log"), accept, ...log(2), save, truncate(1), adopt, clear, accept],
   /** Servers continue without data from a leader: one without an epoch file, one without its newest log, and one with a damaged log. */
   continued: [...epoch, ...log(1), ...harms.toReversed().flatMap((what) => [lose(what), accept, clear, adopt, ...log(1)])],
+  /** A leader's snapshot arrives while an own one is written. A truncation within the newest log then removes the next own one. */
+  overtaken: [...epoch, append(3), begin, install(1, 0), accept, append(2), begin, append(3), finish, truncate(1)],
 } as const satisfies Readonly<Record<string, readonly Operation[]>>
 
 export type ScriptName = keyof typeof scripts
@@ -111,6 +113,17 @@ const lossRemainder = 1
 
 /** Those with this remainder contain restarts. */
 const restartRemainder = 3
+
+/** Those with this remainder begin with `overlap`. */
+const overlapRemainder = 0
+
+/** A synchronization meets an own snapshot that is being written, or was just completed. Independent operations rarely have this order. */
+const overlap = (random: Random): readonly Operation[] => [
+  append(random.between(1, 3)),
+  begin,
+  ...(random.chance(0.5) ? [append(random.between(2, 3)), finish] : []),
+  random.chance(0.5) ? truncate(1) : install(random.between(1, 2), 0),
+]
 
 /** A random sequence of operations. */
 export const randomScript = (seed: number): readonly Operation[] => {
@@ -132,11 +145,13 @@ export const randomScript = (seed: number): readonly Operation[] => {
     ...(hasLosses ? [...harms.map((what) => () => lose(what)), () => clear, () => clear, () => save] : []),
     ...(seed % 5 === restartRemainder ? [() => restart, () => restart, () => append(1)] : []),
   ]
+  const opening = seed % 5 === overlapRemainder ? [...overlap(random), ...overlap(random)] : []
   return [
     accept,
     append(1),
     flush,
-    ...Array.from({ length: randomLength }, () => (drawn[random.between(0, drawn.length - 1)] ?? (() => flush))()),
+    ...opening,
+    ...Array.from({ length: randomLength - opening.length }, () => (drawn[random.between(0, drawn.length - 1)] ?? (() => flush))()),
     ...(hasLosses ? [accept, clear] : []),
   ]
 }
