@@ -60,7 +60,7 @@ const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
  *
  * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/fail-over.ts judges each moment at which the clock advances.
  */
-const progress = inAllRuns(scenarios.timed, [])
+const progress = inAllRuns(scenarios.timedWithReturns, [])
 
 export const invariants = {
   OneLeaderPerEpoch: oneLeaderPerEpoch,

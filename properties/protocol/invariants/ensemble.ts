@@ -18,6 +18,7 @@ import {
   denseScenarios,
   extremeScenarios,
   operatorScenarios,
+  returnScenarios,
   singleScenarios,
   timedScenarios,
 } from "../timed/scenarios.ts"
@@ -44,13 +45,16 @@ const { usual, losses, identities, adapted } = untimedScenarios
 const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbitrary<unknown>])[]) =>
   fc.oneof(...parts.map(([weight, arbitrary]) => ({ weight, arbitrary }))) as fc.Arbitrary<AnyScenario>
 
+const withClock = mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios], [2, singleScenarios])
+
 /**
  * Ensembles with schedules. Those without a clock let any timer end at any time, and so reach orders of events that are rare in time. They are
  * ten times shorter, so there are more of them.
  */
 export const scenarios = {
   any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
-  timed: mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios], [2, singleScenarios]),
+  timed: withClock,
+  timedWithReturns: mixed([3, withClock], [1, returnScenarios]),
   /** Short runs in which no server loses files. */
   intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
 }

@@ -165,7 +165,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
 }
 
 /** The runs that a property takes from a seed. Those of recovery take longest. A formula that a user adds gets the usual number. */
-const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 70 }
+const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 94 }
 const usualRuns = 16
 
 /** The further runs of recovery in a turn, while an operation is missing. They cost less than a wait for the next turn. */

@@ -23,7 +23,7 @@ import {
 import { type Aim } from "./aims.ts"
 import type { Event } from "./events.ts"
 import { progressMs } from "./checks/fail-over.ts"
-import { canCommunicate, membersOf } from "./situation.ts"
+import { canCommunicate, isIntact, membersOf } from "./situation.ts"
 import { backup, copy, foreignBackup, foreignVolume, standalone } from "./replacements.ts"
 import { type Position, unloggedMax, type World } from "./world.ts"
 
@@ -224,16 +224,85 @@ export function* secondFailure(present: () => World, seed: number): Generator<Ev
 }
 
 /** Exactly half of the voters lose their files. The others have every write, but need fillers for a quorum. */
-export function* halfLost(present: () => World, seed: number): Generator<Event> {
-  const scene = { present, random: new Random(seed) }
+function* loseHalf(scene: Scene): Generator<Event> {
   const { random } = scene
-  yield* ending(present, seed)
   const { length } = everybody(scene)
   const first = random.between(0, length - 1)
   for (let at = first; at < first + length / 2; at++)
     yield { _tag: "LoseDisk", server: at % length, other: random.between(0, losses.length - 1) }
   yield* starts(scene)
-  if (random.chance(0.5)) yield* interruption(scene)
+}
+
+/** The servers establish an epoch with fillers, and any fault can fall into it. */
+export function* halfLost(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  yield* ending(present, seed)
+  yield* loseHalf(scene)
+  if (scene.random.chance(0.5)) yield* interruption(scene)
+}
+
+/** An intact server falls behind in such an epoch, so that the fillers could overtake it. */
+export function* fillersAhead(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  yield* loseHalf(scene)
+  const intact = everybody(scene).filter((at) => isIntact(present(), at))
+  yield* run(scene, { ms: 3000, until: pick<Aim>(random, ["a promise", "NEWLEADER", "NEWLEADER", "NEWLEADER"]) })
+  const followers = othersThan(scene, victimOf(scene, "leader")).filter((at) => intact.includes(at))
+  yield* acts[pick<Act>(random, ["hung disk", "deafness", "pause"])](scene, pick(random, followers))
+  yield* run(scene, { ms: 50 })
+}
+
+/**
+ * A server returns to a leader that cannot commit, and clients send requests before and after that. With healthy disks, a leader has no open
+ * proposals at such a time, and a repair ends before the next request.
+ */
+export function* busyReturn(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  const leader = victimOf(scene, "leader")
+  const server = anyOther(scene, leader)
+  for (const at of othersThan(scene, pick(random, [leader, server]))) yield* acts["hung disk"](scene, at)
+  for (let left = random.between(1, 2); left > 0; left--) {
+    yield* load(scene, random.between(0, 3))
+    yield* run(scene, { ms: 1 })
+    yield* acts[pick<Act>(random, ["lost files", "lost files", "lost files", "power loss", "reset"])](scene, server)
+    yield* starts(scene)
+    yield* run(scene, { ms: 1200, until: "an established epoch" })
+    yield { _tag: "Confirm", server: leader, other: 0 }
+    yield* load(scene, pick(random, [0, 0, 1]))
+    yield* run(scene, { ms: 1 })
+  }
+}
+
+/** Asks the leader to remove a voter, or to let all servers vote again. It refuses neither while at least three voters remain. */
+function* simpleChange(scene: Scene): Generator<Event> {
+  const all = scene.present().stage.ensemble.members
+  const removed = membersOf(scene.present()).members.length < all.length ? undefined : pick(scene.random, all)
+  yield { _tag: "Reconfigure", server: victimOf(scene, "leader"), other: 0, members: all.filter((one) => one !== removed), moves: false }
+}
+
+/**
+ * A server is cut off during or after a change of the members, and misses further changes and writes. Its process keeps running, so the next
+ * synchronization meets all that it has in memory.
+ */
+export function* absence(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  for (let left = 2; left > 0; left--) {
+    yield* ending(present, seed)
+    const server = victimOf(scene, pick(random, ["leader", "any"]))
+    yield* simpleChange(scene)
+    if (random.chance(0.6)) yield* run(scene, { ms: 100 })
+    yield* acts.reset(scene, server)
+    yield* acts.isolation(scene, server)
+    yield* failOver(scene)
+    yield* simpleChange(scene)
+    yield* load(scene, random.between(0, 6))
+    yield* run(scene, { ms: 10 })
+  }
 }
 
 /** Several changes of the members follow each other without a fault. A request can arrive between the steps of the one before. */
