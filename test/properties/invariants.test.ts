@@ -1,22 +1,10 @@
-/** The properties of properties/invariants.ts hold for the code, and each of them fails for a mutant. */
+/** The properties of properties/invariants.ts hold for the code. */
 import { describe, expect, it } from "vitest"
-import { violationText } from "../../properties/campaign/campaign.ts"
-import type { Batch } from "../../properties/campaign/falsify.ts"
 import type { InvariantName } from "../../properties/invariants.ts"
-import { violationOf } from "../../properties/protocol/invariants/main.ts"
 import { optionsIn } from "../../properties/protocol/invariants/options.ts"
-import { counters, openInvariants, situationsOf } from "../../properties/protocol/invariants/search.ts"
-import { siblings } from "../../properties/protocol/invariants/siblings.ts"
+import { situationsOf } from "../../properties/protocol/invariants/search.ts"
 import { judged } from "../../properties/protocol/invariants/storage.ts"
-
-/** Checks a property. `report` has the seed and the path of a violation, its shortened run, and its diagram. */
-const check = async (name: InvariantName, batch: Batch, mutant?: string, only?: string) => {
-  const tally = counters.empty()
-  const invariants = openInvariants({ mutant, only }, () => tally)
-  const finding = await invariants.check(name, batch).finally(invariants.close)
-  const report = finding && violationText(finding, await violationOf(finding, { only })).join("\n")
-  return { finding, report, tally }
-}
+import { check } from "./invariant-check.ts"
 
 const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost files", "several leaders", "commits in several epochs"]
 
@@ -47,43 +35,6 @@ describe("the code", () => {
 
 it("the storage gets no lower epoch from a server that crashes under repair", async () => {
   expect((await check("RecoveryIsPrefix", { seed: 2_027_938_553, path: "1:7", runs: 1 })).report).toBeUndefined()
-})
-
-describe("a mutant", () => {
-  // The search ends at the first violation. The limit is at least twenty times the usual number of runs.
-  it.each<[InvariantName, string, RegExp]>([
-    ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* this part is false/],
-    ["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* this part is false/],
-    ["Progress", "NoElectionTimer", /VIOLATED: Progress [^]* LOOKING leader=[^]* the servers run for /],
-    ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* this part is false/],
-  ])("breaks the promise %s: %s", async (name, mutant, reason) => {
-    const { finding, report = "" } = await check(name, { seed: 1, runs: 2000 }, mutant, name)
-    expect(report).toMatch(reason)
-    expect(report, "has a diagram").toContain("●")
-    expect(finding?.events.length).toBeLessThan(150)
-
-    const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
-    const { replay, path, ...options } = optionsIn(args.split(" "))
-    const seed = Number(replay)
-    expect(options).toMatchObject({ names: [name], mutant })
-    expect((await check(name, { seed, path, runs: 1 }, mutant, name)).finding).toEqual(finding)
-    expect((await check(name, { seed, path, runs: 1 })).report).toBeUndefined()
-  })
-
-  it("is found at its cause if no promise is named, and the printed command repeats that", async () => {
-    const { finding, report = "" } = await check("Progress", { seed: 1, runs: 100 }, "VotesWithPromise")
-    expect(finding?.property).toBe("VotesWithItsDisk")
-    expect(finding?.events.length).toBeLessThan(20)
-    const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
-    const { replay, path, of, mutant, only } = optionsIn(args.split(" "))
-    expect((await check(of!, { seed: Number(replay), path, runs: 1 }, mutant, only)).finding).toEqual(finding)
-  })
-})
-
-it("a violation in a short run has the command of that run's own campaign", async () => {
-  const { finding } = await siblings.zab.play({ seed: 1, runs: 500 }, "LeaderEpochLate")
-  expect(finding?.property).toBe("EpochFilesSane")
-  expect((await siblings.zab.violationOf(finding!)).again).toContain(`campaign -- zab --replay ${finding?.seed} --path ${finding?.path}`)
 })
 
 it.each([
