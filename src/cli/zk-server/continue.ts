@@ -19,7 +19,10 @@ export const requestContinue = async (file: string, answer: string, { out, err }
   }
   if (answer === "") return fail(`no server answers; start it with \`zkServer.sh start ${file}\``)
   const [, shortage] = /^Waiting: (?!for server )(.*?)(?:; start .*)?$/m.exec(answer) ?? []
-  if (shortage === undefined) return fail("nothing was changed: this server does not wait for intact servers")
+  if (shortage === undefined) {
+    const remedy = /^Repair: /m.test(answer) ? "; if other servers do, restart this one with the server lines of all members" : ""
+    return fail(`nothing was changed: this server does not wait for intact servers${remedy}`)
+  }
   if (!/^Repair: /m.test(answer))
     return fail(`nothing was changed: this server votes already; run this command on a server under repair (${shortage})`)
   const folders = readDataFolders(file, nodeSystem)

@@ -76,6 +76,7 @@ export const backupsOf = (
   service: Pick<Service, "order" | "sync">,
   txnBytesMax: number,
   sizes: Sizes,
+  warn?: (text: string) => void,
 ): Backups => {
   const tree = (): Tree => database.state().tree
   let isRestoring = false
@@ -111,7 +112,15 @@ export const backupsOf = (
       const snapshot = database.snapshot()
       const parts = backupParts(snapshot, digest)
       const file: BackupFile = {
-        next: () => parts.next(),
+        next: () => {
+          try {
+            return parts.next()
+          } catch (error) {
+            // The response has begun, so the client sees only its end.
+            warn?.(`a backup was aborted: ${(error as Error).message}; repeat it`)
+            throw error
+          }
+        },
         // A generator that has not reached the snapshot yet does not end it.
         return: () => {
           snapshot.return()
