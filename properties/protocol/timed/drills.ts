@@ -190,6 +190,24 @@ export function* handOvers(present: () => World, seed: number): Generator<Event>
   yield* run(scene, { ms: pick(random, [100, 700, 3200]) })
 }
 
+/** The last writes before the leader leaves are committed while a follower synchronizes, so that it never acknowledges them. */
+export function* stopAfterReturn(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  yield* ending(present, seed)
+  const leader = victimOf(scene, "leader")
+  const follower = anyOther(scene, leader)
+  yield* acts.restart(scene, follower)
+  yield* run(scene, { ms: 1000, until: "NEWLEADER" })
+  yield* acts[pick<Act>(random, ["hung disk", "muteness"])](scene, follower)
+  yield* load(scene, random.between(1, 2))
+  yield* run(scene, { ms: 1 })
+  yield* acts.heal()
+  yield* run(scene, { ms: 300 })
+  yield* acts[pick<Act>(random, ["stop", "stop", "hand-over"])](scene, leader)
+  yield* run(scene, { ms: 700 })
+}
+
 /** Disks hang for longer than `syncLimit`: that of the leader, that of a follower, or both. */
 export function* stall(present: () => World, seed: number): Generator<Event> {
   const scene = { present, random: new Random(seed) }

@@ -329,10 +329,11 @@ export const operatorScenarios = fc.oneof(
   ),
 )
 
-/** Short runs in which the synchronization of a server meets open requests, other members, or a slower server. */
+/** Short runs in which the synchronization of a server meets open requests, other members, a stop, or a slower server. */
 export const returnScenarios = fc.oneof(
   { weight: 3, arbitrary: drill(ofSizes({ losses: "minority" }, 3, 3, 3, 5), Drills.busyReturn) },
   { weight: 2, arbitrary: drill(ofSizes({ spares: 0, ...longEpochs }, 4), Drills.absence) },
+  { weight: 1, arbitrary: drill(ofSizes({}, 3), Drills.stopAfterReturn) },
   // Only with six voters does a leader wait for more than one intact follower.
   { weight: 1, arbitrary: drill(ofSizes({ losses: "any" }, 4, 6, 6, 6), Drills.fillersAhead) },
 )

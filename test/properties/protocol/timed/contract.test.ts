@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
-import { allScenarios, operatorScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
+import { allScenarios, returnScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
 import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
 import type { State } from "../../../../src/protocol/server/state.ts"
 
@@ -42,5 +42,5 @@ it("the module refuses an abstention of a server that hears a quorum", async () 
 })
 
 it("the runs find a stopped leader that waits for a follower in vain", async () => {
-  expect(await violationWith("StopLosesNothing", (state) => ({ ...state, unasked: [] }), operatorScenarios, 1000)).toBe("StopLosesNothing")
+  expect(await violationWith("StopLosesNothing", (state) => ({ ...state, unasked: [] }), returnScenarios, 1000)).toBe("StopLosesNothing")
 })
