@@ -60,7 +60,7 @@ describe("check:model without a reader", () => {
     let errors = ""
     child.stderr.setEncoding("utf8").on("data", (piece: string) => (errors += piece))
     const ended = once(child, "close")
-    child.stdout.once("data", () => child.stdout.destroy())
+    child.stdout.destroy()
     expect((await ended)[0]).toBe(2)
     expect(errors).toBe("")
   }, 30_000)
