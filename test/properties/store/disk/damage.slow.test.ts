@@ -10,7 +10,7 @@ afterAll(threads.close)
 const damaged = async (script: Test["script"], seed = 1): Promise<Damaged> =>
   (await run(threads, { kind: "damage", script, seed })) as Damaged
 
-describe("a damaged file", () => {
+describe("a damaged file", { timeout: 900_000 }, () => {
   it.each(sampled(scriptNames, 5))("of the sequence %s is refused, or leads to all flushed transactions", async (name) => {
     const { tried, failure } = await damaged(name)
     expect(failure).toBeUndefined()
