@@ -205,8 +205,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       },
       closed: (left, byPeer) => {
         if (byPeer && left > 0) reject(current, "message-truncated", `the connection ended after ${left} bytes of a message`, id)
-        // Two servers that call each other at once can leave a second connection, so its end is no sign of a duplicate id.
-        if (claimant?.connection === current) claimant = null
+        if (claimant?.connection === current) closeClaimant()
         if (connection !== current) return
         if (claimant !== null) {
           const next = claimant

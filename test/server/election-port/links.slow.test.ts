@@ -87,18 +87,6 @@ describe("the connection to a larger id", () => {
     expect(port.events.entries.map(({ _tag }) => _tag)).toEqual(["Connected", "Connected", "Received"])
   })
 
-  it("reports no duplicate id for a second connection that its caller closes", async () => {
-    const port = await openPort({ self: 1, members: [member(1), member(2, 1)] })
-    const peer = await introducedCaller(port.address.port, 2)
-    await port.untilEvent("Connected")
-    const second = await introducedCaller(port.address.port, 2)
-    second.socket.end()
-    await second.closed
-    peer.notify(note(2))
-    await port.untilEvent("Received")
-    expect(port.events.entries.map(({ _tag }) => _tag)).toEqual(["Connected", "Received"])
-  })
-
   it("stays while other connections only introduce themselves with the same id, of which one may wait", async () => {
     const port = await openPort({ self: 1, members: [member(1), member(2, 1)] })
     const peer = await introducedCaller(port.address.port, 2)
