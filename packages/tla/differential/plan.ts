@@ -1,5 +1,5 @@
 /** Trees of random choices. A generator reads one as the decisions for an expression, so fast-check can shrink typed expressions. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 
 /** `choice` selects a rule, and `parts` are the plans for its operands. A plan without parts selects a rule without operands. */
 export type Plan = { readonly choice: number; readonly parts: readonly Plan[] }

@@ -1,5 +1,5 @@
 /** Compares the checker's symbolic sets, such as `SUBSET S` and `[S -> T]`, with the lists of their elements. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { TlaError } from "../src/error.ts"
 import { loadGrammar, loadSpec } from "../src/index.ts"
 import { Choices, plans, type Plan } from "./plan.ts"

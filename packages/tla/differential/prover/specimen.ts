@@ -1,5 +1,5 @@
 /** Random modules for the prover, each with values for its constants and with some states. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { dataText } from "../../src/formats/data-text.ts"
 import type { PlainState } from "../../src/oracle.ts"
 import type { Type } from "../../src/prove/types.ts"

@@ -1,5 +1,5 @@
 // Evaluates states, steps and invariants of a specification for plain data, and checks the messages for invalid data.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
 import { loadGrammar, loadSpec, TlaError } from "../../src/index.ts"
 import type { Oracle, PlainState, Spec } from "../../src/index.ts"

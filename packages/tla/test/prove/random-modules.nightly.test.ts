@@ -1,5 +1,5 @@
 /** A short run of `npm run campaign -- prover`. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { compareProver, type Agreement } from "../../differential/prover/comparison.ts"
 import { nearMisses } from "../../differential/prover/grammar.ts"

@@ -1,5 +1,5 @@
 /** Compares the translation to logic with the TLA+ engine: the values of all formulas, and all steps, in states of finite instances. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { constantsOf, interpret } from "../../src/prove/counterexample.ts"
 import { Instance, type Interpretation } from "../../src/prove/instance.ts"

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { dataOf, differences, partsOf } from "../../report/value-text.ts"
 import { evaluate, TlaError } from "../../src/index.ts"

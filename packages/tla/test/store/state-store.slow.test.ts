@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { DiskError, type Disk } from "../../src/store/row-store.ts"
 import { StateStore } from "../../src/store/state-store.ts"

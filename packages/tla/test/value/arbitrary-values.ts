@@ -1,5 +1,5 @@
 // Generators of values: of any kind, and of one type, within which all values can be compared.
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { functionOf } from "../../src/value/function-building.ts"
 import * as rt from "../../src/value/runtime.ts"
 import type { ValueTable } from "../../src/value/value-table.ts"

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import * as rt from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { compare, elements, eq, makeSet, makeTuple, same } from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"

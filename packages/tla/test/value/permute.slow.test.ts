@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { permute } from "../../src/value/permute.ts"
 import * as rt from "../../src/value/runtime.ts"

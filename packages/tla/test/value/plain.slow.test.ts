@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { fromPlain, PlainDataError, toPlain } from "../../src/value/plain.ts"
 import * as rt from "../../src/value/runtime.ts"
