@@ -16,7 +16,7 @@ import {
   text,
   UsageError,
   type Values,
-} from "../properties/options.ts"
+} from "../properties/engine/options.ts"
 import { benchAudit } from "./audit/bench.ts"
 import { benchLive } from "./audit/live.ts"
 import { benchCapacity, capacityRows, capacityRowsText } from "./capacity/bench.ts"

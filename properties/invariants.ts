@@ -9,10 +9,10 @@
  * `npm test` runs the properties briefly, and one with a mutant. `npm run campaign -- invariants --seconds 600` runs them for longer.
  */
 import * as fc from "fast-check"
-import { Violated } from "./campaign/falsify.ts"
-import { countJudged } from "./exemptions.ts"
-import { type AnyScenario, type Ensemble, type EnsembleRun, formulaIn, scenarios, violatedAt } from "./protocol/invariants/ensemble.ts"
-import { diskPlans, operationsOf, type Storage } from "./protocol/invariants/storage.ts"
+import { Violated } from "./engine/falsify.ts"
+import { countJudged } from "./engine/exemptions.ts"
+import { type AnyScenario, type Ensemble, type EnsembleRun, formulaIn, scenarios, violatedAt } from "./campaigns/invariants/ensemble.ts"
+import { diskPlans, operationsOf, type Storage } from "./campaigns/invariants/storage.ts"
 
 /**
  * Formulas of spec/zab/SyncProperties.tla hold after every step of every run, apart from exemptions.ts. packages/tla evaluates them. A run costs

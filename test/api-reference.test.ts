@@ -1,7 +1,7 @@
 /** docs/api.md agrees with the types and comments of the exports. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { entryPoints, pageFile, referencePage } from "../src/cli/api-reference/page.ts"
+import { entryPoints, pageFile, referencePage } from "../tools/api-reference/page.ts"
 
 it("docs/api.md is up to date", async () => {
   expect(readFileSync(pageFile, "utf8"), "run `npm run report:api`").toBe(await referencePage())

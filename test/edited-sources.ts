@@ -1,6 +1,6 @@
 /** Seeds faults into the sources that this process loads. The files on the disk stay unchanged. */
 import * as nodeModule from "node:module"
-import { type Edit, edited } from "../properties/mutants/edit.ts"
+import { type Edit, edited } from "../properties/worlds/mutants/edit.ts"
 
 type Loaded = { readonly source?: unknown }
 type Load = (url: string, context: object, nextLoad: (url: string, context: object) => Loaded) => Loaded

@@ -59,6 +59,13 @@ it("each folder of src has a row", () => {
   expect(listed).toEqual(expect.arrayContaining(filesIn("src").flatMap((file) => /^src\/[\w-]+(?=\/)/.exec(file) ?? [])))
 })
 
+it("each file of properties is in a layer", () => {
+  const layers = rows.map(({ folder }) => folder).filter((folder) => /^properties\/\w+$/.test(folder))
+  expect(layers).toHaveLength(4)
+  const outside = filesIn("properties").filter((file) => !layers.some((layer) => isIn(file, layer)))
+  expect(outside).toEqual(["properties/invariants.ts", "properties/traces/main.ts"])
+})
+
 it("each folder imports only what its row allows", () => {
   expect(files.get("src/server/server.ts")).toContain("src/protocol/server/server.ts")
   expect(forbiddenIn(files)).toEqual([])

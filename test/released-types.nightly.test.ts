@@ -5,8 +5,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { release, root } from "../bench/release/released.ts"
-import { Declarations } from "../src/cli/api-reference/declarations.ts"
-import { entryPoints } from "../src/cli/api-reference/page.ts"
+import { Declarations } from "../tools/api-reference/declarations.ts"
+import { entryPoints } from "../tools/api-reference/page.ts"
 
 /** The comparisons that fail on purpose, each with a step in docs/upgrading.md. Empty this list with each release. */
 const accepted: readonly string[] = []

@@ -1,5 +1,5 @@
 /** The search for the largest amount of a load. It raises the load on running servers, because new ones would have to be filled again. */
-import type { TrialResult } from "../../properties/processes/memory/trial.ts"
+import type { TrialResult } from "../../properties/campaigns/processes/memory/trial.ts"
 
 export type Ceiling = { readonly amount: number; readonly reason: string }
 

@@ -1,6 +1,6 @@
 /** The table of `bench capacity`. */
-import { mebibyte } from "../../properties/processes/memory/container.ts"
-import { ordinaryLoads, type OrdinaryName } from "../../properties/processes/memory/ordinary-loads.ts"
+import { mebibyte } from "../../properties/campaigns/processes/memory/container.ts"
+import { ordinaryLoads, type OrdinaryName } from "../../properties/campaigns/processes/memory/ordinary-loads.ts"
 import { shown, type Table } from "../page.ts"
 import type { Capacity } from "./search.ts"
 

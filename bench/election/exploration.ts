@@ -1,8 +1,8 @@
 /** Measures the distinct states of elections that a thread explores per second. */
-import type { BoundName } from "../../properties/protocol/elections/bounds/bounds.ts"
-import { search } from "../../properties/explorer/search.ts"
-import { alone } from "../../properties/explorer/team.ts"
-import { prepare } from "../../properties/protocol/elections/explorer/exploration.ts"
+import type { BoundName } from "../../properties/worlds/elections/bounds/bounds.ts"
+import { search } from "../../properties/engine/explorer/search.ts"
+import { alone } from "../../properties/engine/explorer/team.ts"
+import { prepare } from "../../properties/worlds/elections/explorer/exploration.ts"
 import { median } from "../statistics.ts"
 import { cpuSecondsOf, type Rate } from "./rate.ts"
 

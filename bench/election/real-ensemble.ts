@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { launch } from "../../properties/processes/real/launch.ts"
-import { freePort } from "../../properties/processes/real/ports.ts"
+import { launch } from "../../properties/campaigns/processes/real/launch.ts"
+import { freePort } from "../../properties/campaigns/processes/real/ports.ts"
 
 /** The last role in a server's log, and the leader that the server names. */
 export type Role = { readonly state: string; readonly leader: string }

@@ -1,8 +1,8 @@
 /** Measures the steps that a thread simulates per second: without checks, and with the checks of a campaign. */
-import { membersOf } from "../../properties/campaign/ensembles.ts"
-import { runSeed } from "../../properties/campaign/walk/walk.ts"
-import { electionWalk } from "../../properties/protocol/elections/campaign/walk.ts"
-import type { Event } from "../../properties/protocol/elections/world/step.ts"
+import { membersOf } from "../../properties/engine/ensembles.ts"
+import { runSeed } from "../../properties/engine/walk/walk.ts"
+import { electionWalk } from "../../properties/campaigns/elections/walk.ts"
+import type { Event } from "../../properties/worlds/elections/world/step.ts"
 import { median } from "../statistics.ts"
 import { cpuSecondsOf, type Rate } from "./rate.ts"
 

@@ -1,6 +1,6 @@
 /** Measures the speed of other implementations in the simulation: of a JavaScript module, and of a program in another process. */
 import { fileURLToPath } from "node:url"
-import { closeSubject, openSubject } from "../../properties/host/subject.ts"
+import { closeSubject, openSubject } from "../../properties/engine/subject/subject.ts"
 import { median } from "../statistics.ts"
 import type { Rate } from "./rate.ts"
 import { bare, judged, measured } from "./simulation.ts"

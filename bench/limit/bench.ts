@@ -8,9 +8,9 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { machineText } from "../machine.ts"
 import { linesOf, shown, type Table } from "../page.ts"
-import { startCluster } from "../../properties/processes/tools/cluster.ts"
+import { startCluster } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { fanOut, latencies, newSessions, prepare } from "../service/load.ts"
-import { zoocheck } from "../../properties/processes/tools/product.ts"
+import { zoocheck } from "../../properties/campaigns/processes/tools/product.ts"
 import { median } from "../statistics.ts"
 
 export type LimitBench = {

@@ -1,8 +1,8 @@
 /** The tables of the benchmark `service`: figures beside those of Apache ZooKeeper, and pauses of the event loop. */
 import { shown, type Table } from "../page.ts"
 import { median } from "../statistics.ts"
-import type { LoadPause } from "../../properties/processes/tools/cluster.ts"
-import { pauseMinMs, reasonOf } from "../../properties/processes/tools/pauses.ts"
+import type { LoadPause } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { pauseMinMs, reasonOf } from "../../properties/campaigns/processes/tools/pauses.ts"
 import { nameOf, type Row, type ServicePart } from "./rows.ts"
 
 /** The figures of all rounds for one row. */

@@ -5,8 +5,8 @@ import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import { openAcl } from "../../src/store/tree/acl.ts"
 import type { Request } from "../../src/request/request.ts"
-import { findComparedApache } from "../../properties/processes/tools/compared-apache.ts"
-import type { Cluster } from "../../properties/processes/tools/cluster.ts"
+import { findComparedApache } from "../../properties/campaigns/processes/tools/compared-apache.ts"
+import type { Cluster } from "../../properties/campaigns/processes/tools/cluster.ts"
 import {
   closeSession,
   frameOf,
@@ -15,7 +15,7 @@ import {
   pingXid,
   type Session,
   tryToOpenSession,
-} from "../../properties/processes/tools/connection.ts"
+} from "../../properties/campaigns/processes/tools/connection.ts"
 
 const data = new Uint8Array(100).fill(120)
 const largeData = new Uint8Array(100_000).fill(120)

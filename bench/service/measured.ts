@@ -1,6 +1,6 @@
 /** The result of a part of the benchmark `service`, and the loads that several parts have. */
 import { percentile } from "../statistics.ts"
-import type { Cluster, LoadPause } from "../../properties/processes/tools/cluster.ts"
+import type { Cluster, LoadPause } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { latencies, measure, prepare } from "./load.ts"
 import { type Figures, type ServicePart, singlePercentiles } from "./rows.ts"
 

@@ -1,10 +1,10 @@
 /** Measures the parts of the benchmark `service`. */
 import { percentile } from "../statistics.ts"
-import { type Cluster, startCluster } from "../../properties/processes/tools/cluster.ts"
+import { type Cluster, startCluster } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { measureLargePart } from "./large-loads.ts"
 import { failOver, fanOut, javaLatencies, latenciesAt, learnerOf, newSessions, prepare } from "./load.ts"
 import { loadSteps, type Measured, singleStep, type Step, warmUp, whileRunning } from "./measured.ts"
-import type { Product } from "../../properties/processes/tools/product.ts"
+import type { Product } from "../../properties/campaigns/processes/tools/product.ts"
 import { type Figures, type LargePart, type RepeatedPart, type ServicePart, singleWrites } from "./rows.ts"
 import { handshakes, startSecured } from "./secured.ts"
 import { dataWith } from "./snapshots.ts"

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads"
 import type { Operation } from "../../src/request/request.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
-import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/processes/tools/connection.ts"
+import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
 import { request } from "./load.ts"
 import type { NeighbourPlan } from "./neighbours.ts"
 import type { Neighbour } from "./rows.ts"

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { Worker } from "node:worker_threads"
 import { connect, ensurePath } from "../../src/client/index.ts"
 import { type MeasuredClient, root, startClient } from "../failover/clients.ts"
-import type { Cluster } from "../../properties/processes/tools/cluster.ts"
+import type { Cluster } from "../../properties/campaigns/processes/tools/cluster.ts"
 import type { Figures, Neighbour } from "./rows.ts"
 
 /** The timeout of the neighbour's sessions that expire, which the servers must enforce. */

@@ -1,9 +1,9 @@
 /** Servers that use TLS for all connections, with clients and among themselves. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { type Cluster, startMixed } from "../../properties/processes/tools/cluster.ts"
-import { openSessions, useTls } from "../../properties/processes/tools/connection.ts"
-import type { Product } from "../../properties/processes/tools/product.ts"
+import { type Cluster, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { openSessions, useTls } from "../../properties/campaigns/processes/tools/connection.ts"
+import type { Product } from "../../properties/campaigns/processes/tools/product.ts"
 
 /** A key with a certificate for 127.0.0.1, signed by itself. All servers and clients use and trust it. */
 const pem = fileURLToPath(new URL("../../test/server/client-port/fixtures/server.pem", import.meta.url))

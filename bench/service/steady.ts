@@ -1,6 +1,6 @@
 /** Clients that send requests at fixed intervals, as applications do, instead of as many as possible. */
-import type { Cluster } from "../../properties/processes/tools/cluster.ts"
-import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/processes/tools/connection.ts"
+import type { Cluster } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
 import { loads } from "./load.ts"
 
 /** The time between two turns in which sessions send, in ms. */

@@ -1,8 +1,8 @@
 /** Measures each load on the servers of two products in turns. The turns are short, because the speed of a shared machine changes within seconds. */
-import type { Cluster, LoadPause } from "../../properties/processes/tools/cluster.ts"
+import type { Cluster, LoadPause } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { type Measured, measureSteps } from "./measured.ts"
 import { measureOnNewServers, startFor, stepsOf, warmUpOf } from "./measurements.ts"
-import type { Product } from "../../properties/processes/tools/product.ts"
+import type { Product } from "../../properties/campaigns/processes/tools/product.ts"
 import type { Figures, RepeatedPart } from "./rows.ts"
 
 type Side = { readonly part: RepeatedPart; readonly product: 0 | 1 }

@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { cpus, loadavg, tmpdir } from "node:os"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
-import { freePortsInRow } from "../../properties/processes/real/ports.ts"
-import { cpuOf, type Reconfigure, startMixed } from "../../properties/processes/tools/cluster.ts"
+import { freePortsInRow } from "../../properties/campaigns/processes/real/ports.ts"
+import { cpuOf, type Reconfigure, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { measure, prepare } from "../service/load.ts"
-import { comparedApache, type Product, zoocheck } from "../../properties/processes/tools/product.ts"
+import { comparedApache, type Product, zoocheck } from "../../properties/campaigns/processes/tools/product.ts"
 import { median } from "../statistics.ts"
 
 export type WireBench = { readonly rounds: number; readonly requests: number; readonly json: boolean }

@@ -1,7 +1,7 @@
 /** Measures the fail-overs that a thread simulates in an hour of processor time, including all checks of a campaign. */
-import { runSeedOf } from "../../properties/campaign/run-seed.ts"
-import { playRun } from "../../properties/campaign/walk/play.ts"
-import { type Options, type Tally, zabWalk } from "../../properties/protocol/zab/campaign/walk.ts"
+import { runSeedOf } from "../../properties/engine/run-seed.ts"
+import { playRun } from "../../properties/engine/walk/play.ts"
+import { type Options, type Tally, zabWalk } from "../../properties/campaigns/zab/walk.ts"
 
 /** The target: a million fail-overs per hour on two processors. */
 const target = 500_000

@@ -1,6 +1,6 @@
 /** Measures the distinct states of Zab that a thread explores per second. */
-import type { BoundName } from "../../properties/protocol/zab/explorer/bounds.ts"
-import { explore as exploreBound } from "../../properties/protocol/zab/explorer/exploration.ts"
+import type { BoundName } from "../../properties/worlds/zab/explorer/bounds.ts"
+import { explore as exploreBound } from "../../properties/worlds/zab/explorer/exploration.ts"
 import { cpuSecondsOf, type Rate } from "../election/rate.ts"
 import { median } from "../statistics.ts"
 

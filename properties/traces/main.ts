@@ -1,16 +1,2 @@
-/** The entry point of `npm run check:trace`. */
-import { runCheckTrace } from "./command.ts"
-
-/** The exit code for a trace that could not be checked. The code 1 would mean that it is rejected. */
-const uncheckedCode = 2
-
-void runCheckTrace(
-  process.argv.slice(2),
-  (line) => console.log(line),
-  (line) => console.error(line),
-)
-  .catch((error: unknown) => {
-    console.error(error)
-    return uncheckedCode
-  })
-  .then((code) => (process.exitCode = code))
+/** The released path of `npm run check:trace`, which scripts start directly. */
+await import("../commands/check-trace/main.ts")

@@ -1,7 +1,7 @@
 /**
  * The amounts and times at which the code changes its behaviour: sizes of buffers and blocks, limits of caches, lengths of steps. Each part gets
  * its table when it is created, and uses the usual one by default. Simulated runs give it low values, because their data is far too small to reach
- * the code behind the usual ones (properties/server/system/constants.ts).
+ * the code behind the usual ones (properties/worlds/server/system/constants.ts).
  */
 import { firstCounter } from "./zxid.ts"
 

@@ -17,7 +17,7 @@ export type Configuration = Readonly<Record<string, string | number | boolean>>
 /**
  * The first port of an ensemble is chosen at random from this range. The other ports are the next free ones. All of them are below the
  * ephemeral ports, so that no outgoing connection takes a port before the server binds it. The other tests of this project use higher ports
- * (properties/processes/real/ports.ts).
+ * (properties/campaigns/processes/real/ports.ts).
  */
 const ports = { first: 10_240, last: 25_000 } as const
 

@@ -1,6 +1,6 @@
 /** Apache's server accepts exactly the connections that docs/security.md lists. */
 import { expect, it } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { combinationsByServer, endOf, newCallers, untilServing } from "../server/accepted-connections.ts"
 import { writeEnsembleFiles } from "./ensemble-files.ts"
 import { startApache } from "./server-process.ts"

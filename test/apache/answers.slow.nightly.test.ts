@@ -1,7 +1,7 @@
 /** Apache's server, zoocheck, and ensembles of both answer like the reference of `audit answers`. */
 import { afterEach, expect, it } from "vitest"
-import { compare } from "../../properties/processes/answers/main.ts"
-import { type Role, roles, type Servers, startServers } from "../../properties/processes/answers/servers.ts"
+import { compare } from "../../properties/campaigns/processes/answers/main.ts"
+import { type Role, roles, type Servers, startServers } from "../../properties/campaigns/processes/answers/servers.ts"
 import { allAreas } from "../../src/audit/answers/cases.ts"
 import { deep, isDeep, isNightly, isRepetition, nightly } from "../deep.ts"
 import { apacheFor } from "./servers.ts"

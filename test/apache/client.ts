@@ -3,7 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import { afterEach, expect, type TestContext } from "vitest"
-import { apacheIsRequired } from "../../properties/processes/tools/installation.ts"
+import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
 
 const script = fileURLToPath(new URL("client.py", import.meta.url))
 

@@ -1,9 +1,9 @@
 // Apache's unchanged election class, as the subject in examples: it keeps all properties, and the specification allows each of its steps.
 import { fileURLToPath } from "node:url"
 import { afterEach, expect, it, vi } from "vitest"
-import { closeSubject, openSubject } from "../../properties/host/subject.ts"
+import { closeSubject, openSubject } from "../../properties/engine/subject/subject.ts"
 import { emptyTally, firstFinding } from "../properties/protocol/elections/runs.ts"
-import { apacheIsRequired, findApache, findLaterApache } from "../../properties/processes/tools/installation.ts"
+import { apacheIsRequired, findApache, findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
 
 const subject = fileURLToPath(new URL("../../examples/ApacheElection.java", import.meta.url))
 

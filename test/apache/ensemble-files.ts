@@ -1,7 +1,7 @@
 /** Writes the files of an ensemble on this machine: zoo.cfg, myid and a data directory for each server. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 
 /** The files and ports of one server. */
 export type ServerFiles = {

@@ -7,7 +7,7 @@ import { type Client, clientsFor } from "./client.ts"
 import { type Layout, writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
 import { type ServerProcess, startApache, startZoocheck } from "./server-process.ts"
-import type { Installation } from "../../properties/processes/tools/installation.ts"
+import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
 import { apacheFor, kept, laterApacheFor, newFolder } from "./servers.ts"
 
 /** The implementation of a server. `later Apache` is the release that `npm run setup:apache` installs. */

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process"
 import { readdirSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { freePortsInRow } from "../../properties/processes/real/ports.ts"
+import { freePortsInRow } from "../../properties/campaigns/processes/real/ports.ts"
 import { isDeep } from "../deep.ts"
 import { apacheFor } from "./servers.ts"
 

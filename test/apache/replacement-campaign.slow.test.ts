@@ -1,8 +1,8 @@
 /** The command `npm run campaign -- replacement`: its options, and one replacement of a running ensemble. */
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { replacement, replaceServers } from "../../properties/processes/replacement/main.ts"
+import { replacement, replaceServers } from "../../properties/campaigns/processes/replacement/main.ts"
 import { isDeep } from "../deep.ts"
-import { findLaterApache } from "../../properties/processes/tools/installation.ts"
+import { findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
 import { apacheFor } from "./servers.ts"
 
 afterEach(() => vi.restoreAllMocks())

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { runAdmin } from "../../src/cli/zk-server/admin.ts"
 import { connect } from "../../src/client/connect.ts"
 import { ensembleOf } from "./ensemble.ts"

@@ -1,9 +1,9 @@
 /** Runs servers as child processes, and records their output. They are killed when the process of the tests ends. */
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { launch, type LaunchOptions } from "../../properties/processes/real/launch.ts"
+import { launch, type LaunchOptions } from "../../properties/campaigns/processes/real/launch.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
-import { apacheWith, type Installation } from "../../properties/processes/tools/installation.ts"
+import { apacheWith, type Installation } from "../../properties/campaigns/processes/tools/installation.ts"
 
 /** A running process. */
 export type ServerProcess = {

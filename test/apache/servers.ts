@@ -5,7 +5,12 @@ import { join } from "node:path"
 import { afterEach, expect, type TestContext } from "vitest"
 import type { Running } from "./agreement.ts"
 import type { ServerFiles } from "./ensemble-files.ts"
-import { apacheIsRequired, findApache, findLaterApache, type Installation } from "../../properties/processes/tools/installation.ts"
+import {
+  apacheIsRequired,
+  findApache,
+  findLaterApache,
+  type Installation,
+} from "../../properties/campaigns/processes/tools/installation.ts"
 import type { ServerProcess } from "./server-process.ts"
 
 const started: ServerProcess[] = []

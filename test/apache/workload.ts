@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process"
 import { expect } from "vitest"
 import type { Client } from "./client.ts"
-import type { Installation } from "../../properties/processes/tools/installation.ts"
+import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
 
 /** Runs commands in Apache's zkCli. It creates containers and TTL nodes, which kazoo does not support. */
 const shell = ({ java, classPath }: Installation, port: number, commands: readonly string[]): Promise<string> =>

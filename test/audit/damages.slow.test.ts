@@ -1,7 +1,7 @@
 /** The audit reports each kind of damage with the right rule, in recorded directories and in those of simulated servers. */
 import { describe, expect, it } from "vitest"
-import { damages } from "../../properties/audit/damages.ts"
-import { ensembleDamages } from "../../properties/audit/ensemble-damages.ts"
+import { damages } from "../../properties/campaigns/audit/damages.ts"
+import { ensembleDamages } from "../../properties/campaigns/audit/ensemble-damages.ts"
 import { Random } from "../../src/base/random.ts"
 import { rules } from "../../src/audit/rules/index.ts"
 import { filesIn } from "../store/storage/recorded-directories.ts"

@@ -1,8 +1,8 @@
 /** Data directories for the tests of the audit: recorded ones, and those of simulated servers. */
 import { crc32 } from "node:zlib"
 import * as fc from "fast-check"
-import { audited, type Files, sourceOf } from "../../properties/audit/files.ts"
-import { healthyRuns, historyThreads } from "../../properties/audit/directory-histories/histories.ts"
+import { audited, type Files, sourceOf } from "../../properties/worlds/disk/files.ts"
+import { healthyRuns, historyThreads } from "../../properties/campaigns/audit/directory-histories/histories.ts"
 import { useNativeCrc } from "../../src/store/tree/crc32.ts"
 import { filesIn, gunzip, recordings } from "../store/storage/recorded-directories.ts"
 

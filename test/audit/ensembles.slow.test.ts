@@ -1,7 +1,7 @@
 /** Comparisons of servers whose histories have different lengths. */
 import { describe, expect, it } from "vitest"
-import { damages } from "../../properties/audit/damages.ts"
-import { changedTxn, type Files, flipped, logs, logWith, text, withFiles } from "../../properties/audit/files.ts"
+import { damages } from "../../properties/campaigns/audit/damages.ts"
+import { changedTxn, type Files, flipped, logs, logWith, text, withFiles } from "../../properties/worlds/disk/files.ts"
 import { headerBytes } from "../../src/store/storage/log-entry.ts"
 import { filesIn } from "../store/storage/recorded-directories.ts"
 import { auditedFiles } from "./directories.ts"

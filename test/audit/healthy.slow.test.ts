@@ -1,6 +1,6 @@
 /** The audit reports no problem for healthy directories, also after crashes, upgrades, fail-overs and purges. */
 import { describe, expect, it } from "vitest"
-import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/audit/files.ts"
+import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/worlds/disk/files.ts"
 import { treeReplica } from "../../src/store/storage/replica.ts"
 import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"

@@ -1,6 +1,6 @@
 /** The prediction and the advice for servers of this version of zoocheck that have lost files. */
 import { describe, expect, it } from "vitest"
-import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/audit/files.ts"
+import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/worlds/disk/files.ts"
 import { collect } from "../../src/audit/collect.ts"
 import type { Source } from "../../src/audit/data-folders.ts"
 import { reportLines } from "../../src/audit/output/report-text.ts"

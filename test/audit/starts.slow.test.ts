@@ -1,6 +1,6 @@
 /** The predicted start of Apache's servers, for logs that only some of its releases can read. */
 import { describe, expect, it } from "vitest"
-import { type Files, type Log, logs, logWith, withFiles } from "../../properties/audit/files.ts"
+import { type Files, type Log, logs, logWith, withFiles } from "../../properties/worlds/disk/files.ts"
 import { treeReplica } from "../../src/store/storage/replica.ts"
 import { snapshotBytes } from "../../src/store/storage/snapshot-frame.ts"
 import type { Txn } from "../../src/store/tree/txn.ts"

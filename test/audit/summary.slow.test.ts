@@ -1,7 +1,7 @@
 /** The last line of a report names the right remedy. */
 import { expect, it } from "vitest"
-import { damages } from "../../properties/audit/damages.ts"
-import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/audit/files.ts"
+import { damages } from "../../properties/campaigns/audit/damages.ts"
+import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/worlds/disk/files.ts"
 import type { Source } from "../../src/audit/data-folders.ts"
 import { headerBytes } from "../../src/store/storage/log-entry.ts"
 import { filesIn, gunzip } from "../store/storage/recorded-directories.ts"

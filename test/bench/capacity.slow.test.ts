@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest"
 import { search } from "../../bench/capacity/search.ts"
 import { tableOf } from "../../bench/capacity/table.ts"
-import { UsageError } from "../../properties/options.ts"
-import { runTrial, type Trial, type TrialResult } from "../../properties/processes/memory/trial.ts"
+import { UsageError } from "../../properties/engine/options.ts"
+import { runTrial, type Trial, type TrialResult } from "../../properties/campaigns/processes/memory/trial.ts"
 import { ownProgram, type Program } from "../../src/testing/spawn.ts"
 
 const ceilings = [

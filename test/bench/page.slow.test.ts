@@ -1,7 +1,7 @@
 /** The tables of figures in the manual. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { findComparedApache } from "../../properties/processes/tools/compared-apache.ts"
+import { findComparedApache } from "../../properties/campaigns/processes/tools/compared-apache.ts"
 import { barChart } from "../../bench/chart.ts"
 import { tableIn, withTable } from "../../bench/page.ts"
 import { chartsOf, pageFile } from "../../bench/publishing.ts"

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { pauseTable } from "../../bench/service/comparison.ts"
-import { readPauses, reasonOf, writeObserver } from "../../properties/processes/tools/pauses.ts"
+import { readPauses, reasonOf, writeObserver } from "../../properties/campaigns/processes/tools/pauses.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-pauses-"))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -172,7 +172,7 @@ describe("bin/prepare", () => {
   }
   const putBuildFiles = (): void => {
     for (const file of [
-      "properties/main.ts",
+      "properties/commands/campaign/main.ts",
       "package.json",
       "tools/build/rolldown.config.ts",
       "tsconfig.json",

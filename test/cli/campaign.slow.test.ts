@@ -1,9 +1,9 @@
 /** The names of `npm run campaign`: its two help texts, variants and aliases. */
 import { spawnSync } from "node:child_process"
 import { expect, it } from "vitest"
-import { readOptions } from "../../properties/protocol/zab/campaign/main.ts"
+import { readOptions } from "../../properties/campaigns/zab/main.ts"
 import { asFromSources, executable } from "./zk-server/process.ts"
-import { campaigns } from "../../properties/campaigns.ts"
+import { campaigns } from "../../properties/commands/campaign/campaigns.ts"
 
 const campaign = (...args: readonly string[]) => {
   const { status, stdout, stderr } = spawnSync(executable, ["campaign", ...args], { encoding: "utf8" })

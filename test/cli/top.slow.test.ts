@@ -1,7 +1,7 @@
 /** `zoocheck top` with a process, with answers of Apache's servers, and its screen. */
 import { setImmediate } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { type OpenReadings, type Sample, takeSample } from "../../src/cli/top/sample.ts"
 import { screenLines } from "../../src/cli/top/screen.ts"
 import { wordSource } from "../../src/cli/top/sources.ts"

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
-import { type Application, Unavailable } from "../../properties/processes/applications/application.ts"
-import { runApplications } from "../../properties/processes/applications/main.ts"
+import { type Application, Unavailable } from "../../properties/campaigns/processes/applications/application.ts"
+import { runApplications } from "../../properties/campaigns/processes/applications/main.ts"
 import { isNightly, nightly } from "../deep.ts"
 
 const output: string[] = []

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { isServer, pidIn } from "../../src/cli/zk-server/running-process.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 
 const script = fileURLToPath(new URL("../../bin/zkServer.sh", import.meta.url))

@@ -1,8 +1,8 @@
 /** Runs kazoo's own tests, as Debian packages them, with zoocheck's servers. `compare.ts` also runs them with Apache's. */
 import { expect, it } from "vitest"
-import { apacheIsRequired } from "../../properties/processes/tools/installation.ts"
+import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
 import { deep, isDeep } from "../deep.ts"
-import { freePortsInRow } from "../../properties/processes/real/ports.ts"
+import { freePortsInRow } from "../../properties/campaigns/processes/real/ports.ts"
 import { findPython, modules, portsPerRun, runSuite } from "./kazoo-suite/suite.ts"
 
 const excludedTests = [

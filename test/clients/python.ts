@@ -1,7 +1,7 @@
 /** Finds a Python interpreter with the packages that a test needs. */
 import { spawnSync } from "node:child_process"
 import { expect, type TestContext } from "vitest"
-import { apacheIsRequired } from "../../properties/processes/tools/installation.ts"
+import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
 
 /** Debian's Python comes first, because another python3 in the path does not have the packages that Debian installs. */
 const pythons = ["/usr/bin/python3", "python3"]

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { parseAllDocuments } from "yaml"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { containerWith, root } from "./entrypoint.ts"
 
 const example = readFileSync(join(root, "examples/kubernetes.yaml"), "utf8")

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { translate } from "../../src/cli/image/variables.ts"
 import { connect } from "../../src/client/index.ts"
 import { untilServing } from "../server/accepted-connections.ts"

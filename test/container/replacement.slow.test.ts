@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, vi } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { connect, ConnectionLoss } from "../../src/client/index.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 import { connectPauseMs } from "../apache/server-process.ts"

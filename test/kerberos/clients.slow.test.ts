@@ -2,12 +2,12 @@
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { connect, NoAuth, permission } from "../../src/client/index.ts"
-import { findLaterApache } from "../../properties/processes/tools/installation.ts"
+import { findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
 import { apacheFor } from "../apache/servers.ts"
 import { runCommand } from "../audit/live/run-command.ts"
 import { executable, startCommand } from "../cli/zk-server/process.ts"
 import { pythonFor } from "../clients/python.ts"
-import { type Kdc, otherRealm, realm, section, skipsKerberos, startKdc } from "../../properties/processes/tools/kdc.ts"
+import { type Kdc, otherRealm, realm, section, skipsKerberos, startKdc } from "../../properties/campaigns/processes/tools/kdc.ts"
 import { idsOf, loginOf, startServer, untilLogged } from "./servers.ts"
 
 const principals = [`alice@${realm}`, `hbase/a@${realm}`, `nn/a@${realm}`, `root@${realm}`, `alice@${otherRealm}`]

@@ -9,7 +9,15 @@ import { logIn } from "../../src/server/peer-security/login.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { encodeHandshake } from "../../src/wire/handshake.ts"
 import { ensembleOf } from "../apache/ensemble.ts"
-import { type Kdc, linesOf, otherRealm, realm, securedEnsemble, skipsKerberos, startKdc } from "../../properties/processes/tools/kdc.ts"
+import {
+  type Kdc,
+  linesOf,
+  otherRealm,
+  realm,
+  securedEnsemble,
+  skipsKerberos,
+  startKdc,
+} from "../../properties/campaigns/processes/tools/kdc.ts"
 import { loginOf, untilLogged } from "./servers.ts"
 
 describe.skipIf(skipsKerberos())("an ensemble with Kerberos", () => {

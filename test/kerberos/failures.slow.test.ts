@@ -9,7 +9,7 @@ import type { Gss } from "../../src/platform/kerberos/gss.ts"
 import { gssInProcess } from "../../src/platform/kerberos/system/process.ts"
 import { newFolder } from "../apache/servers.ts"
 import { executable, startCommand } from "../cli/zk-server/process.ts"
-import { type Kdc, realm, section, skipsKerberos, startKdc } from "../../properties/processes/tools/kdc.ts"
+import { type Kdc, realm, section, skipsKerberos, startKdc } from "../../properties/campaigns/processes/tools/kdc.ts"
 import { idsOf, launch, loginOf, startServer, untilLogged, waiting } from "./servers.ts"
 
 const service = `zookeeper/localhost@${realm}`

@@ -4,10 +4,10 @@ import { expect, vi } from "vitest"
 import type { Client, KerberosOptions } from "../../src/client/index.ts"
 import { type ServerFiles, writeEnsembleFiles } from "../apache/ensemble-files.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
-import type { Installation } from "../../properties/processes/tools/installation.ts"
+import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
 import { type ServerProcess, startApache, startProcess } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
-import { type Kdc, linesOf, realm, section } from "../../properties/processes/tools/kdc.ts"
+import { type Kdc, linesOf, realm, section } from "../../properties/campaigns/processes/tools/kdc.ts"
 
 /** The time limit of all waits. It only ends a failed test. */
 export const waiting = { timeout: 120_000, interval: 20 }

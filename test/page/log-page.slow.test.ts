@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { logPage } from "../../properties/report/log-page.ts"
+import { logPage } from "../../properties/engine/report/log-page.ts"
 
 it("shows the log of a campaign, and the promise that is broken", () => {
   const lines = ["   13 s  3 servers: 4,023 answers", "VIOLATED: Restartable in epochs, one crash, seed 1", "  crash 1 in recovery"]

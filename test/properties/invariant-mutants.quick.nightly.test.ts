@@ -1,8 +1,8 @@
 /** Each property of properties/invariants.ts fails for a mutant. */
 import { describe, expect, it } from "vitest"
 import type { InvariantName } from "../../properties/invariants.ts"
-import { optionsIn } from "../../properties/protocol/invariants/options.ts"
-import { siblings } from "../../properties/protocol/invariants/siblings.ts"
+import { optionsIn } from "../../properties/campaigns/invariants/options.ts"
+import { siblings } from "../../properties/campaigns/invariants/siblings.ts"
 import { isNightly, nightly } from "../deep.ts"
 import { check } from "./invariant-check.ts"
 

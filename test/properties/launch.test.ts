@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { launch } from "../../properties/processes/real/launch.ts"
+import { launch } from "../../properties/campaigns/processes/real/launch.ts"
 
 const run = (command: string, ...args: readonly string[]) => {
   const lines: string[] = []

@@ -5,8 +5,8 @@ import { readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { coverageText, coveredModules, measure, type ModuleCoverage, unexplainedIn } from "../../properties/code-coverage/main.ts"
-import { notSimulated } from "../../properties/code-coverage/not-simulated.ts"
+import { coverageText, coveredModules, measure, type ModuleCoverage, unexplainedIn } from "../../properties/commands/code-coverage/main.ts"
+import { notSimulated } from "../../properties/commands/code-coverage/not-simulated.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 
@@ -103,7 +103,7 @@ describe("simulations and explorations", () => {
   })
 
   it("would be reported if they called anything else", () => {
-    const planted = "properties/protocol/machine/planted.ts"
+    const planted = "properties/worlds/machine/planted.ts"
     const text = `import { step } from "../../../src/server/planted.ts"
 import { majority, plantedQuorum } from "../../../src/base/ensemble.ts"
 import type { State } from "../../../src/server/types-only.ts"`
@@ -116,7 +116,7 @@ describe("the modules of the server and the client", () => {
   /** Some modules need a setting or a recipe that few runs draw. The test ends as soon as all modules are entered. */
   const runsMax = 150
 
-  it("have a simulated run, or a reason in properties/code-coverage/not-simulated.ts", { timeout: 3_600_000 }, async () => {
+  it("have a simulated run, or a reason in properties/commands/code-coverage/not-simulated.ts", { timeout: 3_600_000 }, async () => {
     const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
     expect(unexplainedIn(measured.coverage)).toEqual([])
     const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { type Client, connect } from "../../src/client/index.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
 import { type ServerProcess, serverProcess } from "../../src/testing/server-process.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 
 type Role = "participant" | "observer"

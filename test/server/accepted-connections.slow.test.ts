@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { connect } from "node:tls"
 import { afterEach, expect, it, vi } from "vitest"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { writeEnsembleFiles } from "../apache/ensemble-files.ts"
 import { startZoocheck } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"

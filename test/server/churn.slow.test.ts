@@ -2,7 +2,7 @@
 import { join } from "node:path"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { runCheckTrace } from "../../properties/traces/command.ts"
+import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
 import type { ServerId } from "../../src/base/ensemble.ts"
 import { ensemble, folder } from "./running.ts"
 

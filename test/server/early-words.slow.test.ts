@@ -9,7 +9,7 @@ import { askWord } from "../../src/server/administration/word-client.ts"
 import { open } from "../../src/server/server.ts"
 import { layerOf } from "../../src/server/system/services.ts"
 import { nodeSystem, type System } from "../../src/server/system/system.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { journal } from "./election-port/journal.ts"
 import { configurations } from "./running.ts"
 

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
-import { openEnsemble } from "../../properties/processes/real/ensemble.ts"
+import { openEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
 import { connect } from "../../src/client/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 

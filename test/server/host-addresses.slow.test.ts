@@ -8,7 +8,7 @@ import { dial } from "../../src/server/election-port/dialing.ts"
 import { type ConnectionEvent, newChannelCounters } from "../../src/server/quorum-port/connection.ts"
 import { connectToLeader } from "../../src/server/quorum-port/leader-connection.ts"
 import { defaultSettings } from "../../src/server/quorum-port/settings.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { silenceAddress } from "./silent-address.ts"
 

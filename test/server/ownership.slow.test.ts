@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it, type TestContext } from "vitest"
 import { type Client, connect } from "../../src/client/index.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { startCommand, type Zoocheck } from "../cli/zk-server/process.ts"
 
 type Folders = { readonly dataDir: string; readonly dataLogDir?: string }

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { openEnsemble } from "../../properties/processes/real/ensemble.ts"
-import { playRound, type Round } from "../../properties/rounds/round.ts"
-import { faultKinds, faultsOf } from "../../properties/rounds/faults.ts"
-import { lastTree } from "../../properties/rounds/disks.ts"
-import { flushedUpTo, losePower } from "../../properties/processes/real/power-loss.ts"
+import { openEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
+import { playRound, type Round } from "../../properties/worlds/rounds/round.ts"
+import { faultKinds, faultsOf } from "../../properties/worlds/rounds/faults.ts"
+import { lastTree } from "../../properties/worlds/rounds/disks.ts"
+import { flushedUpTo, losePower } from "../../properties/campaigns/processes/real/power-loss.ts"
 import { Random } from "../../src/base/random.ts"
 import { isDeep, isNightly } from "../deep.ts"
 import { lastLogged, newFolder, openIn, txn } from "./disk/folder.ts"
@@ -115,7 +115,7 @@ describe("the recorder of flushes", () => {
       await disk.run([${steps}])
       await disk.close()`
     const journal = join(folder, "flushed")
-    const recorder = pathOf("properties/processes/real/sync-recorder.ts")
+    const recorder = pathOf("properties/campaigns/processes/real/sync-recorder.ts")
     const { stderr } = spawnSync(process.execPath, [`--import=${recorder}`, "--input-type=module", "-e", script], {
       env: { ...process.env, ZOOCHECK_SYNC_JOURNAL: journal },
       encoding: "utf8",

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { runCheckTrace } from "../../properties/traces/command.ts"
+import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
 import { errorLine } from "../../src/server/parts/server-error.ts"
 import { configurations, ensemble, failureOf, folder } from "./running.ts"
 

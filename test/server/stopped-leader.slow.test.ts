@@ -1,7 +1,7 @@
 /** Processes of an ensemble whose leader gets SIGTERM while clients write. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, describe, expect, it } from "vitest"
-import { openEnsemble, type ProcessEnsemble } from "../../properties/processes/real/ensemble.ts"
+import { openEnsemble, type ProcessEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
 import { type Client, connect, ConnectionLoss } from "../../src/client/index.ts"
 
 const open: (() => Promise<void>)[] = []

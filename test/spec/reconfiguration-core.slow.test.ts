@@ -1,8 +1,8 @@
 /** Runs module ReconfigurationCore in the TLA+ engine. */
 import { expect, it } from "vitest"
-import { adopts, commits, establishes, type History, type Servers } from "../../properties/mutants/core-runs.ts"
-import type { Edit } from "../../properties/mutants/edit.ts"
-import { changes, changingMutants, type ChangingRun } from "../../properties/mutants/reconfiguration-core.ts"
+import { adopts, commits, establishes, type History, type Servers } from "../../properties/worlds/mutants/core-runs.ts"
+import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import { changes, changingMutants, type ChangingRun } from "../../properties/worlds/mutants/reconfiguration-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn, setOf, upTo } from "./playing.ts"
 
 const config = `SPECIFICATION ChangingSpec

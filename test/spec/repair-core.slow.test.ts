@@ -1,8 +1,8 @@
 /** Runs module RepairCore in the TLA+ engine. */
 import { expect, it } from "vitest"
-import { commits, establishes, type Run, type Step } from "../../properties/mutants/core-runs.ts"
-import type { Edit } from "../../properties/mutants/edit.ts"
-import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/mutants/repair-core.ts"
+import { commits, establishes, type Run, type Step } from "../../properties/worlds/mutants/core-runs.ts"
+import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/worlds/mutants/repair-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn } from "./playing.ts"
 
 const model: Model = { module: "RealRepairs", config: "SPECIFICATION RepairSpec CONSTANTS Quorum <- Majorities Group <- AllGroups" }

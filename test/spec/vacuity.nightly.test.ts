@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { missingEntries, reachTrials, Specs, type Trial, tryInvariant, tryStep } from "../../src/cli/vacuity/trial.ts"
-import { parsePlan } from "../../src/cli/vacuity/plan.ts"
-import { formatReport, problemsOf } from "../../src/cli/vacuity/report.ts"
+import { missingEntries, reachTrials, Specs, type Trial, tryInvariant, tryStep } from "../../tools/vacuity/trial.ts"
+import { parsePlan } from "../../tools/vacuity/plan.ts"
+import { formatReport, problemsOf } from "../../tools/vacuity/report.ts"
 import { isDeep } from "../deep.ts"
 
 const folder = fileURLToPath(new URL("../../spec/", import.meta.url))

@@ -1,6 +1,6 @@
 /** The audit finds nothing in the files of servers that run, are killed, and change their members. */
 import { expect, it } from "vitest"
-import { playAuditRounds } from "../../properties/audit/real.ts"
+import { playAuditRounds } from "../../properties/campaigns/audit/real.ts"
 import { isDeep } from "../deep.ts"
 
 it("an ensemble that grows from one server to three has no findings", async () => {

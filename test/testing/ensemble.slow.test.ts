@@ -9,7 +9,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
 import { ask } from "../../src/audit/live/clients/status.ts"
 import { connect, ConnectionLoss, counter, ensurePath, lead, lock, queue, retry, SessionExpired } from "../../src/client/index.ts"
 import { type Configuration, ensemble, expireSession, standalone } from "../../src/testing/index.ts"
-import { freePorts } from "../../properties/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 
 // A separate folder for temporary files, because test files that run at the same time also start servers.
 process.env["TMPDIR"] = mkdtempSync(join(tmpdir(), "zoocheck-ensembles-"))

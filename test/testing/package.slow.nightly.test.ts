@@ -19,7 +19,7 @@ import { dirname, join, relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { rolldown } from "rolldown"
-import { freePort } from "../../properties/processes/real/ports.ts"
+import { freePort } from "../../properties/campaigns/processes/real/ports.ts"
 import { deep, isDeep, isNightly, nightly } from "../deep.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
@@ -158,7 +158,7 @@ describe("the published package", () => {
 
   it.runIf(isNightly)("finds seeded faults of the server without its source files", () => {
     const mutant = "VersionSkipped"
-    const kills = JSON.parse(textOf("properties/mutants/service.json")) as Readonly<Record<string, { readonly replay: string }>>
+    const kills = JSON.parse(textOf("properties/corpus/mutants/service.json")) as Readonly<Record<string, { readonly replay: string }>>
     const command = join(packageFolder, "bin", "zoocheck")
     const options = ["--mutant", mutant, "--replay", kills[mutant]?.replay ?? "", "--no-keep"]
     const { status, output } = run(command, ["campaign", "service", ...options])

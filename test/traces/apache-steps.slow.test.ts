@@ -1,6 +1,6 @@
 // Traces can have the steps in which Apache's election differs from zoocheck's, but only under their conditions.
 import { expect, it } from "vitest"
-import { validate } from "../../properties/protocol/elections/campaign/validation.ts"
+import { validate } from "../../properties/worlds/elections/checks/validation.ts"
 
 const header = {
   trace: "zoocheck/1",

@@ -4,16 +4,16 @@
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Edit } from "../../properties/mutants/edit.ts"
-import type { Event } from "../../properties/protocol/timed/events.ts"
+import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import type { Event } from "../../properties/worlds/timed/events.ts"
 import { loadWithEdits } from "../edited-sources.ts"
 
 const [folder = "", edit] = process.argv.slice(2)
 if (edit !== undefined) loadWithEdits([JSON.parse(edit) as Edit])
-const { tracesOf } = await import("../../properties/protocol/timed/traces.ts")
-const { beginning } = await import("../../properties/protocol/timed/world.ts")
-const { anyRound } = await import("../../properties/protocol/machine/events.ts")
-const { unbounded } = await import("../../properties/protocol/zab/world/world.ts")
+const { tracesOf } = await import("../../properties/campaigns/invariants/timed/traces.ts")
+const { beginning } = await import("../../properties/worlds/timed/world.ts")
+const { anyRound } = await import("../../properties/worlds/machine/events.ts")
+const { unbounded } = await import("../../properties/worlds/zab/world/world.ts")
 
 const world = beginning(
   {

@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import type { Edit } from "../../properties/mutants/edit.ts"
-import { runCheckTrace } from "../../properties/traces/command.ts"
+import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
 import { nightly } from "../deep.ts"
 
 const actionsIn = (text: string): readonly string[] => [...new Set(text.match(/(?<="action":")\w+/g))]

@@ -103,9 +103,9 @@ export default defineConfig([
       "check-model": "src/cli/check-model/main.ts",
       "setup-apache": "src/cli/setup-apache/main.ts",
       "setup-tlc": "src/cli/setup-tlc/main.ts",
-      campaign: "properties/main.ts",
-      explore: "properties/explorer/main.ts",
-      "check-trace": "properties/traces/main.ts",
+      campaign: "properties/commands/campaign/main.ts",
+      explore: "properties/commands/explore/main.ts",
+      "check-trace": "properties/commands/check-trace/main.ts",
     },
     platform: "node",
     // Keys in Java's own formats are rare, and what reads them is large. Users install the solver only if they prove.

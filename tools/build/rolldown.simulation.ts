@@ -1,22 +1,22 @@
 /**
  * Builds the archive of the simulation: all of its modules, and a variant of each module that a mutant changes. An installed package has no
- * source files in which it could plant the seeded faults. properties/server/loading/archive.ts loads the modules.
+ * source files in which it could plant the seeded faults. properties/worlds/server/loading/archive.ts loads the modules.
  */
 import { readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { brotliCompressSync, constants } from "node:zlib"
 import type { Plugin, RolldownOptions } from "rolldown"
-import { planted, sourceMutants } from "../../properties/server/loading/plant.ts"
+import { planted, sourceMutants } from "../../properties/worlds/server/loading/plant.ts"
 
 /** The modules that the simulation loads first: the complete server, the world of a thread, and the programs of threads that run mutants. */
 const entries = [
-  "leases/run",
-  "server/runs",
-  "server/system/install",
-  "server/system/world",
-  "store/disk/damage",
-  "audit/lies/run",
-  "audit/directory-histories/run",
+  "campaigns/leases/run",
+  "worlds/server/runs",
+  "worlds/server/system/install",
+  "worlds/server/system/world",
+  "worlds/disk/damage",
+  "campaigns/audit/lies/run",
+  "campaigns/audit/directory-histories/run",
 ].map((name) => `properties/${name}.ts`)
 
 /** Separates the path of a module from the name of its mutant. */

@@ -35,7 +35,7 @@ export const layerOf = ({ files, network, clock, randomness, machine, sizes }: S
     ),
   )
 
-/** The services of a real process. The simulation has its own (properties/server/system/layer.ts). */
+/** The services of a real process. The simulation has its own (properties/worlds/server/system/layer.ts). */
 export const nodeLayer: Layer.Layer<Services> = layerOf(nodeSystem)
 
 /** Reads the sizes, and lowers them to the machine's memory budget. */

@@ -1,7 +1,7 @@
 // Clients of a healthy simulated ensemble hear one lie that no correct server tells. The audit must name the violated guarantee.
 import { afterAll, describe, expect, it } from "vitest"
-import { lieNames, lies, lyingThreads, tell } from "../../../properties/audit/lies/lies.ts"
-import { silenceMs } from "../../../properties/audit/lies/run.ts"
+import { lieNames, lies, lyingThreads, tell } from "../../../properties/campaigns/audit/lies/lies.ts"
+import { silenceMs } from "../../../properties/campaigns/audit/lies/run.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
 import { linesOf, reduce } from "../../../src/audit/live/short-history.ts"
 import { deep, isNightly, nightly, sampled } from "../../deep.ts"

@@ -1,8 +1,8 @@
 // The command `zoocheck audit live` finds lies that it hears from real servers through a proxy.
 import { expect, it } from "vitest"
-import type { Lie } from "../../../properties/audit/lies/lie.ts"
-import { lies } from "../../../properties/audit/lies/lies.ts"
-import { openLyingProxies } from "../../../properties/audit/lies/proxy.ts"
+import type { Lie } from "../../../properties/campaigns/audit/lies/lie.ts"
+import { lies } from "../../../properties/campaigns/audit/lies/lies.ts"
+import { openLyingProxies } from "../../../properties/campaigns/audit/lies/proxy.ts"
 import { runLive } from "../../../src/cli/audit/live.ts"
 import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { ensemble } from "../../../src/testing/index.ts"

@@ -7,9 +7,9 @@ import { startWireAudit, type WireAudit, type WireAuditOptions, type WireEvent, 
 import { connect } from "../../../src/client/index.ts"
 import { writeEnsembleFiles } from "../../apache/ensemble-files.ts"
 import { fourLetters } from "../../apache/four-letter-words.ts"
-import type { Installation } from "../../../properties/processes/tools/installation.ts"
+import type { Installation } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { type ServerProcess, startApache, startZoocheck } from "../../apache/server-process.ts"
-import { freePortsInRow } from "../../../properties/processes/real/ports.ts"
+import { freePortsInRow } from "../../../properties/campaigns/processes/real/ports.ts"
 
 export type Kind = "zoocheck" | "Apache"
 

@@ -4,7 +4,7 @@ import { parseFaultRule } from "../../../src/audit/wire/fault-rules.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
 import { resultLines, wireExitCode } from "../../../src/audit/wire/text.ts"
 import { auditedEnsemble, type Kind } from "./audited-ensemble.ts"
-import { findApache, findLaterApache, type Installation } from "../../../properties/processes/tools/installation.ts"
+import { findApache, findLaterApache, type Installation } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { deep, isNightly, nightly } from "../../deep.ts"
 
 const installationIn = (found: Installation | string): Installation | undefined => (typeof found === "string" ? undefined : found)

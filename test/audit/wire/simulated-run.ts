@@ -1,8 +1,8 @@
 /** The packets of a simulated run, as a wire audit would observe them. */
-import type { Constants } from "../../../properties/protocol/zab/campaign/walk.ts"
-import { type Step, stepsOf } from "../../../properties/protocol/zab/report/lines.ts"
-import type { Event } from "../../../properties/protocol/zab/world/step.ts"
-import type { World } from "../../../properties/protocol/zab/world/world.ts"
+import type { Constants } from "../../../properties/campaigns/zab/walk.ts"
+import { type Step, stepsOf } from "../../../properties/worlds/zab/report/lines.ts"
+import type { Event } from "../../../properties/worlds/zab/world/step.ts"
+import type { World } from "../../../properties/worlds/zab/world/world.ts"
 import { type ObservedRun, runRecorder } from "../../../src/audit/wire/observed-run.ts"
 import type { Ensemble } from "../../../src/base/ensemble.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import type { ZabMutantName } from "../../../properties/mutants/zab.ts"
-import type { Step } from "../../../properties/protocol/zab/report/lines.ts"
-import type { World } from "../../../properties/protocol/zab/world/world.ts"
+import type { ZabMutantName } from "../../../properties/worlds/mutants/zab.ts"
+import type { Step } from "../../../properties/worlds/zab/report/lines.ts"
+import type { World } from "../../../properties/worlds/zab/world/world.ts"
 import { type QuorumConnection, quorumConnection } from "../../../src/audit/wire/quorum-connection.ts"
 import { termsOf } from "../../../src/audit/wire/terms.ts"
 import { transactionsSeen } from "../../../src/audit/wire/transactions.ts"

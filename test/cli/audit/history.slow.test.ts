@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { changedTxn, logs, logWith } from "../../../properties/audit/files.ts"
+import { changedTxn, logs, logWith } from "../../../properties/worlds/disk/files.ts"
 import { runDataAudit } from "../../../src/cli/audit/data.ts"
 import { runDiff } from "../../../src/cli/audit/diff.ts"
 import { type HistoryArguments, runHistory } from "../../../src/cli/audit/history.ts"

@@ -2,7 +2,7 @@
 import { readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { collect } from "../../../src/audit/collect.ts"
 import type { Source } from "../../../src/audit/data-folders.ts"
 import { findServer } from "../../../src/audit/find-servers.ts"

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { logs, logWith } from "../../../properties/audit/files.ts"
+import { logs, logWith } from "../../../properties/worlds/disk/files.ts"
 import type { RescueReport } from "../../../src/audit/rescue.ts"
 import { runDiff } from "../../../src/cli/audit/diff.ts"
 import { type RescueArguments, runRescue } from "../../../src/cli/audit/rescue.ts"

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { writeLayout, reuseError } from "../../../src/testing/local-layout.ts"
 import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { executable, startCommand, type Zoocheck } from "../zk-server/process.ts"
 
 let folder = ""

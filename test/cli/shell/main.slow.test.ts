@@ -1,6 +1,6 @@
 /** The shell as a child process. */
 import { expect, it, onTestFinished } from "vitest"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { startCommand } from "../zk-server/process.ts"
 
 it("ends if it must wait for a connection, and no server is reachable", async () => {

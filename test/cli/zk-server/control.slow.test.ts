@@ -13,7 +13,7 @@ import { printStatus } from "../../../src/cli/zk-server/command.ts"
 import { type CommandContext, commandLine, startInBackground, stopInBackground } from "../../../src/cli/zk-server/control.ts"
 import { configFileOf, logFolderOf } from "../../../src/cli/zk-server/script-paths.ts"
 import { isServer } from "../../../src/cli/zk-server/running-process.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { nodeFiles } from "../../../src/platform/files.ts"
 import { startCommand } from "./process.ts"
 

@@ -6,7 +6,7 @@ import { join, relative } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 
 import { type Client, connect as connectClient, ConnectionLoss } from "../../../src/client/index.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { executable, startCommand, type Zoocheck } from "./process.ts"
 
 let folder = ""

@@ -9,7 +9,7 @@ import { connect } from "../../../src/client/index.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
 import { standalone, type TestEnsemble } from "../../../src/testing/index.ts"
 import { silenceAddress } from "../../server/silent-address.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 
 const certificates = fileURLToPath(new URL("../../server/client-port/fixtures/", import.meta.url))
 /** A lookup function with these results, one after the other; the last one is repeated. A text is an error. */

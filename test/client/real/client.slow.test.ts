@@ -18,7 +18,7 @@ import {
   queue,
   SessionExpired,
 } from "../../../src/client/index.ts"
-import { apacheIsRequired } from "../../../properties/processes/tools/installation.ts"
+import { apacheIsRequired } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { kinds, type RealServer } from "./servers.ts"
 
 describe.each(kinds)("with a server of $name", ({ name, start }) => {

@@ -9,9 +9,9 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { AuthFailed, type Client, connect, permission, SessionClosedRequireSaslAuth } from "../../../src/client/index.ts"
 import { askWord } from "../../../src/server/administration/word-client.ts"
 import { standalone } from "../../../src/testing/index.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
-import { apacheWith, findApache } from "../../../properties/processes/tools/installation.ts"
+import { apacheWith, findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { type ServerProcess, startProcess } from "../../apache/server-process.ts"
 
 const zkCli = fileURLToPath(new URL("../../../bin/zkCli.sh", import.meta.url))

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { connect } from "../../../src/client/index.ts"
 import { standalone } from "../../../src/testing/index.ts"
-import { findApache } from "../../../properties/processes/tools/installation.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { startApache } from "../../apache/server-process.ts"
 
 /** A running server. */

@@ -12,7 +12,7 @@ import { clientAt } from "../../../src/client/connect.ts"
 import { connect } from "../../../src/client/index.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
 import { standalone } from "../../../src/testing/index.ts"
-import { freePorts } from "../../../properties/processes/real/ports.ts"
+import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../../server/client-port/fixtures/${name}`, import.meta.url))
 

@@ -1,6 +1,6 @@
 /** Runs kazoo's own tests with Apache's servers, then with zoocheck's, and prints the differences. */
-import { findApache } from "../../../properties/processes/tools/installation.ts"
-import { freePortsInRow } from "../../../properties/processes/real/ports.ts"
+import { findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
+import { freePortsInRow } from "../../../properties/campaigns/processes/real/ports.ts"
 import { findPython, modules, type Outcome, portsPerRun, runSuite, type Servers } from "./suite.ts"
 
 /** The comparison succeeds if at least this share of the tests that pass with Apache's servers also pass with zoocheck's. */

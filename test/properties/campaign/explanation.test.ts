@@ -1,9 +1,9 @@
 // The reports of random walks name the first effect of a seeded fault, and show the end of the run.
 import { expect, it } from "vitest"
-import { findingsOf } from "../../../properties/campaign/walk/finding.ts"
-import { electionWalk } from "../../../properties/protocol/elections/campaign/walk.ts"
-import { machineWalk } from "../../../properties/protocol/machine/campaign/walk.ts"
-import { zabWalk } from "../../../properties/protocol/zab/campaign/walk.ts"
+import { findingsOf } from "../../../properties/engine/walk/finding.ts"
+import { electionWalk } from "../../../properties/campaigns/elections/walk.ts"
+import { machineWalk } from "../../../properties/campaigns/machine/walk.ts"
+import { zabWalk } from "../../../properties/campaigns/zab/walk.ts"
 
 const [elections, zab, machine] = [findingsOf(electionWalk), findingsOf(zabWalk), findingsOf(machineWalk)]
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, it } from "vitest"
-import { readFinding, writeFinding } from "../../../properties/campaign/corpus.ts"
+import { readFinding, writeFinding } from "../../../properties/engine/corpus.ts"
 
 let folder = ""
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), "zoocheck-findings-"))))

@@ -1,11 +1,11 @@
 /** A campaign passes, fails, or reports that it ran too briefly for a result. */
 import { describe, expect, it } from "vitest"
-import { judgementOf as judgementWith, minCpuSeconds } from "../../../properties/campaign/judgement.ts"
-import { UsageError } from "../../../properties/options.ts"
-import { readOptions } from "../../../properties/protocol/elections/campaign/main.ts"
-import { missingIn } from "../../../properties/protocol/elections/campaign/situations.ts"
-import { electionWalk, type Tally } from "../../../properties/protocol/elections/campaign/walk.ts"
-import { commandOf } from "../../../properties/campaign/walk/play.ts"
+import { judgementOf as judgementWith, minCpuSeconds } from "../../../properties/engine/judgement.ts"
+import { UsageError } from "../../../properties/engine/options.ts"
+import { readOptions } from "../../../properties/campaigns/elections/main.ts"
+import { missingIn } from "../../../properties/campaigns/elections/situations.ts"
+import { electionWalk, type Tally } from "../../../properties/campaigns/elections/walk.ts"
+import { commandOf } from "../../../properties/engine/walk/play.ts"
 
 const any = { minServers: 1, maxServers: 7 }
 const { counters } = electionWalk

@@ -12,7 +12,7 @@ import {
   someOf,
   text,
   UsageError,
-} from "../../../properties/options.ts"
+} from "../../../properties/engine/options.ts"
 
 const options = {
   rounds: integer("number of rounds", 1, 3, 100),

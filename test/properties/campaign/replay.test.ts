@@ -1,7 +1,7 @@
 /** The commands that repeat runs of campaigns. */
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
-import { replayCommandOf } from "../../../properties/campaign/replay.ts"
+import { replayCommandOf } from "../../../properties/engine/replay.ts"
 
 describe("the command that repeats a run", () => {
   it.each(["my-élection.py", "my election.py", "it's $HOME.py"])("names the file %s as one word of a shell", (subject) => {

@@ -1,6 +1,6 @@
 /** Calls to threads that end by themselves are rejected. */
 import { afterEach, expect, it } from "vitest"
-import { startThreads, type Threads } from "../../../properties/campaign/threads.ts"
+import { startThreads, type Threads } from "../../../properties/engine/threads.ts"
 
 type Program = { readonly work: (argument: string) => Promise<string> }
 

@@ -1,6 +1,6 @@
 /** The writers of the campaign `large` know which values a node may have. */
 import { expect, it, vi } from "vitest"
-import { startWriters } from "../../../properties/processes/large/writers.ts"
+import { startWriters } from "../../../properties/campaigns/processes/large/writers.ts"
 import type { Client } from "../../../src/client/index.ts"
 
 it("a node may have any value that was written without an answer after the last acknowledged one", async () => {

@@ -1,8 +1,8 @@
 /** Generated mutants are planted where Stryker puts them, and the properties tell a harmful one from the unchanged code. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { countByKind } from "../../../properties/mutation-testing/check-kinds.ts"
-import { mutantsOf, tryMutant } from "../../../properties/mutation-testing/generated.ts"
+import { countByKind } from "../../../properties/commands/mutants/check-kinds.ts"
+import { mutantsOf, tryMutant } from "../../../properties/commands/mutants/generated.ts"
 import { isNightly } from "../../deep.ts"
 
 const file = "src/protocol/zookeeper/peer/rules.ts"

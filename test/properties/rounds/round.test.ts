@@ -1,8 +1,8 @@
 /** The order of the steps in a round, with servers that lose their leader or still write after the end of the faults. */
 import { join } from "node:path"
 import { expect, it, vi } from "vitest"
-import type { Ensemble, Member, ServerProcess } from "../../../properties/rounds/ensemble.ts"
-import { playRound } from "../../../properties/rounds/round.ts"
+import type { Ensemble, Member, ServerProcess } from "../../../properties/worlds/rounds/ensemble.ts"
+import { playRound } from "../../../properties/worlds/rounds/round.ts"
 import type { Population } from "../../../src/audit/live/clients/population.ts"
 import { lastLogged, newFolder, openIn, txn } from "../../server/disk/folder.ts"
 

@@ -18,14 +18,14 @@
  *
  * `hold` simulates a partition in one direction: `deliver all` and `settle` do not deliver these messages.
  */
-import { lines, type Step } from "../../../properties/protocol/elections/report/lines.ts"
-import { standingText } from "../../../properties/protocol/elections/report/words.ts"
-import { enabled, mayLeave } from "../../../properties/protocol/elections/world/enabled.ts"
-import { type Event, applyEvent } from "../../../properties/protocol/elections/world/step.ts"
-import { dark, type Position, protocol, stageOf, unbounded, type World } from "../../../properties/protocol/elections/world/world.ts"
+import { lines, type Step } from "../../../properties/worlds/elections/report/lines.ts"
+import { standingText } from "../../../properties/worlds/elections/report/words.ts"
+import { enabled, mayLeave } from "../../../properties/worlds/elections/world/enabled.ts"
+import { type Event, applyEvent } from "../../../properties/worlds/elections/world/step.ts"
+import { dark, type Position, protocol, stageOf, unbounded, type World } from "../../../properties/worlds/elections/world/world.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { parse, zero } from "../../../src/base/zxid.ts"
-import type { Disk } from "../../../properties/protocol/elections/world/quorum-peer.ts"
+import type { Disk } from "../../../properties/worlds/elections/world/quorum-peer.ts"
 
 /** A command that cannot be understood, with its line. */
 export class ScenarioError extends Error {

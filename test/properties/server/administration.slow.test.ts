@@ -1,6 +1,6 @@
 /** The checks of the simulated operator find wrong backups and restores. */
 import { describe, expect, it } from "vitest"
-import { restoreProblems } from "../../../properties/server/faults/administration.ts"
+import { restoreProblems } from "../../../properties/worlds/server/faults/administration.ts"
 import { zero } from "../../../src/base/zxid.ts"
 
 const stat = { czxid: zero, mzxid: zero, pzxid: zero, ctime: 0n, mtime: 0n, version: 1, cversion: 2, aversion: 0, ephemeralOwner: 0n }

@@ -1,7 +1,7 @@
 /** Reports about simulated runs lead to the cause of a violation. */
 import { expect, it } from "vitest"
-import { causesOf, type RecordedRun } from "../../../properties/server/causes.ts"
-import type { PacketEvent } from "../../../properties/server/packet-log.ts"
+import { causesOf, type RecordedRun } from "../../../properties/campaigns/server/causes.ts"
+import type { PacketEvent } from "../../../properties/worlds/server/packet-log.ts"
 
 /** A packet from server 1 to server 2, which arrives 1 ms later. */
 const packet = (atMs: number, type: string, zxid: number, content?: string): readonly PacketEvent[] => {

@@ -1,7 +1,7 @@
 /** The wall clocks of simulated machines. */
 import { expect, it } from "vitest"
-import { advanceClocks } from "../../../properties/server/faults/faults.ts"
-import { unlimited } from "../../../properties/server/system/speeds.ts"
+import { advanceClocks } from "../../../properties/worlds/server/faults/faults.ts"
+import { unlimited } from "../../../properties/worlds/server/system/speeds.ts"
 
 it("advance to the latest time that one of them has shown, also if it was set back afterwards", () => {
   const machineWith = (wallOffsetMs: number, wallOffsetMaxMs: number) => ({

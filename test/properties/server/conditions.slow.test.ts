@@ -10,12 +10,12 @@ import {
   conditionsOf,
   excludeEachOther,
   inEffect,
-} from "../../../properties/server/campaigns.ts"
-import { sentences } from "../../../properties/server/checks/log.ts"
-import { drawRun } from "../../../properties/server/drawing.ts"
+} from "../../../properties/worlds/server/campaigns.ts"
+import { sentences } from "../../../properties/worlds/server/checks/log.ts"
+import { drawRun } from "../../../properties/worlds/server/drawing.ts"
 
 it("each file of a condition has its line, and names only conditions that exist", () => {
-  const files = readdirSync("properties/server/conditions").filter((file) => file !== "all.ts" && file !== "sizes.ts")
+  const files = readdirSync("properties/worlds/server/conditions").filter((file) => file !== "all.ts" && file !== "sizes.ts")
   const named = allConditions
     .map(conditionNamed)
     .flatMap(({ replaces = [], tolerates = [], avoids = [] }) => [...(replaces === "all" ? [] : replaces), ...tolerates, ...avoids])

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { sep } from "node:path"
 import { describe, expect, it } from "vitest"
-import { lowValues, notLowered, sharedValues, turnConstants } from "../../../properties/server/system/constants.ts"
+import { lowValues, notLowered, sharedValues, turnConstants } from "../../../properties/worlds/server/system/constants.ts"
 import { usualClientSizes } from "../../../src/base/sizes.ts"
 import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 

@@ -1,7 +1,7 @@
 /** The correct code passes the runs of simulated server processes in properties/corpus. Only the nightly job plays all. */
 import { afterAll, expect, it } from "vitest"
-import { readCorpus } from "../../../properties/server/finding.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { readCorpus } from "../../../properties/campaigns/server/finding.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 import { isNightly } from "../../deep.ts"
 
 const shortSecondsMax = 20

@@ -1,8 +1,8 @@
 /** A program for a thread of the simulation. It plays a run, and records which of the usual sizes its processes read. */
-import type { Plan } from "../../../properties/server/plan.ts"
-import { functionsOf as runsOf } from "../../../properties/server/runs.ts"
-import type { EnterWorld } from "../../../properties/server/system/install.ts"
-import type { World } from "../../../properties/server/system/world.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { functionsOf as runsOf } from "../../../properties/worlds/server/runs.ts"
+import type { EnterWorld } from "../../../properties/worlds/server/system/install.ts"
+import type { World } from "../../../properties/worlds/server/system/world.ts"
 import { usualClientSizes, usualSizes } from "../../../src/base/sizes.ts"
 import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 

@@ -12,10 +12,10 @@ import {
   newFolder,
   truncate,
   write,
-} from "../../../properties/server/system/disk.ts"
-import { fileTree } from "../../../properties/server/system/file-tree.ts"
-import { filesOf } from "../../../properties/server/system/files.ts"
-import { worldOf } from "../../../properties/server/system/world.ts"
+} from "../../../properties/worlds/server/system/disk.ts"
+import { fileTree } from "../../../properties/worlds/server/system/file-tree.ts"
+import { filesOf } from "../../../properties/worlds/server/system/files.ts"
+import { worldOf } from "../../../properties/worlds/server/system/world.ts"
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const text = (file: File): string => Buffer.from(bytesOf(file)).toString()

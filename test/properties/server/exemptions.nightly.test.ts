@@ -1,9 +1,9 @@
 /** Each exemption of complete servers is needed. A change of the server can change what a seed does, so the next seeds follow the stored one. */
 import { readFileSync } from "node:fs"
 import { afterAll, expect, it } from "vitest"
-import { type ExemptionName, exemptions } from "../../../properties/exemptions.ts"
-import type { Finding } from "../../../properties/server/finding.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { type ExemptionName, exemptions } from "../../../properties/engine/exemptions.ts"
+import type { Finding } from "../../../properties/campaigns/server/finding.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 
 const runsMax = 300
 

@@ -1,9 +1,9 @@
 /** The program of the thread in guard.slow.test.ts. */
-import { fileTree } from "../../../properties/server/system/file-tree.ts"
-import type { EnterWorld } from "../../../properties/server/system/install.ts"
-import { networkOf } from "../../../properties/server/system/network.ts"
-import { simulatedSystem } from "../../../properties/server/system/services.ts"
-import { worldOf } from "../../../properties/server/system/world.ts"
+import { fileTree } from "../../../properties/worlds/server/system/file-tree.ts"
+import type { EnterWorld } from "../../../properties/worlds/server/system/install.ts"
+import { networkOf } from "../../../properties/worlds/server/system/network.ts"
+import { simulatedSystem } from "../../../properties/worlds/server/system/services.ts"
+import { worldOf } from "../../../properties/worlds/server/system/world.ts"
 import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 import { nodeSystem, type System } from "../../../src/server/system/system.ts"
 

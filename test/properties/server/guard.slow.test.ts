@@ -1,6 +1,6 @@
 /** A simulated server must use its services. The replaced functions of Node.js only guard against other calls. */
 import { afterAll, expect, it } from "vitest"
-import { simulationThreads } from "../../../properties/server/loading/threads.ts"
+import { simulationThreads } from "../../../properties/worlds/server/loading/threads.ts"
 import type { functionsOf, Use } from "./guard-program.ts"
 
 const threads = simulationThreads<ReturnType<typeof functionsOf>>(new URL("guard-program.ts", import.meta.url), 1)

@@ -1,8 +1,8 @@
 /** Simulated servers lose files and repair themselves, also when too few of them are intact. */
 import { afterAll, expect, it, onTestFinished } from "vitest"
-import { playerOf } from "../../../properties/server/player.ts"
-import { drawRun } from "../../../properties/server/drawing.ts"
-import type { Condition } from "../../../properties/server/campaigns.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { drawRun } from "../../../properties/worlds/server/drawing.ts"
+import type { Condition } from "../../../properties/worlds/server/campaigns.ts"
 import { nightly } from "../../deep.ts"
 import { seedsFrom } from "./seeds.ts"
 

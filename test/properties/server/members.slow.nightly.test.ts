@@ -1,11 +1,11 @@
 /** `npm run campaign -- members`: ensembles pass while their members change, and the command keeps its options. */
 import { readFileSync } from "node:fs"
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
-import { edited } from "../../../properties/mutants/edit.ts"
-import { membersMutants } from "../../../properties/mutants/members.ts"
-import { endlessProblem, notificationCount } from "../../../properties/server/checks/judging.ts"
-import { simulationCampaign } from "../../../properties/server/main.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { edited } from "../../../properties/worlds/mutants/edit.ts"
+import { membersMutants } from "../../../properties/worlds/mutants/members.ts"
+import { endlessProblem, notificationCount } from "../../../properties/worlds/server/checks/judging.ts"
+import { simulationCampaign } from "../../../properties/campaigns/server/main.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 import { isDeep, isNightly } from "../../deep.ts"
 
 describe("an ensemble with changing members", () => {

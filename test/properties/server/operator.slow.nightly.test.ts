@@ -1,8 +1,8 @@
 /** A simulated operator restores backups, confuses volumes and addresses, removes old files, and changes the members. */
 import { afterAll, expect, it, onTestFinished } from "vitest"
-import { procedures } from "../../../properties/server/operator/procedures.ts"
-import type { Plan } from "../../../properties/server/plan.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { procedures } from "../../../properties/worlds/server/operator/procedures.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 import { isNightly, nightly } from "../../deep.ts"
 import { seedsFrom } from "./seeds.ts"
 

@@ -1,8 +1,8 @@
 /** The page of a simulated run: the violation is at its place, and packets connect the servers. */
 import { afterAll, expect, it } from "vitest"
-import { pictureOf } from "../../../properties/server/pages.ts"
-import type { Plan } from "../../../properties/server/plan.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { pictureOf } from "../../../properties/campaigns/server/pages.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 
 const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: true, isRecorded: true }
 const player = playerOf(undefined)

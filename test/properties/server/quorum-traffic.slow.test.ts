@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import type { Durability } from "../../../properties/server/checks/durability.ts"
-import type { Endpoint } from "../../../properties/server/system/network.ts"
-import { quorumTraffic, type QuorumTrafficOptions } from "../../../properties/server/checks/quorum-traffic.ts"
+import type { Durability } from "../../../properties/worlds/server/checks/durability.ts"
+import type { Endpoint } from "../../../properties/worlds/server/system/network.ts"
+import { quorumTraffic, type QuorumTrafficOptions } from "../../../properties/worlds/server/checks/quorum-traffic.ts"
 
 const zxid = { epoch: 1, counter: 5 }
 const [leader, learner] = ["10.0.0.1", "10.0.0.2"]

@@ -1,8 +1,8 @@
 /** Simulated clients with recipes: their runs repeat themselves and pass, and the judges find broken promises. */
 import { afterAll, describe, expect, it } from "vitest"
-import type { Plan } from "../../../properties/server/plan.ts"
-import { playerOf } from "../../../properties/server/player.ts"
-import { noResults, paths, problemsOf, type Results, type SharedCall, type Use } from "../../../properties/server/recipes/judging.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { noResults, paths, problemsOf, type Results, type SharedCall, type Use } from "../../../properties/worlds/server/recipes/judging.ts"
 import type { Node } from "../../../src/audit/live/clients/history.ts"
 
 describe("a simulated run with recipes", () => {

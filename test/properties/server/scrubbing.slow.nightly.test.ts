@@ -1,10 +1,10 @@
 /** Simulated servers repair flipped bytes, and report no other damage. */
 import { expect, it, onTestFinished } from "vitest"
-import { playerOf } from "../../../properties/server/player.ts"
-import { repairsOf } from "../../../properties/server/checks/repairs.ts"
-import type { Listener, SimulatedEnsemble, SimulatedMember } from "../../../properties/server/ensemble.ts"
-import { fileTree } from "../../../properties/server/system/file-tree.ts"
-import { followVoters } from "../../../properties/server/voters.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { repairsOf } from "../../../properties/worlds/server/checks/repairs.ts"
+import type { Listener, SimulatedEnsemble, SimulatedMember } from "../../../properties/worlds/server/ensemble.ts"
+import { fileTree } from "../../../properties/worlds/server/system/file-tree.ts"
+import { followVoters } from "../../../properties/worlds/server/voters.ts"
 import { seedsFrom } from "./seeds.ts"
 
 it("runs with the condition scrubbing reach the repair of a snapshot and of a log", async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { Random } from "../../../src/base/random.ts"
 import { readKeys } from "../../../src/server/config/keys.ts"
 import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
-import { drawSettings, furtherChoices, leftOut, linesOf, usualChoices } from "../../../properties/server/settings.ts"
+import { drawSettings, furtherChoices, leftOut, linesOf, usualChoices } from "../../../properties/worlds/server/settings.ts"
 
 const tickTimeMs = 400
 const choices = { ...usualChoices, ...furtherChoices(tickTimeMs) }

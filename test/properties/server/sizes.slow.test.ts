@@ -1,7 +1,7 @@
 /** The sizes of a run reach all of their users. A part that falls back to the usual table would never run the code behind its limits. */
 import { afterAll, expect, it } from "vitest"
-import { simulationThreads } from "../../../properties/server/loading/threads.ts"
-import type { Plan } from "../../../properties/server/plan.ts"
+import { simulationThreads } from "../../../properties/worlds/server/loading/threads.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
 import type { DefaultSizes } from "./default-sizes.ts"
 
 const threads = simulationThreads<DefaultSizes>(new URL("default-sizes.ts", import.meta.url), 1)

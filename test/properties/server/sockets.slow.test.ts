@@ -1,9 +1,9 @@
 /** The simulated sockets report the same events in the same order as those of Node.js. */
 import net, { type AddressInfo, type Socket } from "node:net"
 import { expect, it } from "vitest"
-import { networkOf } from "../../../properties/server/system/network.ts"
-import { socketsOf } from "../../../properties/server/system/sockets.ts"
-import { worldOf } from "../../../properties/server/system/world.ts"
+import { networkOf } from "../../../properties/worlds/server/system/network.ts"
+import { socketsOf } from "../../../properties/worlds/server/system/sockets.ts"
+import { worldOf } from "../../../properties/worlds/server/system/world.ts"
 
 type Net = Pick<typeof net, "connect" | "createServer">
 type Talk = { readonly isHalfOpen?: boolean; readonly server: (socket: Socket) => void; readonly client: (socket: Socket) => void }

@@ -1,9 +1,9 @@
 /** The properties LeaderStays, LinksStay and OneLeaderPerEpoch, on invented events. */
 import { describe, expect, it } from "vitest"
-import { leaderProblems, silenceProblems } from "../../../properties/server/checks/judging.ts"
-import { stabilityProblems, synchronizationProblems } from "../../../properties/server/checks/stability.ts"
-import type { Trouble } from "../../../properties/server/troubles.ts"
-import type { Observed } from "../../../properties/server/events.ts"
+import { leaderProblems, silenceProblems } from "../../../properties/worlds/server/checks/judging.ts"
+import { stabilityProblems, synchronizationProblems } from "../../../properties/worlds/server/checks/stability.ts"
+import type { Trouble } from "../../../properties/worlds/server/troubles.ts"
+import type { Observed } from "../../../properties/worlds/server/events.ts"
 
 const role = (
   atMs: number,

@@ -1,12 +1,12 @@
 /** The simulation finds seeded faults again, also after changes that make their stored runs stale. Each fault needs a thread of its own. */
 import { readFileSync } from "node:fs"
 import { afterAll, expect, it, onTestFinished } from "vitest"
-import { tryMutant } from "../../../properties/mutation-testing/generated.ts"
-import { propertyNames } from "../../../properties/protocol/timed/judge.ts"
-import { replayOf } from "../../../properties/server/finding.ts"
-import { families, familyNames, readKills } from "../../../properties/server/mutant-families.ts"
-import { plansFor, violationsIn } from "../../../properties/server/mutant-search.ts"
-import { playerOf } from "../../../properties/server/player.ts"
+import { tryMutant } from "../../../properties/commands/mutants/generated.ts"
+import { propertyNames } from "../../../properties/campaigns/invariants/timed/judge.ts"
+import { replayOf } from "../../../properties/campaigns/server/finding.ts"
+import { families, familyNames, readKills } from "../../../properties/campaigns/server/mutant-families.ts"
+import { plansFor, violationsIn } from "../../../properties/campaigns/server/mutant-search.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
 import { isDeep } from "../../deep.ts"
 
 /** More than ten times the runs that the rarest mutant has needed. Most need fewer than five. */

@@ -1,5 +1,5 @@
 /** The outputs of servers as the lines of a transcript. */
-import { type Moment, surroundingsOf } from "../../../properties/protocol/timed/world.ts"
+import { type Moment, surroundingsOf } from "../../../properties/worlds/timed/world.ts"
 import { newRefusalTexts } from "../../../src/protocol/extensions/identity/texts.ts"
 import { extensionOf, type SentStatus, statusFlags } from "../../../src/protocol/extensions/messages.ts"
 import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"

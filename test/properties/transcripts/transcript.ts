@@ -4,25 +4,25 @@
  *
  *   ensemble {"voters": 5}       the first command; the object changes `usual`
  *   show log timers              selects the lines from now on; see `Kind` in reactions.ts
- *   run 500 [AIM]                lets 500 ms pass, or ends after a step of properties/protocol/timed/aims.ts
+ *   run 500 [AIM]                lets 500 ms pass, or ends after a step of properties/worlds/timed/aims.ts
  *   start | kill | stop | pause | hang | write | continue  ID…
  *   cut 1 2 3 | mute 1 2 3       blocks the links between 1 and the others, or only the packets from 1
  *   reset 1 2 | hand-over 1 [2] | heal
  *   lose 1 TEXT | replace 1 TEXT changes the files; TEXT is a part of a text in `losses` or `replacements`
  *   reconfig 3 1 2 3             asks server 3 for the participants 1, 2 and 3
  */
-import { anyRound } from "../../../properties/protocol/machine/events.ts"
-import { losses } from "../../../properties/protocol/machine/loss.ts"
-import { both } from "../../../properties/protocol/timed/acts.ts"
-import { aimNames, aims } from "../../../properties/protocol/timed/aims.ts"
-import { loadContract } from "../../../properties/protocol/timed/contract.ts"
-import { Agenda } from "../../../properties/protocol/timed/due.ts"
-import type { Event } from "../../../properties/protocol/timed/events.ts"
-import { momentJudge } from "../../../properties/protocol/timed/judge.ts"
-import { replacements } from "../../../properties/protocol/timed/replacements.ts"
-import { after } from "../../../properties/protocol/timed/step.ts"
-import { beginning, type Constants, specifiedCounterMax, surroundingsOf, type World } from "../../../properties/protocol/timed/world.ts"
-import { unbounded } from "../../../properties/protocol/zab/world/world.ts"
+import { anyRound } from "../../../properties/worlds/machine/events.ts"
+import { losses } from "../../../properties/worlds/machine/loss.ts"
+import { both } from "../../../properties/worlds/timed/acts.ts"
+import { aimNames, aims } from "../../../properties/worlds/timed/aims.ts"
+import { loadContract } from "../../../properties/worlds/timed/contract.ts"
+import { Agenda } from "../../../properties/worlds/timed/due.ts"
+import type { Event } from "../../../properties/worlds/timed/events.ts"
+import { momentJudge } from "../../../properties/campaigns/invariants/timed/judge.ts"
+import { replacements } from "../../../properties/worlds/timed/replacements.ts"
+import { after } from "../../../properties/worlds/timed/step.ts"
+import { beginning, type Constants, specifiedCounterMax, surroundingsOf, type World } from "../../../properties/worlds/timed/world.ts"
+import { unbounded } from "../../../properties/worlds/zab/world/world.ts"
 import { Reactions } from "./reactions.ts"
 
 const usual: Constants = {

@@ -4,7 +4,7 @@ import { majority, nobody } from "../../../src/base/ensemble.ts"
 import { none, zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
+import { quorumPeer } from "../../../properties/worlds/elections/world/quorum-peer.ts"
 import { stepEvent } from "../../../src/protocol/trace/writing.ts"
 
 it("a trace contains messages of observers of the ensemble, but not of unknown servers", () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
+import { quorumPeer } from "../../../properties/worlds/elections/world/quorum-peer.ts"
 import { receiveActions } from "../../../src/protocol/trace/event.ts"
 import { establishEvent, joinEvent, stepEvent, traceHeader, traceLine } from "../../../src/protocol/trace/writing.ts"
 

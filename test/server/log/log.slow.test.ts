@@ -4,7 +4,7 @@ import { zero } from "../../../src/base/zxid.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import { type LogLevel, logLine, logRejections, logTo, rejectionsText } from "../../../src/server/log/log.ts"
 import { roleText } from "../../../src/protocol/server/step-text.ts"
-import { quorumPeer } from "../../../properties/protocol/elections/world/quorum-peer.ts"
+import { quorumPeer } from "../../../properties/worlds/elections/world/quorum-peer.ts"
 import { nodeClock } from "../../../src/platform/clock.ts"
 
 const origin = { part: "Server", line: "12" }

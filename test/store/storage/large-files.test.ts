@@ -4,7 +4,7 @@ import { entriesAfter } from "../../../src/store/storage/after-damage.ts"
 import { durableMark, durableMarkAt, entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
 import { type LogEnd, scanEntries } from "../../../src/store/storage/log-scan.ts"
 import { type Input, inputFrom, type Reading, readWith } from "../../../src/wire/input.ts"
-import { contentOf, logs, logWith } from "../../../properties/audit/files.ts"
+import { contentOf, logs, logWith } from "../../../properties/worlds/disk/files.ts"
 import { filesIn } from "./recorded-directories.ts"
 
 /** The offset at which the file seems to begin. */

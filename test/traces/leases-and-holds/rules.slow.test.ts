@@ -1,7 +1,7 @@
 /** Each condition of module FailOverTrace rejects a trace that differs from an allowed one in a few events. */
 import { expect, it } from "vitest"
-import { checkEmbedded } from "../../../properties/traces/embedded.ts"
-import { openFailOverTrace } from "../../../properties/traces/fail-over.ts"
+import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
+import { openFailOverTrace } from "../../../properties/worlds/traces/fail-over.ts"
 import type { FailOverStep } from "../../../src/server/tracing/fail-over-event.ts"
 
 /** A number sets the time of the next events. */

@@ -1,10 +1,10 @@
 /** Simulated server processes record their leases and holds. The specification allows these traces, and rejects those of mutants. */
 import { expect, it, onTestFinished } from "vitest"
-import type { Condition } from "../../../properties/server/campaigns.ts"
-import type { Plan } from "../../../properties/server/plan.ts"
-import { playerOf } from "../../../properties/server/player.ts"
-import { checkEmbedded } from "../../../properties/traces/embedded.ts"
-import { openFailOverTrace } from "../../../properties/traces/fail-over.ts"
+import type { Condition } from "../../../properties/worlds/server/campaigns.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
+import { openFailOverTrace } from "../../../properties/worlds/traces/fail-over.ts"
 import type { FailOverEvent } from "../../../src/server/tracing/fail-over-event.ts"
 
 /** The searches end at the first suitable run, so that a change of the simulation needs no new seeds. */

@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { runCheckTrace } from "../../../properties/traces/command.ts"
-import { TraceError } from "../../../properties/traces/lines.ts"
-import { checkEmbedded, type Outcome } from "../../../properties/traces/embedded.ts"
-import { openSessionTrace } from "../../../properties/traces/sessions/trace-file.ts"
+import { runCheckTrace } from "../../../properties/commands/check-trace/command.ts"
+import { TraceError } from "../../../properties/worlds/traces/lines.ts"
+import { checkEmbedded, type Outcome } from "../../../properties/worlds/traces/embedded.ts"
+import { openSessionTrace } from "../../../properties/worlds/traces/sessions/trace-file.ts"
 import { textOf, traceOfRun } from "./run.ts"
 
 const check = async (lines: readonly unknown[]): Promise<Outcome> =>
@@ -120,7 +120,7 @@ const moduleUrl = (path: string): string => JSON.stringify(new URL(path, import.
 
 /** The trace of a run in another process, which loads the service with a mutant. */
 const withMutant = (name: string, seed: number): readonly unknown[] => {
-  const program = `import { plant } from ${moduleUrl("../../../properties/server/loading/plant.ts")}
+  const program = `import { plant } from ${moduleUrl("../../../properties/worlds/server/loading/plant.ts")}
 plant("${name}")
 const { traceOfRun } = await import(${moduleUrl("run.ts")})
 console.log(JSON.stringify(traceOfRun(${seed})))`

@@ -1,8 +1,8 @@
 // Each server of a simulated ensemble records its own steps, as server processes do. The specification must allow these traces.
 import { describe, expect, it } from "vitest"
-import { checkEmbedded } from "../../../properties/traces/embedded.ts"
-import { wrongStepIn } from "../../../properties/traces/zab/core.ts"
-import { openServerTrace } from "../../../properties/traces/zab/server-trace.ts"
+import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
+import { wrongStepIn } from "../../../properties/worlds/traces/zab/core.ts"
+import { openServerTrace } from "../../../properties/worlds/traces/zab/server-trace.ts"
 import { isNightly } from "../../deep.ts"
 import { recordedIn, type Traces } from "../../properties/protocol/machine/recorded.ts"
 import { seedsWithLosses, serverRun } from "../../properties/protocol/machine/runs.ts"

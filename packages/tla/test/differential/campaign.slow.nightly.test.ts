@@ -202,7 +202,7 @@ describe("npm run campaign -- differential", () => {
   const run = (arguments_: readonly string[], jar: string) =>
     spawnSync(
       process.execPath,
-      [fileURLToPath(new URL("../../../../properties/main.ts", import.meta.url)), "differential", ...arguments_],
+      [fileURLToPath(new URL("../../../../properties/commands/campaign/main.ts", import.meta.url)), "differential", ...arguments_],
       {
         encoding: "utf8",
         env: { ...process.env, TLA2TOOLS_JAR: jar },

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { checkedText } from "../../../../properties/protocol/elections/implementation.ts"
+import { checkedText } from "../../../../properties/worlds/elections/implementation.ts"
 
 const subject = {
   file: "election.mjs",

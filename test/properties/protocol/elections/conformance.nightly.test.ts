@@ -4,8 +4,8 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { readOptions } from "../../../../properties/protocol/elections/campaign/main.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { readOptions } from "../../../../properties/campaigns/elections/main.ts"
 import { emptyTally, findings, firstFinding } from "./runs.ts"
 
 const example = readFileSync(new URL("../../../../examples/lowest-id.mjs", import.meta.url), "utf8")

@@ -1,11 +1,11 @@
 // Campaigns and explorations find the mutants of the election also if the changed state machine runs as a subject.
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { explore } from "../../../../properties/protocol/elections/explorer/exploration.ts"
-import type { Limits } from "../../../../properties/explorer/search.ts"
-import { type MutantName, mutantNamed, mutantNames } from "../../../../properties/mutants/registry.ts"
-import { anySafety } from "../../../../properties/campaign/conformance.ts"
-import { readRecords } from "../../../../properties/protocol/elections/campaign/mutants.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { explore } from "../../../../properties/worlds/elections/explorer/exploration.ts"
+import type { Limits } from "../../../../properties/engine/explorer/search.ts"
+import { type MutantName, mutantNamed, mutantNames } from "../../../../properties/worlds/mutants/registry.ts"
+import { anySafety } from "../../../../properties/engine/conformance.ts"
+import { readRecords } from "../../../../properties/campaigns/elections/mutants.ts"
 import { moduleWith } from "../modules.ts"
 import { electionRun, firstFinding } from "./runs.ts"
 

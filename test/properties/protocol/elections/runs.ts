@@ -1,10 +1,10 @@
 /** Random runs of elections, for tests. */
-import type { Origin } from "../../../../properties/campaign/falsify.ts"
-import { findingsOf } from "../../../../properties/campaign/walk/finding.ts"
-import { playRuns, searchRuns } from "../../../../properties/campaign/walk/play.ts"
-import { type Run, runScenario, scenarioOf } from "../../../../properties/campaign/walk/walk.ts"
-import { type Constants, electionWalk, type Options } from "../../../../properties/protocol/elections/campaign/walk.ts"
-import type { Event } from "../../../../properties/protocol/elections/world/step.ts"
+import type { Origin } from "../../../../properties/engine/falsify.ts"
+import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
+import { playRuns, searchRuns } from "../../../../properties/engine/walk/play.ts"
+import { type Run, runScenario, scenarioOf } from "../../../../properties/engine/walk/walk.ts"
+import { type Constants, electionWalk, type Options } from "../../../../properties/campaigns/elections/walk.ts"
+import type { Event } from "../../../../properties/worlds/elections/world/step.ts"
 
 const usual: Options = { minServers: 1, maxServers: 7, courses: 48, mutant: undefined, only: undefined, validate: 0 }
 

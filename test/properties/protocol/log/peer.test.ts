@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { searchRuns } from "../../../../properties/campaign/walk/play.ts"
-import { logWalk, usualProgressMs } from "../../../../properties/protocol/log/walk.ts"
+import { searchRuns } from "../../../../properties/engine/walk/play.ts"
+import { logWalk, usualProgressMs } from "../../../../properties/campaigns/log/walk.ts"
 
 it("zoocheck's peer keeps the four promises as a replicated log", async () => {
   const tally = logWalk.counters.empty()

@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { scenarioOf } from "../../../../properties/campaign/walk/walk.ts"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { machineWalk } from "../../../../properties/protocol/machine/campaign/walk.ts"
+import { scenarioOf } from "../../../../properties/engine/walk/walk.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { machineWalk } from "../../../../properties/campaigns/machine/walk.ts"
 import { moduleWith } from "../modules.ts"
 import { emptyTally, findings, playServers, rareSteps, seedWith } from "./runs.ts"
 

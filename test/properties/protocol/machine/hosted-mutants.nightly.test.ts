@@ -1,7 +1,7 @@
 // Campaigns find the mutants of complete servers also if the changed state machine runs as a subject.
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { serverMutantNamed, serverMutantNames } from "../../../../properties/mutants/server.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { serverMutantNamed, serverMutantNames } from "../../../../properties/worlds/mutants/server.ts"
 import { moduleWith } from "../modules.ts"
 import { firstViolating } from "./runs.ts"
 

@@ -1,8 +1,8 @@
 // The steps of Zab that follow from the inputs and outputs of a complete server are those that its state machine takes.
 import { expect, it } from "vitest"
-import { settingOf } from "../../../../properties/protocol/machine/bounds.ts"
-import { tracesOf } from "../../../../properties/protocol/machine/campaign/traces.ts"
-import { first, protocol, stageOf } from "../../../../properties/protocol/machine/world.ts"
+import { settingOf } from "../../../../properties/worlds/machine/bounds.ts"
+import { tracesOf } from "../../../../properties/campaigns/machine/traces.ts"
+import { first, protocol, stageOf } from "../../../../properties/worlds/machine/world.ts"
 import { recordedIn } from "./recorded.ts"
 import { rareSteps, seedWith, serverRun } from "./runs.ts"
 import { isNightly } from "../../../deep.ts"

@@ -1,9 +1,9 @@
 /** fast-check runs ZooKeeper's peer without any extension, through crashes, power losses and partitions. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
-import { machineWalk, untimedScenarios } from "../../../../properties/protocol/machine/campaign/walk.ts"
-import { partOf } from "../../../../properties/protocol/machine/world.ts"
+import { runScenario } from "../../../../properties/engine/walk/walk.ts"
+import { machineWalk, untimedScenarios } from "../../../../properties/campaigns/machine/walk.ts"
+import { partOf } from "../../../../properties/worlds/machine/world.ts"
 import { isDeep } from "../../../deep.ts"
 
 const check = (numRuns: number, walk = machineWalk, mutant?: string) =>

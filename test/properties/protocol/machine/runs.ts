@@ -1,11 +1,11 @@
 /** Random runs of complete servers, for tests. */
-import { findingsOf } from "../../../../properties/campaign/walk/finding.ts"
-import { playRun } from "../../../../properties/campaign/walk/play.ts"
-import { type Run, type RunOptions, runSeed, scenarioOf, type Step } from "../../../../properties/campaign/walk/walk.ts"
-import type { Bound } from "../../../../properties/protocol/machine/bounds.ts"
-import { machineWalk } from "../../../../properties/protocol/machine/campaign/walk.ts"
-import type { Event } from "../../../../properties/protocol/machine/events.ts"
-import { partOf, type World } from "../../../../properties/protocol/machine/world.ts"
+import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
+import { playRun } from "../../../../properties/engine/walk/play.ts"
+import { type Run, type RunOptions, runSeed, scenarioOf, type Step } from "../../../../properties/engine/walk/walk.ts"
+import type { Bound } from "../../../../properties/worlds/machine/bounds.ts"
+import { machineWalk } from "../../../../properties/campaigns/machine/walk.ts"
+import type { Event } from "../../../../properties/worlds/machine/events.ts"
+import { partOf, type World } from "../../../../properties/worlds/machine/world.ts"
 import { awaitsDisk } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 
 const usual: RunOptions = { mutant: undefined, only: undefined, validate: 0 }

@@ -1,10 +1,10 @@
 /** The modules Bootstrap and StartingAnew judge generated runs. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
-import { inputMutants } from "../../../../properties/mutants/machine.ts"
-import { beginningScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
-import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
+import { runScenario } from "../../../../properties/engine/walk/walk.ts"
+import { inputMutants } from "../../../../properties/worlds/mutants/machine.ts"
+import { beginningScenarios } from "../../../../properties/campaigns/invariants/timed/scenarios.ts"
+import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
 
 // About every tenth run shows the rarer mutant.
 it.each(Object.entries(inputMutants))("a module refuses the mutant %s, and allows the correct server", async (mutant, { breaks: only }) => {

@@ -1,9 +1,9 @@
 /** Module PartitionsContract judges the runs with a clock. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { runScenario } from "../../../../properties/campaign/walk/walk.ts"
-import { allScenarios, returnScenarios } from "../../../../properties/protocol/timed/scenarios.ts"
-import { timedWalk } from "../../../../properties/protocol/timed/walk.ts"
+import { runScenario } from "../../../../properties/engine/walk/walk.ts"
+import { allScenarios, returnScenarios } from "../../../../properties/campaigns/invariants/timed/scenarios.ts"
+import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
 import type { State } from "../../../../src/protocol/server/state.ts"
 
 /** The first violation of servers whose states are changed after each step. */

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import * as fc from "fast-check"
 import { API } from "typescript/unstable/sync"
 import { expect, it } from "vitest"
-import { ensembleWith, scenarios } from "../../../../properties/protocol/invariants/ensemble.ts"
+import { ensembleWith, scenarios } from "../../../../properties/campaigns/invariants/ensemble.ts"
 import type { Step } from "../../../../src/protocol/server/state.ts"
 
 /** The members of the types in tags.ts, such as `input Beat`. */

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
 import { moduleWith } from "../modules.ts"
 import { findings, playZab } from "./runs.ts"
 

@@ -1,10 +1,10 @@
 // Campaigns find the mutants of Zab also if the changed state machine runs as a subject.
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { type ZabMutantName, zabMutantNamed, zabMutantNames } from "../../../../properties/mutants/zab.ts"
-import { runSeedOf } from "../../../../properties/campaign/run-seed.ts"
-import { anySafety } from "../../../../properties/campaign/conformance.ts"
-import { protocol } from "../../../../properties/protocol/zab/world/world.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { type ZabMutantName, zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { runSeedOf } from "../../../../properties/engine/run-seed.ts"
+import { anySafety } from "../../../../properties/engine/conformance.ts"
+import { protocol } from "../../../../properties/worlds/zab/world/world.ts"
 import { moduleWith } from "../modules.ts"
 import { zabRun } from "./runs.ts"
 

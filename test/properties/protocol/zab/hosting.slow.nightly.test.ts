@@ -1,9 +1,9 @@
 // The state machine of src/protocol/zookeeper/zab runs as a subject in the simulated ensemble, which sees only its packets, disk tasks and tree.
 import { describe, expect, it } from "vitest"
-import { openSubject } from "../../../../properties/host/subject.ts"
-import { stepsOf } from "../../../../properties/protocol/zab/report/lines.ts"
-import { validateTrace } from "../../../../properties/traces/embedded.ts"
-import { openRun } from "../../../../properties/traces/zab/recording.ts"
+import { openSubject } from "../../../../properties/engine/subject/subject.ts"
+import { stepsOf } from "../../../../properties/worlds/zab/report/lines.ts"
+import { validateTrace } from "../../../../properties/worlds/traces/embedded.ts"
+import { openRun } from "../../../../properties/worlds/traces/zab/recording.ts"
 import { moduleWith } from "../modules.ts"
 import { firstSeed, zabRun } from "./runs.ts"
 import { isNightly } from "../../../deep.ts"

@@ -1,11 +1,11 @@
 /** Random runs of Zab, for tests. */
-import type { Origin } from "../../../../properties/campaign/falsify.ts"
-import { findingsOf } from "../../../../properties/campaign/walk/finding.ts"
-import { playRun, playRuns } from "../../../../properties/campaign/walk/play.ts"
-import { type Run, runScenario, scenarioOf, type Step } from "../../../../properties/campaign/walk/walk.ts"
-import { type Constants, type Options, zabWalk } from "../../../../properties/protocol/zab/campaign/walk.ts"
-import type { Event } from "../../../../properties/protocol/zab/world/step.ts"
-import type { World } from "../../../../properties/protocol/zab/world/world.ts"
+import type { Origin } from "../../../../properties/engine/falsify.ts"
+import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
+import { playRun, playRuns } from "../../../../properties/engine/walk/play.ts"
+import { type Run, runScenario, scenarioOf, type Step } from "../../../../properties/engine/walk/walk.ts"
+import { type Constants, type Options, zabWalk } from "../../../../properties/campaigns/zab/walk.ts"
+import type { Event } from "../../../../properties/worlds/zab/world/step.ts"
+import type { World } from "../../../../properties/worlds/zab/world/world.ts"
 
 const usual: Options = { about: "zab", formulas: 0, mutant: undefined, only: undefined, validate: 0 }
 

@@ -5,7 +5,7 @@ import type { Entry } from "../../../../src/audit/live/clients/history.ts"
 import { writeConnectResponse } from "../../../../src/request/connect.ts"
 import { writeReplyHeader } from "../../../../src/request/reply.ts"
 import { type Writer, writerOf, written } from "../../../../src/wire/jute-writer.ts"
-import { clientOf } from "../../../../properties/server/service/clients/client.ts"
+import { clientOf } from "../../../../properties/worlds/server/service/clients/client.ts"
 import { journal } from "../../../server/election-port/journal.ts"
 
 const closers: (() => unknown)[] = []

@@ -10,8 +10,8 @@ import { openAcl } from "../../../../src/store/tree/acl.ts"
 import type { Txn, TxnRecord } from "../../../../src/store/tree/txn.ts"
 import { judge } from "../../../../src/audit/live/judging/verdict.ts"
 import type { Guarantee } from "../../../../src/audit/live/judging/violation.ts"
-import { ofService } from "../../../../properties/server/checks/properties.ts"
-import { situationsIn } from "../../../../properties/server/service/sometimes.ts"
+import { ofService } from "../../../../properties/worlds/server/checks/properties.ts"
+import { situationsIn } from "../../../../properties/worlds/server/service/sometimes.ts"
 
 /** A request, a reply or another observation of a client, in the order of the run. */
 type Fact =

@@ -1,10 +1,10 @@
 import { afterAll, describe, expect, it } from "vitest"
-import { recoveries, type Tried } from "../../../../properties/store/disk/crashes.ts"
-import { judge, nothing } from "../../../../properties/store/disk/judging.ts"
-import { run, scriptNames, type Test, testers } from "../../../../properties/store/disk/main.ts"
-import { type Machine, Stuck } from "../../../../properties/store/disk/machine.ts"
-import { operationText, randomScript } from "../../../../properties/store/disk/script.ts"
-import { fileTree } from "../../../../properties/server/system/file-tree.ts"
+import { recoveries, type Tried } from "../../../../properties/worlds/disk/crashes.ts"
+import { judge, nothing } from "../../../../properties/worlds/disk/judging.ts"
+import { run, scriptNames, type Test, testers } from "../../../../properties/campaigns/disk/main.ts"
+import { type Machine, Stuck } from "../../../../properties/worlds/disk/machine.ts"
+import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
+import { fileTree } from "../../../../properties/worlds/server/system/file-tree.ts"
 import { isDeep } from "../../../deep.ts"
 
 const threads = testers(isDeep ? 2 : 1)

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest"
-import { type Damaged, damages } from "../../../../properties/store/disk/damage.ts"
-import { run, scriptNames, type Test, testers } from "../../../../properties/store/disk/main.ts"
-import { operationText, randomScript } from "../../../../properties/store/disk/script.ts"
+import { type Damaged, damages } from "../../../../properties/worlds/disk/damage.ts"
+import { run, scriptNames, type Test, testers } from "../../../../properties/campaigns/disk/main.ts"
+import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
 import { deep, isNightly, nightly, sampled } from "../../../deep.ts"
 
 const threads = testers(isNightly ? 2 : 1)

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { properties } from "../../../../properties/store/disk/judging.ts"
-import { disk, diskMutantNamed, distinctMutantNames, killOf, storedKills } from "../../../../properties/store/disk/main.ts"
-import { edited } from "../../../../properties/mutants/edit.ts"
+import { properties } from "../../../../properties/worlds/disk/judging.ts"
+import { disk, diskMutantNamed, distinctMutantNames, killOf, storedKills } from "../../../../properties/campaigns/disk/main.ts"
+import { edited } from "../../../../properties/worlds/mutants/edit.ts"
 import { isNightly, sampled } from "../../../deep.ts"
 
 describe("the mutants of the storage", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
-import { copyOf, filesIn, type Image, imageKey } from "../../../../properties/store/disk/images.ts"
-import { recorderOf } from "../../../../properties/store/disk/recording.ts"
-import { afterKill, afterPowerLoss } from "../../../../properties/store/disk/survivors.ts"
+import { copyOf, filesIn, type Image, imageKey } from "../../../../properties/worlds/disk/images.ts"
+import { recorderOf } from "../../../../properties/worlds/disk/recording.ts"
+import { afterKill, afterPowerLoss } from "../../../../properties/worlds/disk/survivors.ts"
 import {
   beginSync,
   changeNames,
@@ -11,7 +11,7 @@ import {
   newFolder,
   truncate,
   write,
-} from "../../../../properties/server/system/disk.ts"
+} from "../../../../properties/worlds/server/system/disk.ts"
 import { Random } from "../../../../src/base/random.ts"
 
 /** A disk with an empty folder for snapshots. */

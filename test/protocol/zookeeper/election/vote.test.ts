@@ -1,7 +1,7 @@
 /** Order and equality of votes, compared with module Votes of the specification and with Apache's rules for old versions. */
 import fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
-import { plainNotification } from "../../../../properties/protocol/elections/abstraction/state.ts"
+import { plainNotification } from "../../../../properties/worlds/elections/abstraction/state.ts"
 import { ensembleOf, nobody } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Notification, Vote } from "../../../../src/protocol/zookeeper/election/notification.ts"

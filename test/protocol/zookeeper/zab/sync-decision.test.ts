@@ -5,10 +5,10 @@ import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { decide, isBeforeWindow, type LeaderHistory, withOlder } from "../../../../src/protocol/zookeeper/zab/sync-decision.ts"
 import { above, lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
-import { abstraction, plainPacket } from "../../../../properties/protocol/zab/world/abstraction.ts"
-import { protocol, type Server, type World } from "../../../../properties/protocol/zab/world/world.ts"
-import { boundNamed, firstWorld } from "../../../../properties/protocol/zab/explorer/bounds.ts"
-import { specificationOf } from "../../../../properties/protocol/zab/checks/specification.ts"
+import { abstraction, plainPacket } from "../../../../properties/worlds/zab/world/abstraction.ts"
+import { protocol, type Server, type World } from "../../../../properties/worlds/zab/world/world.ts"
+import { boundNamed, firstWorld } from "../../../../properties/worlds/zab/explorer/bounds.ts"
+import { specificationOf } from "../../../../properties/worlds/zab/checks/specification.ts"
 
 const zxid = (epoch: number, counter: number): Zxid.Zxid => ({ epoch, counter })
 const txn = (epoch: number, counter: number): Txn => ({ zxid: zxid(epoch, counter), payload: 1 })

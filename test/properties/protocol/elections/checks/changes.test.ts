@@ -1,8 +1,8 @@
 /** The fingerprints of a state are calculated from those of the former state. They change exactly with the values of the variables. */
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { Fingerprints } from "../../../../../properties/protocol/elections/abstraction/fingerprint.ts"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
+import { Fingerprints } from "../../../../../properties/worlds/elections/abstraction/fingerprint.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
 import { choices, stages, walk } from "../world/random-worlds.ts"
 
 it("reports every variable whose value has changed, in random runs, and has the fingerprints of a new calculation", () => {

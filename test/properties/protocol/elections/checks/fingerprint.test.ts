@@ -4,12 +4,12 @@
  */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Fingerprints, ofNotification } from "../../../../../properties/protocol/elections/abstraction/fingerprint.ts"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { dark, type FinalVote, type Stage, stageOf, type World } from "../../../../../properties/protocol/elections/world/world.ts"
+import { Fingerprints, ofNotification } from "../../../../../properties/worlds/elections/abstraction/fingerprint.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { dark, type FinalVote, type Stage, stageOf, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 import { nobody } from "../../../../../src/base/ensemble.ts"
 import type { Notification } from "../../../../../src/protocol/zookeeper/election/notification.ts"
-import { quorumPeer } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+import { quorumPeer } from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 import { choices, stages, walk } from "../world/random-worlds.ts"
 
 const printOf = (variable: string, world: World, fingerprints = new Fingerprints([variable])): number => {

@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest"
 import { isDeep } from "../../../../deep.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { Judge } from "../../../../../properties/protocol/elections/checks/judge.ts"
-import { specificationOf } from "../../../../../properties/protocol/elections/checks/specification.ts"
-import { modelOf } from "../../../../../properties/drift/elections.ts"
-import { enabled, variantsOf } from "../../../../../properties/protocol/elections/world/enabled.ts"
-import { type Event, applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import { dark, protocol, type Stage, stageOf, unbounded, type World } from "../../../../../properties/protocol/elections/world/world.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { Judge } from "../../../../../properties/worlds/elections/checks/judge.ts"
+import { specificationOf } from "../../../../../properties/worlds/elections/checks/specification.ts"
+import { modelOf } from "../../../../../properties/commands/explore/drift/elections.ts"
+import { enabled, variantsOf } from "../../../../../properties/worlds/elections/world/enabled.ts"
+import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { dark, protocol, type Stage, stageOf, unbounded, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 
 /** A linear congruential generator with the constants of Numerical Recipes. It returns the same numbers every time. */
 const dice = (seed: number): ((sides: number) => number) => {

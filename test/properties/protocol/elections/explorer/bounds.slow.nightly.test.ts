@@ -1,14 +1,14 @@
 // Each bound has the same constants and the same number of states as the model with its name.
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { zxidNumber } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { type BoundName, boundNamed, boundNames, settingOf } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
-import { mutantNamed, mutantNames } from "../../../../../properties/mutants/registry.ts"
-import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
+import { zxidNumber } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { type BoundName, boundNamed, boundNames, settingOf } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
+import { mutantNamed, mutantNames } from "../../../../../properties/worlds/mutants/registry.ts"
+import { protocol } from "../../../../../properties/worlds/elections/world/world.ts"
 import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { isDeep, isNightly } from "../../../../deep.ts"
 import { quietly } from "../../../explorer/quietly.ts"
-import { modelOf } from "../../../../../properties/drift/elections.ts"
+import { modelOf } from "../../../../../properties/commands/explore/drift/elections.ts"
 import { modelNamed } from "../../../../../src/cli/spec/files.ts"
 
 type ConfigValue = Spec["config"]["constants"][number]["value"]

@@ -2,11 +2,11 @@
 // action names and parameters. The states of the code are compared as the specification's variables. Steps that change none of these
 // variables are compared, too.
 import { describe, expect, it } from "vitest"
-import { compare } from "../../../../../properties/drift/compare.ts"
-import { driftText } from "../../../../../properties/drift/text.ts"
-import { electionSides } from "../../../../../properties/drift/elections.ts"
-import { mutantNamed, type MutantName } from "../../../../../properties/mutants/registry.ts"
-import type { BoundName } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
+import { compare } from "../../../../../properties/commands/explore/drift/compare.ts"
+import { driftText } from "../../../../../properties/commands/explore/drift/text.ts"
+import { electionSides } from "../../../../../properties/commands/explore/drift/elections.ts"
+import { mutantNamed, type MutantName } from "../../../../../properties/worlds/mutants/registry.ts"
+import type { BoundName } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
 import { deep, isSlow, nightly, quick, slow } from "../../../../deep.ts"
 
 const equalSteps = async (bound: BoundName, mutant?: MutantName): Promise<number> => {

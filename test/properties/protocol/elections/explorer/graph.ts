@@ -1,11 +1,11 @@
 /**
  * Builds the state graph of an exploration of the election. All states and steps are kept in memory, so the bound must be small.
  */
-import type { Action, Event } from "../../../../../properties/protocol/elections/world/step.ts"
-import type { World } from "../../../../../properties/protocol/elections/world/world.ts"
-import { Packing } from "../../../../../properties/protocol/elections/explorer/packing.ts"
-import { Transitions } from "../../../../../properties/protocol/elections/explorer/transitions.ts"
-import { Tuples } from "../../../../../properties/explorer/tuples.ts"
+import type { Action, Event } from "../../../../../properties/worlds/elections/world/step.ts"
+import type { World } from "../../../../../properties/worlds/elections/world/world.ts"
+import { Packing } from "../../../../../properties/worlds/elections/explorer/packing.ts"
+import { Transitions } from "../../../../../properties/worlds/elections/explorer/transitions.ts"
+import { Tuples } from "../../../../../properties/engine/explorer/tuples.ts"
 
 /** A step between two states, which are identified by their numbers. Both numbers are equal if the step changes nothing. */
 export type Edge = { readonly from: number; readonly to: number; readonly event: Event; readonly action: Action }

@@ -1,14 +1,14 @@
 // The cached results of the checks depend on everything that a formula has read. This includes a formula that reads the messages under way in a step without a changed server. The specification has no such formula at present.
 import { describe, expect, it } from "vitest"
-import { variables } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { boundNamed, firstWorld } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
-import { specificationOf } from "../../../../../properties/protocol/elections/checks/specification.ts"
-import { checksOf } from "../../../../../properties/protocol/elections/explorer/judging.ts"
-import { Packing } from "../../../../../properties/protocol/elections/explorer/packing.ts"
-import type { RowChecks } from "../../../../../properties/explorer/state-space.ts"
-import { enabled } from "../../../../../properties/protocol/elections/world/enabled.ts"
-import { applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import { protocol, type World } from "../../../../../properties/protocol/elections/world/world.ts"
+import { variables } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { boundNamed, firstWorld } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
+import { specificationOf } from "../../../../../properties/worlds/elections/checks/specification.ts"
+import { checksOf } from "../../../../../properties/worlds/elections/explorer/judging.ts"
+import { Packing } from "../../../../../properties/worlds/elections/explorer/packing.ts"
+import type { RowChecks } from "../../../../../properties/engine/explorer/state-space.ts"
+import { enabled } from "../../../../../properties/worlds/elections/world/enabled.ts"
+import { applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { protocol, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 import { Inspector } from "../../../../../packages/tla/src/index.ts"
 
 /** The checks for one formula: that a variable does not change. */

@@ -1,14 +1,14 @@
 // Exploration finds every mutant with its bound in the shortest possible run, trace validation rejects this run, and the controls pass. The
 // stored results agree with the present code.
 import { describe, expect, it } from "vitest"
-import { boundNamed, firstWorld } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
-import { judgeOf } from "../../../../../properties/protocol/elections/checks/judge.ts"
-import { election } from "../../../../../properties/mutation-testing/election.ts"
-import { mutantNamed, mutantNames } from "../../../../../properties/mutants/registry.ts"
-import { stored } from "../../../../../properties/mutation-testing/mutated-protocol.ts"
-import { stepsOf } from "../../../../../properties/protocol/elections/report/lines.ts"
-import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
-import { modelOf } from "../../../../../properties/drift/elections.ts"
+import { boundNamed, firstWorld } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
+import { judgeOf } from "../../../../../properties/worlds/elections/checks/judge.ts"
+import { election } from "../../../../../properties/commands/mutants/election.ts"
+import { mutantNamed, mutantNames } from "../../../../../properties/worlds/mutants/registry.ts"
+import { stored } from "../../../../../properties/commands/mutants/mutated-protocol.ts"
+import { stepsOf } from "../../../../../properties/worlds/elections/report/lines.ts"
+import { protocol } from "../../../../../properties/worlds/elections/world/world.ts"
+import { modelOf } from "../../../../../properties/commands/explore/drift/elections.ts"
 import { silence } from "../../../explorer/quietly.ts"
 import { nightly } from "../../../../deep.ts"
 

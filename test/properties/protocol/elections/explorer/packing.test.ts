@@ -1,13 +1,13 @@
 // The explorer stores each different part of a world once, with a number and a hash. Parts that differ in any field must have different
 // numbers, even if no present bound reaches both.
 import { describe, expect, it } from "vitest"
-import type { Parts } from "../../../../../properties/explorer/parts.ts"
-import { partsOfElection } from "../../../../../properties/protocol/elections/explorer/packing.ts"
-import type { Server } from "../../../../../properties/protocol/elections/world/world.ts"
+import type { Parts } from "../../../../../properties/engine/explorer/parts.ts"
+import { partsOfElection } from "../../../../../properties/worlds/elections/explorer/packing.ts"
+import type { Server } from "../../../../../properties/worlds/elections/world/world.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
 import { times } from "../../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../../src/protocol/zookeeper/election/notification.ts"
-import { quorumPeer, type State } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+import { quorumPeer, type State } from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 
 const note: Notification = {
   state: "LOOKING",

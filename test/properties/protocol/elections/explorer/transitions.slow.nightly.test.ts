@@ -2,17 +2,17 @@
 // the cached events and results with those of `enabled` and `applyEvent`. They also check that two states have the same fingerprint only if
 // they are the same state of the specification.
 import { describe, expect, it } from "vitest"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { type Bound, type BoundName, boundNamed, firstWorld } from "../../../../../properties/protocol/elections/bounds/bounds.ts"
-import { codeOf, eventOf } from "../../../../../properties/protocol/elections/explorer/event-code.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { type Bound, type BoundName, boundNamed, firstWorld } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
+import { codeOf, eventOf } from "../../../../../properties/worlds/elections/explorer/event-code.ts"
 import { fingerprint, graphOf } from "./graph.ts"
-import { mutantNamed } from "../../../../../properties/mutants/registry.ts"
-import { enabled, variantsOf } from "../../../../../properties/protocol/elections/world/enabled.ts"
-import { type Event, applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import { protocol } from "../../../../../properties/protocol/elections/world/world.ts"
-import type { Rules } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+import { mutantNamed } from "../../../../../properties/worlds/mutants/registry.ts"
+import { enabled, variantsOf } from "../../../../../properties/worlds/elections/world/enabled.ts"
+import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { protocol } from "../../../../../properties/worlds/elections/world/world.ts"
+import type { Rules } from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 import { deep, isDeep, isNightly, nightly, sampled } from "../../../../deep.ts"
-import { modelOf } from "../../../../../properties/drift/elections.ts"
+import { modelOf } from "../../../../../properties/commands/explore/drift/elections.ts"
 
 const all = Number.POSITIVE_INFINITY
 

@@ -1,8 +1,8 @@
 // Compares simulated connections with the operators of module Links, evaluated for random queues.
 import fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
-import { plainNotification, unheard } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { extended, repeated } from "../../../../../properties/protocol/elections/world/links.ts"
+import { plainNotification, unheard } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { extended, repeated } from "../../../../../properties/worlds/elections/world/links.ts"
 import { majority, nobody } from "../../../../../src/base/ensemble.ts"
 import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { ask, quorumConstants } from "../../../../base/spec-text.ts"

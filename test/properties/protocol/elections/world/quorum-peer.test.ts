@@ -10,7 +10,7 @@ import {
   quorumPeer,
   type State,
   type StepResult,
-} from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+} from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 import { anyNotifications, longs } from "../../../../protocol/zookeeper/election/arbitrary-notifications.ts"
 import { says, sent, settingsOf, timer, voteFor, zxid } from "../../../../protocol/zookeeper/election/conversation.ts"
 

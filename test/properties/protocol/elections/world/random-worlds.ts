@@ -1,11 +1,11 @@
 /** Random reachable states: a random ensemble of up to four servers, and a random run. */
 import fc from "fast-check"
-import { zxidNumber } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { enabled, variantsOf } from "../../../../../properties/protocol/elections/world/enabled.ts"
-import { type Event, applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import { dark, protocol, type Stage, stageOf, type World } from "../../../../../properties/protocol/elections/world/world.ts"
+import { zxidNumber } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { enabled, variantsOf } from "../../../../../properties/worlds/elections/world/enabled.ts"
+import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { dark, protocol, type Stage, stageOf, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 import { ensembleOf, type Member } from "../../../../../src/base/ensemble.ts"
-import type { Disk } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+import type { Disk } from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 import type { ConstantValues, Spec } from "../../../../../packages/tla/src/index.ts"
 import { ask } from "../../../../base/spec-text.ts"
 

@@ -1,11 +1,11 @@
 // In every state of random runs, the code can take the same steps as the specification's `Next`, with the same results.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
-import { type Event, applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import { dark, protocol, type Stage, stageOf, type World } from "../../../../../properties/protocol/elections/world/world.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
+import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { dark, protocol, type Stage, stageOf, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
-import { actions } from "../../../../../properties/protocol/elections/world/quorum-peer.ts"
+import { actions } from "../../../../../properties/worlds/elections/world/quorum-peer.ts"
 import type { Oracle } from "../../../../../packages/tla/src/index.ts"
 import { askAbout, choices, possibilities, stages, walk } from "./random-worlds.ts"
 

@@ -1,7 +1,7 @@
 // Compares the conditions for leading, following and resigning with the operators of module Terms, evaluated in reachable states.
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { abstraction } from "../../../../../properties/protocol/elections/abstraction/state.ts"
+import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
 import {
   acceptable,
   has,
@@ -10,17 +10,9 @@ import {
   maximalInSomeQuorum,
   mayEstablish,
   mayJoin,
-} from "../../../../../properties/protocol/elections/world/terms.ts"
-import { type Event, applyEvent } from "../../../../../properties/protocol/elections/world/step.ts"
-import {
-  dark,
-  isCut,
-  isUp,
-  type Position,
-  protocol,
-  stageOf,
-  type World,
-} from "../../../../../properties/protocol/elections/world/world.ts"
+} from "../../../../../properties/worlds/elections/world/terms.ts"
+import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
+import { dark, isCut, isUp, type Position, protocol, stageOf, type World } from "../../../../../properties/worlds/elections/world/world.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
 import type { Oracle, PlainData } from "../../../../../packages/tla/src/index.ts"
 import { elementsOf } from "../../../../base/spec-text.ts"

@@ -1,8 +1,8 @@
 /** Random runs of complete servers hold for the protocol, and find every mutant. */
 import { describe, expect, it } from "vitest"
-import { repairMutantNames } from "../../../../../properties/mutants/machine.ts"
-import { serverMutantNames } from "../../../../../properties/mutants/server.ts"
-import { coreRules } from "../../../../../properties/protocol/zab/checks/core.ts"
+import { repairMutantNames } from "../../../../../properties/worlds/mutants/machine.ts"
+import { serverMutantNames } from "../../../../../properties/worlds/mutants/server.ts"
+import { coreRules } from "../../../../../properties/worlds/zab/checks/core.ts"
 import { emptyTally, firstViolating, playServers, serverRun } from "../runs.ts"
 import { isNightly, nightly } from "../../../../deep.ts"
 

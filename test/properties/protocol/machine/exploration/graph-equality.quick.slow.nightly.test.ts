@@ -4,9 +4,9 @@
  * together with the urgent steps that follow it in the specification. The same holds for ZooKeeper's peer alone, and module Peer.
  */
 import { describe, expect, it } from "vitest"
-import { compare } from "../../../../../properties/drift/compare.ts"
-import { driftText } from "../../../../../properties/drift/text.ts"
-import { type MachineModel, machineSides } from "../../../../../properties/drift/machine.ts"
+import { compare } from "../../../../../properties/commands/explore/drift/compare.ts"
+import { driftText } from "../../../../../properties/commands/explore/drift/text.ts"
+import { type MachineModel, machineSides } from "../../../../../properties/commands/explore/drift/machine.ts"
 import { modelNamed } from "../../../../../src/cli/spec/files.ts"
 import { deep, isNightly, isSlow, nightly, quick, slow } from "../../../../deep.ts"
 

@@ -1,7 +1,7 @@
 /** Compares the marks of `Deliver` in random runs with the specification's `committed`. */
 import { expect, it } from "vitest"
-import { applyEvent } from "../../../../../properties/protocol/zab/world/step.ts"
-import { sameTxn } from "../../../../../properties/protocol/zab/world/world.ts"
+import { applyEvent } from "../../../../../properties/worlds/zab/world/step.ts"
+import { sameTxn } from "../../../../../properties/worlds/zab/world/world.ts"
 import { firstSeed, zabRun } from "../runs.ts"
 
 /** The steps that deliver, with their marks. Each step with `false` must also be seen with a transaction that is not committed. */

@@ -1,9 +1,9 @@
 /** Explorations compare their steps with module ZabCore. */
 import { describe, expect, it } from "vitest"
-import type { SearchCallbacks } from "../../../../../properties/explorer/search.ts"
-import { explore as exploreServers } from "../../../../../properties/protocol/machine/exploration.ts"
-import { coreRules } from "../../../../../properties/protocol/zab/checks/core.ts"
-import { explore } from "../../../../../properties/protocol/zab/explorer/exploration.ts"
+import type { SearchCallbacks } from "../../../../../properties/engine/explorer/search.ts"
+import { explore as exploreServers } from "../../../../../properties/worlds/machine/exploration.ts"
+import { coreRules } from "../../../../../properties/worlds/zab/checks/core.ts"
+import { explore } from "../../../../../properties/worlds/zab/explorer/exploration.ts"
 
 const limits = { maxStates: 100_000, timeoutSeconds: Number.POSITIVE_INFINITY }
 const callbacks: SearchCallbacks = { nowMs: () => 0, pause: async () => undefined, report: () => undefined, isInterrupted: () => false }

@@ -4,11 +4,11 @@
 // The bounds include a crash between any two steps, a power loss while the log thread writes or flushes, a broken connection, an observer,
 // and servers whose logs are behind or ahead of the leader's. The graphs must also be equal if code and specification have the same mutant.
 import { describe, expect, it } from "vitest"
-import { compare } from "../../../../../properties/drift/compare.ts"
-import { driftText } from "../../../../../properties/drift/text.ts"
-import { zabSides } from "../../../../../properties/drift/zab.ts"
-import type { ZabMutantName } from "../../../../../properties/mutants/zab.ts"
-import type { BoundName } from "../../../../../properties/protocol/zab/explorer/bounds.ts"
+import { compare } from "../../../../../properties/commands/explore/drift/compare.ts"
+import { driftText } from "../../../../../properties/commands/explore/drift/text.ts"
+import { zabSides } from "../../../../../properties/commands/explore/drift/zab.ts"
+import type { ZabMutantName } from "../../../../../properties/worlds/mutants/zab.ts"
+import type { BoundName } from "../../../../../properties/worlds/zab/explorer/bounds.ts"
 import { deep, nightly, quick, slow } from "../../../../deep.ts"
 
 describe("the state graph of Zab's code and disks", () => {

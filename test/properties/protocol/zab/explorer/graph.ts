@@ -2,11 +2,11 @@
  * The complete state graph of a bound, calculated without caches by `candidates` and `applyEvent`. Tests compare it with the fast search and with the
  * specification.
  */
-import { Tuples } from "../../../../../properties/explorer/tuples.ts"
-import { candidates } from "../../../../../properties/protocol/zab/world/enabled.ts"
-import { type Action, type Event, applyEvent } from "../../../../../properties/protocol/zab/world/step.ts"
-import type { World } from "../../../../../properties/protocol/zab/world/world.ts"
-import { Packing } from "../../../../../properties/protocol/zab/explorer/packing.ts"
+import { Tuples } from "../../../../../properties/engine/explorer/tuples.ts"
+import { candidates } from "../../../../../properties/worlds/zab/world/enabled.ts"
+import { type Action, type Event, applyEvent } from "../../../../../properties/worlds/zab/world/step.ts"
+import type { World } from "../../../../../properties/worlds/zab/world/world.ts"
+import { Packing } from "../../../../../properties/worlds/zab/explorer/packing.ts"
 
 /** A step between two states, which are identified by their numbers. */
 export type Edge = { readonly from: number; readonly to: number; readonly event: Event; readonly action: Action }

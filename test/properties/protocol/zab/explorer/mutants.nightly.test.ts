@@ -1,14 +1,14 @@
 // Checks the stored run of each Zab mutant. The mutant can take its steps, only the last state violates the invariant, and the
 // specification forbids at least one step.
 import { describe, expect, it } from "vitest"
-import { type Killed, stored } from "../../../../../properties/mutation-testing/mutated-protocol.ts"
-import { rejectionOf, zab } from "../../../../../properties/mutation-testing/zab.ts"
-import type { Event } from "../../../../../properties/protocol/zab/world/step.ts"
-import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../../../properties/mutants/zab.ts"
-import { abstraction } from "../../../../../properties/protocol/zab/world/abstraction.ts"
-import { worldOf } from "../../../../../properties/protocol/zab/explorer/exploration.ts"
-import { stepsOf } from "../../../../../properties/protocol/zab/report/lines.ts"
-import { specificationOf } from "../../../../../properties/protocol/zab/checks/specification.ts"
+import { type Killed, stored } from "../../../../../properties/commands/mutants/mutated-protocol.ts"
+import { rejectionOf, zab } from "../../../../../properties/commands/mutants/zab.ts"
+import type { Event } from "../../../../../properties/worlds/zab/world/step.ts"
+import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../../../../properties/worlds/mutants/zab.ts"
+import { abstraction } from "../../../../../properties/worlds/zab/world/abstraction.ts"
+import { worldOf } from "../../../../../properties/worlds/zab/explorer/exploration.ts"
+import { stepsOf } from "../../../../../properties/worlds/zab/report/lines.ts"
+import { specificationOf } from "../../../../../properties/worlds/zab/checks/specification.ts"
 import { sampled } from "../../../../deep.ts"
 import { silence } from "../../../explorer/quietly.ts"
 

@@ -1,15 +1,15 @@
 // The search packs states into arrays and caches the results of steps. Compares its states, its counts of actions and its runs with those
 // of a simple search.
 import { describe, expect, it } from "vitest"
-import { abstraction } from "../../../../../properties/protocol/zab/world/abstraction.ts"
-import { protocol } from "../../../../../properties/protocol/zab/world/world.ts"
-import { zabMutantNamed, type ZabMutantName } from "../../../../../properties/mutants/zab.ts"
-import { type BoundName, boundNamed, firstWorld } from "../../../../../properties/protocol/zab/explorer/bounds.ts"
-import { explore, replay, worldOf } from "../../../../../properties/protocol/zab/explorer/exploration.ts"
+import { abstraction } from "../../../../../properties/worlds/zab/world/abstraction.ts"
+import { protocol } from "../../../../../properties/worlds/zab/world/world.ts"
+import { zabMutantNamed, type ZabMutantName } from "../../../../../properties/worlds/mutants/zab.ts"
+import { type BoundName, boundNamed, firstWorld } from "../../../../../properties/worlds/zab/explorer/bounds.ts"
+import { explore, replay, worldOf } from "../../../../../properties/worlds/zab/explorer/exploration.ts"
 import { graphOf } from "./graph.ts"
-import { Packing } from "../../../../../properties/protocol/zab/explorer/packing.ts"
-import { checksOf } from "../../../../../properties/protocol/zab/explorer/judging.ts"
-import { specificationOf } from "../../../../../properties/protocol/zab/checks/specification.ts"
+import { Packing } from "../../../../../properties/worlds/zab/explorer/packing.ts"
+import { checksOf } from "../../../../../properties/worlds/zab/explorer/judging.ts"
+import { specificationOf } from "../../../../../properties/worlds/zab/checks/specification.ts"
 import { deep, isDeep, sampled } from "../../../../deep.ts"
 import { silence } from "../../../explorer/quietly.ts"
 

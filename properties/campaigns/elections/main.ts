@@ -1,0 +1,61 @@
+/** `npm run campaign -- elections`: random runs of elections, checked by the specification. */
+import { validateOption } from "../../engine/conformance.ts"
+import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
+import { serversMax } from "../../engine/walk/scenarios.ts"
+import { mutantNames } from "../../worlds/mutants/registry.ts"
+import { helpOf, integer, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import { checks, historyChecks } from "../../worlds/elections/checks/specification.ts"
+import type { Event } from "../../worlds/elections/world/step.ts"
+import { missingIn } from "./situations.ts"
+import { type Constants, electionWalk, liveness } from "./walk.ts"
+
+const serversIn = (given: string): { readonly minServers: number; readonly maxServers: number } => {
+  const [, low, high] = /^([1-7])(?:-([1-7]))?$/.exec(given) ?? []
+  if (low === undefined)
+    throw new UsageError(`--servers must be a number from 1 to ${serversMax} or a range like 3-5, not ${JSON.stringify(given)}`)
+  const [minServers, maxServers] = [Number(low), Number(high ?? low)]
+  if (minServers > maxServers) throw new UsageError(`--servers ${given}: the first number must not be greater than the second`)
+  return { minServers, maxServers }
+}
+
+/** One of this number of runs is validated. Elections have fewer runs in the same time than the other walks. */
+const usualShare = 100
+
+const options = {
+  ...walkOptions<Event, Constants, string>(
+    "an election",
+    [...checks.invariants, ...checks.properties, ...historyChecks.invariants, ...liveness],
+    mutantNames,
+    // Earlier versions stored the fields of the constants beside the events.
+    ({ constants, ...run }) => constants ?? ("members" in run && "disks" in run ? (run as object as Constants) : undefined),
+  ),
+  validate: validateOption(usualShare),
+  threads: integer("number of threads", 1, 1),
+  trace: text("DIR", "writes traces of all validated runs and of the violation to DIR, as NDJSON"),
+  servers: option(
+    "MIN-MAX",
+    `number of servers of an ensemble, including observers (default: 1-${serversMax})`,
+    (given = `1-${serversMax}`) => serversIn(given),
+  ),
+  courses: integer("number of runs with each ensemble (default: 48; with --subject 8, because it has fewer runs)", 1, undefined),
+}
+
+export const readOptions = (args: readonly string[]) => {
+  const { servers, courses, validate, ...values } = read(args, options)
+  const share = validate ?? (values.subject === undefined ? usualShare : undefined)
+  return { ...walkOptionsIn({ ...values, validate: share }), ...servers, courses: courses ?? (values.subject === undefined ? 48 : 8) }
+}
+
+export const elections = walkCommand(electionWalk, {
+  help: helpOf({
+    usage: "npm run campaign -- elections [options]",
+    about: `Runs elections with random events and faults, and checks every state, every step and the end of every run against the specification.
+The property safety stands for all except the liveness properties.`,
+    options,
+    notes: `Exit codes: 0 no violation; 1 a property is violated, or an expected situation never occurred; 2 too few runs to
+decide, or invalid usage.`,
+  }),
+  read: readOptions,
+  program: new URL("worker.ts", import.meta.url),
+  missingIn,
+})

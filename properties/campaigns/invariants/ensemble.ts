@@ -1,0 +1,169 @@
+/** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
+import * as fc from "fast-check"
+import type { Cause } from "../../../packages/tla/src/index.ts"
+import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
+import { causeIn } from "../../../src/cli/spec/cause.ts"
+import { isChosen, notNext } from "../../engine/conformance.ts"
+import { Violated } from "../../engine/falsify.ts"
+import { stateOf } from "../../engine/formulas.ts"
+import type { Scenario } from "../../engine/walk/scenarios.ts"
+import { type Run, type RunOptions, runScenario, type Step, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
+import type { Bound } from "../../worlds/machine/bounds.ts"
+import { machineWalk, untimedScenarios } from "../machine/walk.ts"
+import type { World } from "../../worlds/machine/world.ts"
+import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
+import {
+  allScenarios,
+  briefScenarios,
+  denseScenarios,
+  extremeScenarios,
+  operatorScenarios,
+  returnScenarios,
+  singleScenarios,
+  timedScenarios,
+} from "./timed/scenarios.ts"
+import { isGivenUp } from "../../worlds/timed/situation.ts"
+import { timedWalk, walkWithoutProbes } from "./timed/walk.ts"
+import { type Moment, type World as TimedWorld } from "../../worlds/timed/world.ts"
+import { specificationFor } from "../../worlds/zab/checks/specification.ts"
+import { abstractionFor } from "../../worlds/zab/world/abstraction.ts"
+
+/** An event of a run with or without a clock. */
+export type Event = { readonly _tag: string }
+
+export type AnyScenario = Scenario<World, Event, Bound>
+
+export const hasClock = (constants: Bound): boolean => "tickMs" in constants
+
+/** The walk that plays runs with these constants. */
+export const walkOf = (constants: Bound, timed = timedWalk) =>
+  (hasClock(constants) ? timed : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
+
+const { usual, losses, identities, adapted } = untimedScenarios
+
+/** Draws from each of these with its weight. */
+const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbitrary<unknown>])[]) =>
+  fc.oneof(...parts.map(([weight, arbitrary]) => ({ weight, arbitrary }))) as fc.Arbitrary<AnyScenario>
+
+const withClock = mixed([30, allScenarios], [15, denseScenarios], [2, extremeScenarios], [2, singleScenarios])
+
+/**
+ * Ensembles with schedules. Those without a clock let any timer end at any time, and so reach orders of events that are rare in time. They are
+ * ten times shorter, so there are more of them.
+ */
+export const scenarios = {
+  any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
+  timed: withClock,
+  timedWithReturns: mixed([3, withClock], [1, returnScenarios]),
+  /** Short runs in which no server loses files. */
+  intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
+}
+
+export type EnsembleRun = Run<Event, Bound> & {
+  readonly first: World
+  /** The steps of the servers, except those between a loss of data and the next history. Each has the number of the events until then. */
+  readonly steps: readonly (Pick<Step<World, Event>, "before" | "after"> & { readonly events: number })[]
+  /** The number of steps in which a server takes an action of the specification. */
+  readonly actions: number
+  /** All steps of a run with a clock, for each of its events. */
+  readonly moments: readonly (readonly Moment[])[]
+}
+
+export type Ensemble = {
+  /** The formulas that judge the runs of all properties. */
+  readonly sharedFormulas: readonly string[]
+  /**
+   * Plays the schedule, and continues without faults until all servers serve. The supporting invariants, the rules of the proofs and the
+   * properties in time judge each step, and the specification's Next those of some runs.
+   * @throws Violated for the first one that fails
+   */
+  readonly run: (scenario: AnyScenario) => Promise<EnsembleRun>
+}
+
+/** One of this number of runs is compared with Next. A run with a clock has the trace of only one server, and three servers are cheapest. */
+const validateShare = ({ stage }: World, constants: Bound): number => {
+  const [ofThree, ofOthers] = hasClock(constants) ? [3, 8] : [20, 96]
+  return stage.count === 3 ? ofThree : ofOthers
+}
+
+/** One of this number of runs has probes. Most runs pass the same stages, in which the probes only repeat themselves. */
+const probeShare = 4
+
+const actionNames: ReadonlySet<string> = new Set(actions.filter((name) => name !== "Ignore"))
+
+const actionsIn = (taken: readonly Step<World, Event>[]): number => {
+  let count = 0
+  for (const { after, action } of taken) {
+    const { through } = after as TimedWorld
+    if (through === undefined) count += Number(actionNames.has(action))
+    else
+      for (const moment of through) for (const step of moment.taken) count += Number(step.action !== "Ignore" || step.moves !== undefined)
+  }
+  return count
+}
+
+const judgedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"] => {
+  const steps: EnsembleRun["steps"][number][] = []
+  for (const [at, step] of taken.entries()) {
+    const { through } = step.after as TimedWorld
+    for (const one of through ?? [step]) {
+      if (through !== undefined && isGivenUp((one as Moment).after)) continue
+      steps.push({ before: one.before, after: one.after, events: at + 1 })
+    }
+  }
+  return steps
+}
+
+/** The error for a property that is false after a step. */
+export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>
+  new Violated(property, { ...run, events: run.events.slice(0, events) }, events)
+
+/**
+ * Servers with the correct state machine, or with a mutant of it. With `only`, no other property judges the runs. `onRun` gets each run, and the
+ * number of its steps that were compared with Next.
+ */
+export const ensembleWith = (
+  { mutant, only }: Pick<RunOptions, "mutant" | "only">,
+  onRun: (run: EnsembleRun, validated: number) => void,
+): Ensemble => ({
+  sharedFormulas: only === undefined ? ["OneLeaderPerEpoch", "PrefixAgreement"] : [],
+  run: async (scenario) => {
+    const walk = walkOf(scenario.constants, scenario.seed % probeShare === 0 ? timedWalk : walkWithoutProbes)
+    const options = { mutant, only, validate: 0 }
+    const taken: Step<World, Event>[] = []
+    const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
+    const first = taken[0]?.before ?? walk.beginning(played.constants, options)
+    const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
+    const run = { ...played, first, steps: judgedSteps(taken), actions: actionsIn(taken), moments }
+    const isCompared =
+      played.violated === undefined &&
+      only === undefined &&
+      mutant === undefined &&
+      isChosen(scenario.seed, validateShare(first, played.constants))
+    const { steps: validated, rejected } = isCompared ? await walk.compare(first, played.events) : { steps: 0, rejected: undefined }
+    onRun(run, validated)
+    const violated = played.violated ?? (rejected && notNext)
+    if (violated !== undefined) throw new Violated(violated, run, walk.liveness.includes(violated) ? run.faulty : run.events.length)
+    return run
+  },
+})
+
+/** An invariant of module SyncProperties, as a function of the states of the runs that begin with `first`. */
+export const formulaIn = async (first: World, name: string): Promise<(world: World) => boolean> => {
+  let [before, zab, holds] = [first, asZabWorld(first), true]
+  const { inspector } = await specificationFor(zab.stage, name)
+  const { variables } = abstractionFor(zab.stage)
+  return (world) => {
+    const next = zabWorldAfter(before, zab, world)
+    before = world
+    // Most steps of elections change no variable of the module.
+    if (next === zab) return holds
+    zab = next
+    const { value } = stateOf(inspector.variables, (variable) => variables[variable]?.(next))
+    return (holds = inspector.inspections.every((part) => inspector.inspect(part, value).holds))
+  }
+}
+
+/** The part of such an invariant that is false after a step. */
+export const causeOfFormula = async (name: string, _before: World, after: World): Promise<Cause | null> =>
+  causeIn(await specificationFor(after.stage.zab, name), name, [abstractionFor(after.stage.zab).abstraction(asZabWorld(after))])

@@ -1,0 +1,88 @@
+/** `npm run campaign -- invariants`: checks the properties of properties/invariants.ts for a given time. */
+import { campaignCommand, type Violation } from "../../engine/campaign.ts"
+import { replayCommandOf } from "../../engine/replay.ts"
+import { violationIn } from "../../engine/walk/command.ts"
+import { findingsOf } from "../../engine/walk/finding.ts"
+import { helpOf } from "../../engine/options.ts"
+import { count } from "../../engine/report/table.ts"
+import { propertyNames } from "./timed/judge.ts"
+import { causeOfFormula, walkOf } from "./ensemble.ts"
+import { type Options, options, optionsIn } from "./options.ts"
+import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally } from "./search.ts"
+import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
+
+/** Describes a violation, with the command that repeats it. */
+export const violationOf = async (finding: Finding, { only, replay }: Pick<Options, "only"> & Partial<Options>): Promise<Violation> => {
+  const { seed, path = "0", invariant, disk, constants } = finding
+  const walk = walkOf(constants)
+  const again =
+    typeof replay === "object"
+      ? replayCommandOf("invariants", replay.file, { mutant: undefined }, undefined)
+      : `${replayCommandOf("invariants", { seed, path }, finding, only)}${only === undefined ? ` --of ${invariant}` : ""}`
+  if (disk === undefined) {
+    const isOwn = finding.property === invariant && !propertyNames.includes(invariant)
+    return violationIn(isOwn ? { ...walk, report: { ...walk.report, causeOf: causeOfFormula } } : walk, finding, again)
+  }
+  // The ensemble is correct, and only shows the way to the operations of the storage.
+  const ofEnsemble = { ...walk, report: { ...walk.report, causeOf: async () => null } }
+  const violation = await violationIn(ofEnsemble, { ...finding, mutant: undefined }, again)
+  return { ...violation, about: [...violation.about, ...disk], json: { ...violation.json, mutant: finding.mutant } }
+}
+
+const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, tally: Tally) => {
+  if (typeof replay === "object") {
+    const { file, stored } = replay
+    tally.steps += stored.events.length
+    const finding = await findingsOf(walkOf(stored.constants)).repeated(stored)
+    return { run: file, finding: finding && { ...stored, ...finding } }
+  }
+  const { names, of = names[0]!, path = "0" } = given
+  const { check, close } = openInvariants(given, () => tally)
+  return { run: String(replay), finding: await check(of, { seed: replay, path, runs: 1 }).finally(close) }
+}
+
+export const invariantsCampaign = campaignCommand<Options, Tally, Finding | SiblingFinding>({
+  help: helpOf({
+    usage: "npm run campaign -- invariants [options]",
+    about: `Lets fast-check test the four promises with ensembles of complete servers: one leader for each epoch, agreement on the committed prefix of
+the log, recovery from snapshot and log, and progress. Unless --property names one promise, the supporting invariants judge each run, too,
+and the search also has the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
+step by step. Without --seconds and --minutes, the search continues after a minute until its result is decided.`,
+    options,
+    notes:
+      "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or invalid usage.",
+  }),
+  read: optionsIn,
+  nameOf: () => "invariants",
+  program: new URL("worker.ts", import.meta.url),
+  counters,
+  progressOf: () => [],
+  missingIn: (tally, given) => [
+    ...situationsOf(given.names).filter((name) => tally.sometimes[name] === 0),
+    ...siblingNames.flatMap((name) => (hasSiblings(given) && tally.siblings[name] === 0 ? `runs of the campaign ${name}` : [])),
+  ],
+  // These runs are long, so the usual time has too few of them for the rarest situations.
+  neededSeconds: 180,
+  replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
+  // The corpus has runs of state machines. The seed repeats a run of the storage.
+  keep: (finding) => {
+    if ("sibling" in finding) return siblings[finding.sibling].keep(finding)
+    return finding.disk === undefined ? findingsOf(walkOf(finding.constants)).keep(finding) : undefined
+  },
+  traceOf: () => "",
+  violationOf: (finding, given) => ("sibling" in finding ? siblings[finding.sibling].violationOf(finding) : violationOf(finding, given)),
+  summaryOf: (tally, seconds, { threads, names, ...tested }) => ({
+    lines: [
+      `${count(tally.runs)} runs, ${count(tally.steps)} steps, ${count(tally.images)} recoveries`,
+      `${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${threads} threads`,
+      `${count(tally.validatedSteps)} steps were validated against the specification, of ${count(tally.actions)} that are actions in it`,
+    ],
+    tables: {
+      "runs of each property": names.map((name) => [name, tally.properties[name]]),
+      ...(hasSiblings(tested) && { "short runs of other campaigns": Object.entries(tally.siblings) }),
+      ...(tally.judged.elections > 0 && { "judged by the promises of the ensemble": Object.entries(tally.judged) }),
+      sometimes: situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
+    },
+    json: tally,
+  }),
+})

@@ -1,0 +1,53 @@
+/** The options of `npm run campaign -- invariants`. */
+import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../../engine/campaign.ts"
+import { storedRunOf } from "../../engine/replay.ts"
+import { pathOption } from "../../engine/walk/command.ts"
+import type { InvariantName } from "../../invariants.ts"
+import { machineMutantNames } from "../../worlds/mutants/machine.ts"
+import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from "../../engine/options.ts"
+import { diskMutantNames } from "../disk/main.ts"
+import { type Finding, invariantNames } from "./search.ts"
+
+export type Options = CampaignOptions & {
+  /** The checked properties. */
+  readonly names: readonly InvariantName[]
+  /** The seed of a run, or a stored run. */
+  readonly replay: number | { readonly file: string; readonly stored: Finding } | undefined
+  /** The property from whose runs the seed of `replay` comes. */
+  readonly of: InvariantName | undefined
+  readonly path: string | undefined
+}
+
+export const options = {
+  ...commonOptions(2, invariantNames),
+  mutant: mutantOption("adds a seeded fault of the state machine, or for recovery one of the storage", [
+    ...new Set([...machineMutantNames, ...diskMutantNames]),
+  ]),
+  replay: option(
+    "SEED",
+    "repeats the run with this seed, or in this file; the report of a violation contains the complete command",
+    (given, name) =>
+      given?.endsWith(".json") === true
+        ? { file: given, stored: storedRunOf<Finding>("complete servers", ({ constants }) => constants?.voters !== undefined)(given) }
+        : seedOption.read(given === undefined ? [] : [given], name),
+  ),
+  path: pathOption,
+  of: oneOf("the property that has drawn the run of --replay, if the supporting invariants judge it, too", invariantNames),
+}
+
+const mutantsOf = (name: InvariantName): readonly string[] => (name === "RecoveryIsPrefix" ? diskMutantNames : machineMutantNames)
+
+/** Reads the command line. @throws UsageError if it is invalid */
+export const optionsIn = (args: readonly string[]): Options => {
+  const { mutant, replay, path, ...values } = readOptions(args, options)
+  const { property } = values
+  if (path !== undefined && replay === undefined) throw new UsageError("--path needs the seed of the run: add --replay SEED")
+  if (typeof replay === "number" && (property ?? values.of) === undefined)
+    throw new UsageError("--replay needs the property of the run: add --property NAME")
+  const affected = invariantNames.filter((name) => mutant === undefined || mutantsOf(name).includes(mutant))
+  const names = affected.filter((name) => property === undefined || name === property)
+  if (names.length === 0)
+    throw new UsageError(`the mutant ${mutant} changes no code that ${property} tests; use --property ${affected.join(" or ")}`)
+  const awaitsDecision = values.seconds === undefined && values.minutes === undefined
+  return { ...campaignOptionsIn(values), awaitsDecision, mutant, replay, path, names, of: values.of }
+}

@@ -1,0 +1,85 @@
+/** Random runs of complete servers with a clock. */
+import type { Finding } from "../../../engine/walk/finding.ts"
+import { type Judge, type RunOptions, stepsFrom, type Walk, walkCounters } from "../../../engine/walk/walk.ts"
+import { machineWalk } from "../../machine/walk.ts"
+import { loadContract } from "../../../worlds/timed/contract.ts"
+import type { Event } from "../../../worlds/timed/events.ts"
+import { momentJudge } from "./judge.ts"
+import { aboutText, linesOf, notableIn } from "./report.ts"
+import { allScenarios } from "./scenarios.ts"
+import { after } from "../../../worlds/timed/step.ts"
+import { compare } from "./traces.ts"
+import { beginning, type Constants, fitsSpecification, type Moment, type World } from "../../../worlds/timed/world.ts"
+
+export type MomentJudge = (moment: Moment) => string | undefined
+
+/** Judges the state after an event by all the steps that have led to it. */
+export const throughEvents =
+  (judge: MomentJudge): Judge<World> =>
+  ({ through = [] }) => {
+    for (const moment of through) {
+      const violated = judge(moment)
+      if (violated !== undefined) return violated
+    }
+    return undefined
+  }
+
+/** Lets the last event of a violating run end with the step that violates the property. */
+export const endingAtViolation = (finding: Finding<Event, Constants>, judge: MomentJudge): Finding<Event, Constants> => {
+  const { constants, mutant, events } = finding
+  const last = events.at(-1)
+  const steps = stepsFrom(after, beginning(constants, mutant), events)
+  const found = steps.map(({ after: { through = [] } }) => through.findIndex((moment) => judge(moment) !== undefined)).at(-1) ?? -1
+  return last?._tag !== "Run" || found < 0 ? finding : { ...finding, events: [...events.slice(0, -1), { ...last, stepsMax: found + 1 }] }
+}
+
+const judgesWith = (hasProbes: boolean) => async (first: World, only: string | undefined) => {
+  const contract = await loadContract()
+  return () => throughEvents(momentJudge(contract, first, only, hasProbes).judge)
+}
+
+const counters = walkCounters({})
+
+/** The most steps that a diagram shows. */
+const diagramMax = 24
+
+const { report } = machineWalk
+
+export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typeof counters.empty>> = {
+  nameOf: () => "invariants",
+  folder: "timed",
+  scenarios: () => allScenarios,
+  beginning: (constants, { mutant }) => beginning(constants, mutant),
+  step: after,
+  judges: judgesWith(true),
+  // The schedule itself ends all faults, and the judge knows the time.
+  faultFree: () => () => undefined,
+  settle: () => [],
+  liveness: [],
+  take: (world, event) => {
+    const { world: next } = after(world, event)
+    return next === world ? undefined : next
+  },
+  placesOf: (event) => ("server" in event ? [event.server] : []),
+  attemptsMax: 200,
+  compare,
+  counters,
+  count: () => undefined,
+  lines: linesOf,
+  report: {
+    about: aboutText,
+    view: report.view,
+    causeOf: async (property, before, last) =>
+      fitsSpecification(last.stage.constants) && last.stage.constants.spares === undefined
+        ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last)
+        : null,
+    diagram: (first, steps) => {
+      const shown = notableIn(steps).slice(-diagramMax)
+      return ["the last steps of the protocol:", ...report.diagram!(shown[0]?.before ?? first, shown)]
+    },
+    picture: (first, steps) => report.picture(first, notableIn(steps)),
+    summary: () => ({ lines: [], tables: {} }),
+  },
+}
+
+export const walkWithoutProbes: typeof timedWalk = { ...timedWalk, judges: judgesWith(false) }

@@ -1,0 +1,73 @@
+/** Lets the specification judge a recording: FailOverTrace the steps of each server, and ClientOutcomes the replies to the clients. */
+import { readFileSync } from "node:fs"
+import { loadFiles, parseConfig, type Spec } from "../../../packages/tla/src/index.ts"
+import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
+import { stateOf } from "../../engine/formulas.ts"
+import { countJudged, countOmitted } from "../../engine/exemptions.ts"
+import { validateTrace } from "../../worlds/traces/embedded.ts"
+import { openFailOverTrace } from "../../worlds/traces/fail-over.ts"
+import { observationOf } from "./observation.ts"
+import type { Recording } from "./run.ts"
+import type { Scenario } from "./scenarios.ts"
+import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
+
+const files = {
+  module: `${specFolder}traces/ClientOutcomes.tla`,
+  config: `${specFolder}traces/client-outcomes.cfg`,
+  searchPath: specSearchPath(),
+}
+
+/** The names of all properties. */
+export const propertyNames: readonly string[] = [
+  "ServersKeepRunning",
+  "FailOverTrace",
+  ...parseConfig({ file: files.config, text: readFileSync(files.config, "utf8") }).invariants.map(({ name }) => name),
+  "RequestsAreAnswered",
+]
+
+/** A violated property, and the lines that explain it. */
+export type Verdict = { readonly property: string; readonly explain: () => readonly string[] }
+
+/** A compiled specification never frees its values, so it is replaced after this number of runs. */
+const runsPerCompilation = 200
+
+/** Creates a function that returns the first violated property of a run. `only` limits it to one. */
+export const openJudge = async (only: string | undefined) => {
+  let spec: Spec = await loadFiles(files)
+  let runs = 0
+  const isChecked = (property: string): boolean => only === undefined || only === property
+
+  const judgeOutcomes = (scenario: Scenario, recording: Recording): Verdict | undefined => {
+    if (++runs % runsPerCompilation === 0) spec = spec.withConstants({})
+    const { inspector } = spec
+    const state = observationOf(scenario, recording)
+    const replies = recording.conversations.flatMap(({ exchanges }) => exchanges.filter(({ reply }) => reply !== undefined)).length
+    if (recording.history === undefined) countOmitted("RepliesWithoutLog", replies)
+    else if (inspector.inspections.some(({ check }) => isChecked(check))) countJudged("ClientOutcomes", replies)
+    const { value } = stateOf(inspector.variables, (name) => state[name])
+    const broken = inspector.inspections.find((one) => isChecked(one.check) && !inspector.inspect(one, value).holds)
+    return broken && { property: broken.check, explain: () => causeText(causeIn(spec, broken.check, [state])) }
+  }
+
+  return async (scenario: Scenario, recording: Recording): Promise<Verdict | undefined> => {
+    const { unexpectedEnds, traces, hasSettled } = recording
+    if (isChecked("ServersKeepRunning") && unexpectedEnds.length > 0)
+      return { property: "ServersKeepRunning", explain: () => unexpectedEnds }
+    for (const text of isChecked("FailOverTrace") ? traces : []) {
+      const trace = openFailOverTrace("trace", Buffer.from(text))
+      const { steps, rejected } = await validateTrace(trace)
+      countJudged("FailOverTrace", steps)
+      if (rejected !== undefined)
+        return {
+          property: "FailOverTrace",
+          explain: () => [`the module does not allow this step of server ${trace.observed}: ${rejected}`],
+        }
+    }
+    const verdict = judgeOutcomes(scenario, recording)
+    if (verdict !== undefined || hasSettled || !isChecked("RequestsAreAnswered")) return verdict
+    return {
+      property: "RequestsAreAnswered",
+      explain: () => ["long after the last fault, a server does not serve, or a client lacks a reply"],
+    }
+  }
+}

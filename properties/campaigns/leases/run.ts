@@ -1,0 +1,191 @@
+/** Plays a scenario with complete servers in a simulation thread. It judges nothing: the result is a recording for judge.ts. */
+import { readdirSync, readFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { identityIn } from "../../../src/store/storage/identity-record.ts"
+import { scanLog } from "../../../src/store/storage/log-scan.ts"
+import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import type { TxnRecord } from "../../../src/store/tree/txn.ts"
+import { isMalformed } from "../../../src/wire/jute.ts"
+import { keepFailOverTraces } from "../../worlds/server/checks/core-steps.ts"
+import { isBetweenServers, isQuorumPort, routeIn } from "../../worlds/server/addresses.ts"
+import { openSimulated, type SimulatedEnsemble } from "../../worlds/server/ensemble.ts"
+import { beginRun } from "../../worlds/server/running.ts"
+import type { LogEntry } from "../../worlds/server/checks/judging.ts"
+import { serverSizesOf } from "../../worlds/server/system/constants.ts"
+import { fileTree } from "../../worlds/server/system/file-tree.ts"
+import type { EnterWorld } from "../../worlds/server/system/install.ts"
+import { type Endpoint, networkOf } from "../../worlds/server/system/network.ts"
+import { beganMs } from "../../worlds/server/system/scene.ts"
+import { simulatedSystem } from "../../worlds/server/system/services.ts"
+import { type Conversation, startClient } from "./client.ts"
+import { becomes } from "../../worlds/server/events.ts"
+import { inject, isIntact, type Surroundings } from "./faults.ts"
+import { type Act, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
+
+/** A transaction, with the simulated time of its proposal. */
+export type Logged = TxnRecord & { readonly at: number }
+
+/** The servers that have started so far, and the id of the ensemble on the disk of each server, or 0. */
+type StoredIds = { readonly started: readonly number[]; readonly stored: readonly number[] }
+
+export type Recording = {
+  readonly conversations: readonly Conversation[]
+  /** The log at the end; undefined if a snapshot has replaced it on all servers. */
+  readonly history: readonly Logged[] | undefined
+  /** The times at which faults have begun or ended, and epochs were established. */
+  readonly changes: readonly number[]
+  /** The times at which a server under repair has followed a leader. */
+  readonly repairs: readonly number[]
+  readonly ids: readonly StoredIds[]
+  /** True if all servers have served after the last fault, and all clients had their replies. */
+  readonly hasSettled: boolean
+  /** The trace of leases and holds of each process. */
+  readonly traces: readonly string[]
+  readonly unexpectedEnds: readonly string[]
+  readonly log: readonly LogEntry[]
+}
+
+export type Runs = { readonly play: (scenario: Scenario) => Promise<Recording> }
+
+/** The longest wait for servers or replies without a fault. A connection that is lost unnoticed can last for `initLimit`. */
+const settlingMs = 60 * tickMs
+
+/** The number of times that a client sends its routine within a timeout. */
+const routinesPerTimeout = 6
+
+const until = async (holds: () => boolean): Promise<boolean> => {
+  for (let leftMs = settlingMs; leftMs > 0 && !holds(); leftMs -= samplingMs) await sleep(samplingMs)
+  return holds()
+}
+
+const logIn = (folder: string): readonly Logged[] => {
+  const logged: Logged[] = []
+  for (const name of readdirSync(folder).filter((one) => /^log\.[\da-f]+$/.test(one)))
+    scanLog(readFileSync(`${folder}/${name}`), (_high, _low, from, to, bytes) => {
+      const record = decodeTxn(Uint8Array.from(bytes.subarray(from, to)))
+      if (!isMalformed(record)) logged.push({ ...record, at: Number(record.header.time) - beganMs })
+      return true
+    })
+  return logged
+}
+
+/** Joins the logs of synchronized servers. A server that has got a snapshot lacks the beginning, and any server can lack the end. */
+const historyOf = (members: SimulatedEnsemble["members"]): Recording["history"] => {
+  if (!members.some(({ folder }) => readdirSync(folder).includes("snapshot.0"))) return undefined
+  const byZxid = new Map(members.flatMap(({ folder }) => logIn(folder)).map((one) => [Zxid.format(one.header.zxid), one]))
+  return [...byZxid.values()].toSorted((one, other) => Zxid.compare(one.header.zxid, other.header.zxid))
+}
+
+const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<Omit<Recording, "traces">> => {
+  const { world, ensemble } = surroundings
+  const { members } = ensemble
+  const { timeoutMs } = scenario
+  const conversations: Conversation[] = []
+  const changes: number[] = []
+  /** The epoch in which each server serves, as its log tells an operator. */
+  const epochs = new Map<number, number>()
+  let [leader, newest] = [1, 0]
+  ensemble.listeners.add({
+    started: ({ id }) => void epochs.delete(id),
+    happened: ({ id }, event) => {
+      if (becomes(event, "LOOKING")) epochs.delete(id)
+      const epoch = event._tag === "Established" ? event.epoch : 0
+      if (epoch > 0) epochs.set(id, epoch)
+      if (epoch <= newest) return
+      ;[leader, newest] = [id, epoch]
+      changes.push(world.now())
+    },
+  })
+  const serving = (): SimulatedEnsemble["members"] => members.filter(({ id }) => epochs.get(id) === newest)
+  const serveAll = (): boolean => serving().length === members.length
+  const ids: StoredIds[] = []
+  const noteIds = (started: SimulatedEnsemble["members"]): void => {
+    const stored = members.map((one) => (started.includes(one) ? identityIn(readdirSync(one.folder)).id : 0))
+    ids.push({ started: started.map(({ id }) => id), stored })
+  }
+  if (scenario.hasLateVoter) {
+    const early = members.slice(1)
+    for (const { process } of early) process.start()
+    await until(() => serving().length === early.length)
+    await sleep(tickMs)
+    noteIds(early)
+  }
+  for (const { process } of members) process.start()
+  await until(serveAll)
+
+  const ports = members.map(({ clientPort }) => clientPort)
+  let isEnding = false
+  const clients = scenario.clients.map(({ server, routine }, number) => {
+    const client = startClient(surroundings, { number, ports, first: server, timeoutMs, conversations })
+    const repeat = (): void => client.send(routine.length > 0 && client.isIdle() && !isEnding ? routine : ["ping"])
+    // The intervals differ, so that the clients meet each other and the probes in all orders.
+    setInterval(repeat, timeoutMs / routinesPerTimeout - 17 * (number + 1))
+    return client
+  })
+  const areIdle = (): boolean => clients.every(({ isIdle }) => isIdle())
+  await until(areIdle)
+
+  const perform = async (act: Act): Promise<void> => {
+    if (act._tag === "Fault") {
+      const server = act.target === "leader" ? leader : clients[act.target % clients.length]!.server()
+      const note = (text: string): void => {
+        ensemble.note(`${text} "${act.kind}" at server ${server} (${act.direction}, ${act.ms} ms)`)
+        changes.push(world.now())
+      }
+      note("fault")
+      await inject(surroundings, act, server, leader)
+      return note("end of")
+    }
+    const client = clients[act.client % clients.length]!
+    if (act._tag === "Send") return client.send(act.operations)
+    if (act._tag === "Move") return client.move(act.by, act.closes)
+    if (act._tag === "Crash") return client.crash()
+    client.keepSilent(act.ms)
+    return sleep(act.ms + timeoutMs / routinesPerTimeout)
+  }
+  const repairs: number[] = []
+  setInterval(() => {
+    if (members.some((one) => epochs.has(one.id) && one.process.running() !== undefined && !isIntact(one))) repairs.push(world.now())
+  }, samplingMs)
+  const running: Promise<void>[] = []
+  for (const { afterMs, act } of scenario.steps) {
+    await sleep(afterMs)
+    running.push(perform(act))
+  }
+  await Promise.all(running)
+  await sleep(tickMs)
+  isEnding = true
+  const hasSettled = await until(() => serveAll() && areIdle())
+  const history = historyOf(serving())
+  noteIds(members)
+  return { conversations, history, changes, repairs, ids, hasSettled, unexpectedEnds: ensemble.unexpectedEnds, log: ensemble.entries }
+}
+
+const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recording> => {
+  const { seed, voters, observers, latencyMs } = scenario
+  let ensemble: SimulatedEnsemble | undefined
+  let recording: Omit<Recording, "traces"> | undefined
+  const { world, runUntil } = beginRun(seed, new Int32Array(1), () => ensemble?.members ?? [])
+  const traces = keepFailOverTraces(world)
+  const quorumEndpoints = new Set<Endpoint>()
+  const network = networkOf(world, routeIn(world.machineAt), {
+    sent: (endpoint, bytes) => {
+      if (isQuorumPort(endpoint)) quorumEndpoints.add(endpoint)
+      return bytes
+    },
+    latencyMsOf: (link) => (isBetweenServers(link) ? latencyMs : 0),
+  })
+  const simulation = { world, tree: fileTree(), network }
+  const system = simulatedSystem(enterWorld(world, simulation.tree, network), serverSizesOf())
+  const settings = [`tickTime=${tickMs}`, "preAllocSize=16"]
+  world.spawn(world.machineAt("clients"), () => {
+    ensemble = openSimulated(simulation, { system, participants: voters, observers, skipsFlushes: false, clientGroups: 0, settings })
+    void follow({ ...simulation, ensemble, voters, quorumEndpoints }, scenario).then((result) => (recording = result))
+  })
+  await runUntil(() => recording !== undefined)
+  return { ...recording!, traces: traces() }
+}
+
+/** Creates the functions of a thread. */
+export const functionsOf = (enterWorld: EnterWorld): Runs => ({ play: (scenario) => play(enterWorld, scenario) })

@@ -1,0 +1,49 @@
+/** `npm run campaign -- log`: random runs of a replicated log with its own messages and files. */
+import { commonOptions } from "../../engine/campaign.ts"
+import { anySafety } from "../../engine/conformance.ts"
+import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
+import { serversMax } from "../../engine/walk/scenarios.ts"
+import { helpOf, integer, readOptions } from "../../engine/options.ts"
+import { count } from "../../engine/report/table.ts"
+import { promises } from "../../worlds/log/promises.ts"
+import { type LogOptions, type LogTally, logWalk, usualProgressMs } from "./walk.ts"
+import type { Constants, Event, World } from "../../worlds/log/world.ts"
+
+const ofWalks = walkOptions<Event, Constants, string>("a replicated log", promises, [], ({ constants }) =>
+  constants?.progressMs === undefined ? undefined : constants,
+)
+
+/** These runs find a mistake that shows in one run of 200 with a probability of 99%. A lost vote can take a hundred runs to show. */
+const neededRuns = 1000
+
+/** This campaign has no mutants, and compares no steps. */
+const options = {
+  ...commonOptions(2, [anySafety, ...promises]),
+  subject: { ...ofWalks.subject, help: "tests this module or program instead of zoocheck's peer (docs/replicated-logs.md)" },
+  servers: integer("number of servers (default: three in most runs, and five in the others)", 1, undefined, serversMax),
+  "progress-ms": integer("simulated time in which servers without faults must deliver a new value", 1, usualProgressMs),
+  "shrink-seconds": ofWalks["shrink-seconds"],
+  replay: ofWalks.replay,
+  path: ofWalks.path,
+}
+
+export const logCampaign = walkCommand<World, Event, Constants, LogOptions & WalkOptions<Event, Constants>, LogTally>(logWalk, {
+  help: helpOf({
+    usage: "npm run campaign -- log [options]",
+    about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: only the four promises judge
+the leaders and the values that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
+continues until it has them.`,
+    options,
+    notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
+  }),
+  read: (args) => {
+    const { servers, "progress-ms": progressMs, ...values } = readOptions(args, options)
+    const awaitsDecision = values.subject !== undefined && values.seconds === undefined && values.minutes === undefined
+    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs, awaitsDecision }
+  },
+  neededRuns,
+  program: new URL("worker.ts", import.meta.url),
+  // The peer reports no value before it has a leader.
+  missingIn: ({ situations }) =>
+    Object.entries(situations).flatMap(([name, times]) => (times === 0 && name !== "Recoveries" ? [name] : [])),
+})

@@ -1,0 +1,111 @@
+/** Shows the runs of a replicated log, as text and on a page. */
+import { standing } from "../../../packages/viewer/run.ts"
+import type { View } from "../../engine/walk/explanation.ts"
+import type { Step as WalkStep } from "../../engine/walk/walk.ts"
+import { linesOf } from "../../../packages/viewer/lines.ts"
+import { runOf } from "../../engine/report/picture.ts"
+import { type Change, unflushed } from "../../worlds/log/disk.ts"
+import { textOf } from "../../worlds/log/step.ts"
+import { type Effect, type Event, kindOf, linkOf, type Packet, type Server, serverIn, type World } from "../../worlds/log/world.ts"
+
+type Step = WalkStep<World, Event>
+
+const valuesMax = 12
+
+const valuesText = (values: readonly number[]): string =>
+  `[${values.length > valuesMax ? "…, " : ""}${values.slice(-valuesMax).join(", ")}]`
+
+const filesOf = (changes: readonly Change[]): string => [...new Set(changes.map(({ file }) => file))].join(" ")
+
+const serverText = ({ process, failure }: Server): string => {
+  if (process === undefined) return failure === undefined ? "down" : `has failed: ${failure}`
+  const role = process.epoch === undefined ? "no Lead since its start" : `has led epoch ${process.epoch}`
+  return `has delivered ${valuesText(process.delivered)}, ${role}${process.timers.length === 0 ? ", no timer" : ""}`
+}
+
+/** A verb and its object. */
+const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
+  if ("packet" in effect) return undefined
+  if ("lost" in effect) return ["loses changes of", effect.lost.file]
+  const { output } = effect
+  switch (output._tag) {
+    case "Send":
+      return [`sends ${kindOf(textOf(output))} to`, String(output.to)]
+    case "Write":
+    case "Append":
+      return ["writes", output.file]
+    case "Delete":
+      return ["deletes", output.file]
+    case "Lead":
+      return ["LEADS epoch", String(output.epoch)]
+    case "Deliver":
+      return ["DELIVERS", String(output.value)]
+    case "Restore":
+      return ["RESTORES", valuesText(output.values)]
+    case "Fail":
+      return ["FAILS:", output.why]
+    default:
+      return undefined
+  }
+}
+
+const actorOf = ({ event, after }: Step): number | undefined => (event._tag === "Elapse" ? after.effects[0]?.server : event.server)
+
+const effectTexts = (step: Step): readonly string[] => {
+  const phrases: string[][] = []
+  for (const [verb, object] of step.after.effects.map(phraseOf).filter((phrase) => phrase !== undefined)) {
+    const last = phrases.at(-1)
+    if (last?.[0] !== verb) phrases.push([verb, object])
+    else if (verb === "DELIVERS" || !last.includes(object)) last.push(object)
+  }
+  const actor = actorOf(step)
+  const open = actor === undefined ? "" : filesOf(unflushed(serverIn(step.after, actor).disk))
+  return [...phrases.map((words) => words.join(" ")), ...(open === "" ? [] : [`not durable: ${open}`])]
+}
+
+const eventText = (step: Step): string => {
+  const { event, before, after } = step
+  const [first] = after.effects
+  if (first !== undefined && "packet" in first) return `${first.server} from ${first.packet.from}: ${first.packet.text}`
+  if (event._tag === "Elapse") return `${actorOf(step) ?? "no effect"} after ${after.elapsedMs - before.elapsedMs} ms`
+  if (event._tag === "Break") return `${event.server} and ${event.from}`
+  return event._tag === "Propose" ? `${event.server}: value ${after.proposed}` : String(event.server)
+}
+
+export const lines = (steps: readonly Step[]): readonly string[] =>
+  linesOf(steps.map((step) => ({ action: step.action, event: eventText(step), changed: effectTexts(step) })))
+
+export const view = (world: World): View => ({
+  ids: world.servers.map(({ id }) => id),
+  server: (at) => serverText(world.servers[at]!),
+  messages: (from, to) => linkOf(world, from + 1, to + 1),
+  text: (at) => serverText(world.servers[at]!),
+})
+
+const faults: ReadonlySet<Event["_tag"]> = new Set(["Duplicate", "Lose", "Break", "PowerLoss", "Reboot"])
+
+export const picture = runOf<World, Step>({
+  lanesOf: ({ servers }) => servers.map(({ id }) => ({ name: `server ${id}` })),
+  countOf: ({ servers }) => servers.length,
+  laneOf: (position) => position,
+  valuesOf: ({ servers, committed }) => [
+    [-1, "committed", valuesText(committed)],
+    ...servers.flatMap(({ process, disk, failure }, at) => [
+      [at, standing, process === undefined ? (failure === undefined ? "down" : "failed") : valuesText(process.delivered)] as const,
+      [at, "last led epoch", process?.epoch ?? "none"] as const,
+      [at, "not durable", filesOf(unflushed(disk))] as const,
+    ]),
+  ],
+  linksOf: (world) => world.servers.flatMap((from) => world.servers.map((to) => linkOf(world, from.id, to.id))),
+  messageText: (packet) => ({ text: (packet as Packet).text, label: kindOf((packet as Packet).text) }),
+  stepOf: (step) => {
+    const { event, after } = step
+    const actor = actorOf(step)
+    return {
+      lanes: actor === undefined ? [] : [actor - 1],
+      detail: [eventText(step), ...effectTexts(step)].join(", "),
+      isFault: faults.has(event._tag),
+      ...(event._tag === "Receive" && { delivers: (event.from - 1) * after.servers.length + event.server - 1 }),
+    }
+  },
+})

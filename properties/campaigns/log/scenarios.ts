@@ -1,0 +1,210 @@
+/** The schedules that fast-check draws for a replicated log. A partition is no event: it only keeps messages from being chosen. */
+import * as fc from "fast-check"
+import type { ServerId } from "../../../src/base/ensemble.ts"
+import { Random } from "../../../src/base/random.ts"
+import {
+  among,
+  bits,
+  choiceLimit,
+  type Draw,
+  frequenciesOf,
+  scenariosOf,
+  type Script,
+  stretchesOf,
+  weighted,
+} from "../../engine/walk/scenarios.ts"
+import { nextFlush, unflushed } from "../../worlds/log/disk.ts"
+import { type Constants, type Event, nameOf, type Packet, type Server, takesInputs, type World } from "../../worlds/log/world.ts"
+
+type Tag = Event["_tag"]
+
+/** The relative frequencies of the events of one server. */
+const usual: Readonly<Record<Tag, number>> = {
+  Receive: 20,
+  Duplicate: 0.3,
+  Lose: 0.5,
+  Break: 0.05,
+  Propose: 0.1,
+  Compact: 0.6,
+  Flush: 4,
+  Timeout: 0.5,
+  Elapse: 1,
+  PowerLoss: 0.02,
+  Reboot: 0.1,
+  Start: 1,
+}
+
+export const tags = Object.keys(usual) as readonly Tag[]
+
+const factors: Readonly<Record<string, fc.Arbitrary<number>>> = {
+  Receive: fc.constant(1),
+  Timeout: among(0.1, 1, 1, 3, 20),
+  Elapse: among(0, 0, 1, 1),
+  Reboot: among(0, 0.3, 1, 3, 10),
+}
+
+/** The conditions of one stretch. `side` and `slowDisks` are sets of servers, as bits. */
+const conditions = fc.record({
+  frequencies: frequenciesOf(usual, (tag) => factors[tag]),
+  partition: among("none", "none", "none", "leader", "leader", "sides", "one way", "links"),
+  side: bits,
+  slowDisks: fc.oneof(fc.constant(0), bits),
+  reordering: among(0, 0.1, 0.7),
+})
+
+type Conditions = typeof conditions extends fc.Arbitrary<infer Value> ? Value : never
+
+const has = (set: number, member: number): boolean => ((set >> (member % 31)) & 1) === 1
+
+const isCut = ({ partition, side }: Conditions, leader: ServerId | undefined, { from, to }: Packet): boolean => {
+  switch (partition) {
+    case "none":
+      return false
+    case "leader":
+      return (from === leader) !== (to === leader)
+    case "sides":
+      return has(side, from) !== has(side, to)
+    case "one way":
+      return has(side, from) && !has(side, to)
+    case "links":
+      return from !== to && has(side, from * to + from + to)
+  }
+}
+
+/** The server that has written to a file in the last event. */
+const writerIn = ({ effects }: World): ServerId | undefined =>
+  effects.find((effect) => "output" in effect && "data" in effect.output)?.server
+
+/** The factor for the frequency of an event; 0 if it is impossible. */
+const factorOf = (world: World, server: Server, tag: Tag, hasPackets: boolean): number => {
+  const { id, process, disk, failure } = server
+  if (process === undefined) return Number(tag === "Start" && failure === undefined)
+  const ready = Number(takesInputs(server))
+  switch (tag) {
+    case "Receive":
+      return hasPackets ? ready : 0
+    case "Duplicate":
+    case "Lose":
+      return hasPackets && !world.part.declared.needsOrderedLinks ? ready : 0
+    case "Propose":
+      return ready * (process.epoch === undefined ? 1 : world.leaders.at(-1)?.leader === id ? 30 : 5)
+    case "Compact":
+      return process.delivered.length > 0 ? ready : 0
+    case "Flush":
+      return Number(nextFlush(disk) !== undefined)
+    case "Timeout":
+    case "Elapse":
+      return process.timers.length > 0 ? ready : 0
+    case "Break":
+      return 1
+    case "PowerLoss":
+    case "Reboot":
+      // Most faults of storage show only if the power fails during a write, or right after it.
+      return writerIn(world) === id || unflushed(disk).length > 0 ? 10 : 1
+    case "Start":
+      return 0
+  }
+}
+
+const drawIn =
+  (given: Conditions) =>
+  (first: World): Draw<World, Event> => {
+    const leader = first.leaders.at(-1)?.leader
+    const candidates = first.servers.flatMap((_, at) => tags.map((tag) => ({ at, tag })))
+    return (choice, world) => {
+      const arriving = world.servers.map(({ id }) => world.packets.filter((packet) => packet.to === id && !isCut(given, leader, packet)))
+      const chosen = weighted(
+        choice,
+        candidates,
+        ({ at, tag }) => given.frequencies[tag] * factorOf(world, world.servers[at]!, tag, arriving[at]!.length > 0),
+      )
+      if (chosen === undefined) return undefined
+      const random = new Random(Math.floor(choice * choiceLimit))
+      const any = <T>(list: readonly T[]): T => list[Math.floor(random.fraction() * list.length)]!
+      const { at, tag: _tag } = chosen
+      const server = at + 1
+      const disk = has(given.slowDisks, server) && ({ hasSlowDisk: true } as const)
+      switch (_tag) {
+        case "Receive":
+        case "Duplicate":
+        case "Lose": {
+          const some = any(arriving[at]!)
+          const overtakes = !world.part.declared.needsOrderedLinks && some.from !== server && random.chance(given.reordering)
+          return { _tag, ...nameOf(world, overtakes ? some : arriving[at]!.find(({ from }) => from === some.from)!), ...disk }
+        }
+        case "Break":
+          return { _tag, server, from: any(world.servers).id }
+        case "PowerLoss":
+        case "Reboot":
+          return { _tag, server, seed: random.chance(0.3) ? 0 : random.bits(), ...disk }
+        case "Elapse":
+          return { _tag, ms: 10_000, ...disk }
+        default:
+          return { _tag, server, ...disk }
+      }
+    }
+  }
+
+const calm = { ...usual, Receive: 200, Flush: 200, Duplicate: 0, Lose: 0, Break: 0, Timeout: 0, PowerLoss: 0, Reboot: 0 }
+
+/** The limit of steps in `calmUntilCommit`, for each link. */
+const calmStepsMax = 12
+
+/** Has no fault but its partition, until a value is committed. A protocol with long handshakes would hardly ever get that far between faults. */
+const calmUntilCommit = (given: Conditions): Script<World, Event> =>
+  function* (present) {
+    const first = present()
+    const draw = drawIn({ ...given, frequencies: calm })(first)
+    const random = new Random(given.side)
+    for (let left = calmStepsMax * first.servers.length ** 2; left > 0 && present().committed === first.committed; left--) {
+      const event = draw(random.fraction(), present())
+      if (event !== undefined) yield event
+    }
+  }
+
+/** The limit of steps in `race`, for each link. */
+const raceStepsMax = 3
+
+/** Two servers time out together, and the others often lose power right after a write. Independent faults rarely hit the voters of a close election. */
+const race = (given: Conditions): Script<World, Event> =>
+  function* (present) {
+    const first = present()
+    const { length } = first.servers
+    const draw = drawIn({ ...given, partition: "none", frequencies: calm })(first)
+    const random = new Random(given.side)
+    const rivals = [given.side, given.side + 1].map((number) => 1 + (number % length))
+    for (const server of rivals) yield { _tag: "Timeout", server }
+    for (let left = raceStepsMax * length ** 2; left > 0; left--) {
+      const event = draw(random.fraction(), present())
+      if (event !== undefined) yield event
+      const server = writerIn(present())
+      if (server !== undefined && !rivals.includes(server) && random.chance(0.7)) yield { _tag: "Reboot", server, seed: random.bits() }
+    }
+  }
+
+/** A server loses power during a snapshot, after this number of its flushes. */
+const brokenSnapshot = ([seed, flushes]: readonly [number, number]): Script<World, Event> =>
+  function* (present) {
+    const server = 1 + (seed % present().servers.length)
+    yield { _tag: "Compact", server, hasSlowDisk: true }
+    for (let left = flushes; left > 0; left--) yield { _tag: "Flush", server, hasSlowDisk: true }
+    yield { _tag: "Reboot", server, seed }
+  }
+
+const parts = fc.oneof(
+  { weight: 3, arbitrary: stretchesOf<World, Event, Constants>(conditions.map(drawIn), 100) },
+  { weight: 2, arbitrary: conditions.map(calmUntilCommit) },
+  { weight: 1, arbitrary: conditions.map(race) },
+  { weight: 1, arbitrary: fc.tuple(bits, among(0, 0, 1, 2)).map(brokenSnapshot) },
+)
+
+/** Runs with this number of servers, or else with three or five. */
+export const logScenarios = (servers: number | undefined, progressMs: number) =>
+  scenariosOf<World, Event, Constants>(
+    fc.record({
+      servers: servers === undefined ? among(3, 3, 5) : fc.constant(servers),
+      variant: bits,
+      progressMs: fc.constant(progressMs),
+    }),
+    fc.tuple(fc.array(parts, { minLength: 1, maxLength: 14, size: "max" })),
+  )

@@ -1,0 +1,90 @@
+/** The random walk of the campaign `log`. */
+import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
+import { type CheckedPart, declaredIn } from "../../engine/subject/checked-part.ts"
+import { partOf } from "../../engine/subject/subject.ts"
+import { count } from "../../engine/report/table.ts"
+import { log } from "../../worlds/log/peer.ts"
+import { causeOf, judges, nextWork, settle } from "../../worlds/log/promises.ts"
+import { lines, picture, view } from "./report.ts"
+import { logScenarios, tags } from "./scenarios.ts"
+import { firstWorld, take } from "../../worlds/log/step.ts"
+import { type Constants, type Event, serverIn, type World } from "../../worlds/log/world.ts"
+
+export type LogOptions = RunOptions & { readonly servers: number | undefined; readonly progressMs: number }
+
+export const usualProgressMs = 30_000
+
+const situations = {
+  Leaders: "a server led a new epoch",
+  Commits: "a value was delivered for the first time",
+  Recoveries: "a server reported values at its start; 0 is normal if servers wait for a leader",
+  Snapshots: "a running server replaced its values",
+  LostWrites: "a power loss undid changes of files",
+}
+
+const situationNames = Object.keys(situations) as readonly (keyof typeof situations)[]
+
+const counters = walkCounters({ events: tags, situations: situationNames })
+
+export type LogTally = ReturnType<typeof counters.empty>
+
+const countStep = ({ events, situations: seen }: LogTally, { before, event, after }: Step<World, Event>): void => {
+  events[event._tag] += 1
+  seen.Leaders += after.leaders.length - before.leaders.length
+  seen.Commits += after.committed.length - before.committed.length
+  if (after.effects.some((effect) => "lost" in effect)) seen.LostWrites += 1
+  const id = after.effects[0]?.server
+  if (id === undefined) return
+  const { recovered } = serverIn(after, id)
+  if (recovered !== serverIn(before, id).recovered) seen.Recoveries += Number(recovered.values.length > 0)
+  else if (after.effects.some((effect) => "output" in effect && effect.output._tag === "Restore")) seen.Snapshots += 1
+}
+
+/** The compiler checks the answers of zoocheck's own peer. */
+const ownPart = {
+  declared: declaredIn(log, (problem) => {
+    throw new Error(problem)
+  }),
+  start: (settings, recovered) => log.start(settings as never, recovered as never),
+  step: (_, state, input) => log.step(state as never, input as never),
+} as CheckedPart
+
+export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
+  nameOf: () => "log",
+  argumentsOf: ({ servers, progressMs }) => [
+    ...(servers === undefined ? [] : [`--servers ${servers}`]),
+    ...(progressMs === usualProgressMs ? [] : [`--progress-ms ${progressMs}`]),
+  ],
+  folder: "log",
+  scenarios: ({ servers, progressMs }) => logScenarios(servers, progressMs),
+  beginning: (constants, { subject }) =>
+    firstWorld(subject ?? "the peer", subject === undefined ? ownPart : partOf(subject, "log"), constants),
+  faultFree: () => (_, world) => nextWork(world),
+  step: (world, event) => ({ world: take(world, event) ?? world, action: event._tag }),
+  judges,
+  settle,
+  liveness: ["Progress"],
+  take,
+  placesOf: (event) => (event._tag === "Elapse" ? [] : [event.server - 1]),
+  // Omitting events shortens these runs far more quickly than shrinking their schedules.
+  effort: { others: 30, attempts: 20 },
+  attemptsMax: 2000,
+  compare: () => Promise.resolve({ steps: 0 }),
+  counters,
+  count: countStep,
+  lines,
+  report: {
+    about: ({ servers, variant, progressMs }) => `${servers} servers, variant ${variant}, ${count(progressMs)} ms for Progress`,
+    section: "replicated log",
+    causeOf,
+    view,
+    picture: (first, steps) => picture(first, steps, true),
+    summary: (tally) => ({
+      lines: [],
+      tables: {
+        events: tags.map((tag) => [tag, tally.events[tag]]),
+        situations: situationNames.map((name) => [name, tally.situations[name], situations[name]]),
+      },
+    }),
+  },
+}

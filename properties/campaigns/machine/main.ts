@@ -1,0 +1,28 @@
+/** `npm run campaign -- machine`: random runs of the state machine of complete servers. */
+import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
+import { machineMutantNames } from "../../worlds/mutants/machine.ts"
+import { helpOf, readOptions } from "../../engine/options.ts"
+import type { Bound } from "../../worlds/machine/bounds.ts"
+import { type Event, type Tag, tags } from "../../worlds/machine/events.ts"
+import { machineWalk, propertyNames } from "./walk.ts"
+
+const options = walkOptions<Event, Bound, string>("complete servers", propertyNames, machineMutantNames, ({ constants }) =>
+  constants?.voters === undefined ? undefined : constants,
+)
+
+const notForSubjects: readonly Tag[] = ["LosePeer", "LoseDisk", "Ping", "Request"]
+
+export const machine = walkCommand(machineWalk, {
+  help: helpOf({
+    usage: "npm run campaign -- machine [options]",
+    about: `Runs the state machine of complete servers (elections, Zab, disks) with random events and faults. Checks every state, and that all servers
+serve again after the last fault. Compares the steps of Zab in some runs with the specification. npm run explore -- machine checks the same properties in all runs within a bound.`,
+    options,
+    notes: "Exit codes: 0 no violation; 1 a violation, or an expected event never occurred; 2 too few runs to decide, or invalid usage.",
+  }),
+  read: (args) => walkOptionsIn(readOptions(args, options)),
+  program: new URL("worker.ts", import.meta.url),
+  // Subjects never notice that another server is gone, and lose no files.
+  missingIn: ({ events }, { subject }) =>
+    tags.filter((tag) => events[tag] === 0 && (subject === undefined || !notForSubjects.includes(tag))),
+})

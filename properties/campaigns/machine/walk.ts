@@ -1,0 +1,347 @@
+/** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+import * as fc from "fast-check"
+import { needsElection } from "../../../src/protocol/extensions/quick-election/later-epoch.ts"
+import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
+import { notNext } from "../../engine/conformance.ts"
+import { membersOf } from "../../engine/ensembles.ts"
+import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../engine/walk/scenarios.ts"
+import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
+import { isExempt } from "../../engine/exemptions.ts"
+import { isRepairMutant } from "../../worlds/mutants/machine.ts"
+import { membersText } from "../../engine/report/members.ts"
+import { changeOf } from "../../worlds/zab/checks/change.ts"
+import { coreRules, CoreRun, isRule, repairRules } from "../../worlds/zab/checks/core.ts"
+import { invariantNames, twins } from "../../worlds/zab/checks/invariants.ts"
+import { causeOf } from "../../worlds/zab/checks/specification.ts"
+import { unbounded, type World as ZabWorld } from "../../worlds/zab/world/world.ts"
+import type { Bound } from "../../worlds/machine/bounds.ts"
+import { runOf, serverText } from "../../worlds/machine/words.ts"
+import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../../worlds/machine/events.ts"
+import { beginningIn } from "../../worlds/machine/exploration.ts"
+import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
+import { ofServers, serverProperties, servesAtRest } from "../../worlds/machine/invariants.ts"
+import { canContinue, isIntact, isLost, limitOfRepair } from "../../worlds/machine/loss.ts"
+import { after, possible, readerOf } from "../../worlds/machine/running.ts"
+import { otherTimers, partOf, type World } from "../../worlds/machine/world.ts"
+import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
+import { Choice } from "./choice.ts"
+import { diagram } from "./diagram.ts"
+import { compare } from "./traces.ts"
+
+/** The property that a run violates if its ensemble does not serve again after all faults. */
+const liveness = "ServesAtRest"
+
+export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules, ...repairRules])]
+
+/** The log of one server at the start can lack the last committed transaction, or end with one that no other server has. */
+const otherLogs = fc.record({ kind: among("same", "same", "same", "behind", "ahead"), isLast: fc.boolean() })
+
+/** Conditions that need runs of their own. */
+const special = among<Partial<Bound>>(
+  {},
+  {},
+  {},
+  {},
+  {},
+  { returns: true, splitFlush: true },
+  { apacheLeaders: true },
+  { apacheLeaders: true },
+)
+
+/** Runs in which servers lose their files. Some begin with a new ensemble, which a server can join late. */
+const withLosses: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(3, 3, 4, 5),
+  losses: among("minority", "minority", "any"),
+  isNew: among(false, false, false, true),
+  apacheLeaders: among(false, false, false, true),
+})
+
+/**
+ * The same with ids of ensembles, mostly with an even number of voters, of which lost ones can fill a quorum. There is no observer: it could keep
+ * an id that all voters have lost.
+ */
+const withIdentities: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(2, 3, 4, 4, 4, 6),
+  observers: fc.constant(0),
+  losses: among("minority", "any", "any"),
+  isNew: among(false, false, true),
+  identities: fc.constant(true),
+})
+
+/** The constants of a run. The specification uses four bits for the counter of a zxid. */
+const ensemblesWith = (conditionsOfRuns: fc.Arbitrary<Partial<Bound>>): fc.Arbitrary<Bound> =>
+  fc
+    .tuple(
+      shapesOf(),
+      conditionsOfRuns,
+      otherLogs,
+      fc.record({
+        history: among([17], [17], [17, 18]),
+        windowSize: among(0, 1, 2, 5),
+        splitFlush: fc.boolean(),
+        handOverAt: among(undefined, undefined, undefined, 2),
+        endsEarly: fc.boolean(),
+        hangs: among(false, false, false, true),
+        readOnly: among(false, false, false, true),
+        pauses: fc.boolean(),
+      }),
+    )
+    .map(([drawn, conditions, { kind, isLast }, settings]) => {
+      const shape = { ...drawn, voters: conditions.voters ?? drawn.voters }
+      const { history } = settings
+      const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
+      return {
+        ...shape,
+        ...settings,
+        ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
+        maxEpoch: 2 ** 20,
+        maxRound: anyRound,
+        budget: unbounded,
+        lastCounter: 15,
+        begun: false,
+        delays: true,
+        ...conditions,
+        ...(conditions.apacheLeaders === true ? { handOverAt: undefined } : {}),
+      }
+    })
+
+/** The relative frequency of events. */
+const ofAllRuns = {
+  Deliver: 1,
+  Notify: 1,
+  TimerEnds: 0.2,
+  Connect: 1,
+  LoseLearner: 0.5,
+  LeaderLost: 0.3,
+  QuorumLost: 0.1,
+  Disk: 1,
+  Flush: 1,
+  Propose: 0.2,
+  Start: 0.3,
+  Crash: 0.01,
+  PowerLoss: 0.01,
+  Cut: 0.01,
+  Heal: 0.1,
+  HalfTick: 0.1,
+  LosePeer: 0.3,
+}
+
+const usual: Readonly<Record<Tag, number>> = { ...ofAllRuns, LoseDisk: 0.002, Ping: 0.2, Request: 0.5 }
+
+/** Servers fail much more often in some runs, so that they also fail during a recovery. */
+const factorsOf = (tag: string) => (["Crash", "PowerLoss", "LoseDisk"].includes(tag) ? among(0.3, 1, 1, 1, 3, 10) : undefined)
+
+/** A role that ends without a reason is allowed, and rarely useful. */
+const spuriousFactor = 0.03
+
+const weightOf = (weight: number, event: Event): number =>
+  isFault(event) && (event._tag === "LeaderLost" || event._tag === "QuorumLost") ? weight * spuriousFactor : weight
+
+/**
+ * The weights of runs in which the first server acknowledges proposals, leaves and returns, while the others have not flushed these proposals. It
+ * then lacks them for a while.
+ */
+const weightWithReturns = (event: Event): number => {
+  const { _tag, server } = event
+  if (_tag === "Flush" && server > 0) return 0.1
+  if (!isFault(event)) return 3 * usual[_tag]
+  return _tag === "LeaderLost" && server === 0 ? 0.3 : _tag === "Propose" ? 0.05 : 0.02 * usual[_tag]
+}
+
+/** Polls and PINGs never stop, so they are rare. The timers of an election end only while no notification is on its way. */
+const weightWithoutFaults = (event: Event): number =>
+  isFault(event)
+    ? 0
+    : event._tag === "Ping" || (event._tag === "TimerEnds" && otherTimers[event.other] === "repair")
+      ? 0.01
+      : usual[event._tag]
+
+/** Chooses events, also writes and faults. */
+const withFaults = (frequencies: Readonly<Partial<Record<Tag, number>>>) =>
+  frequenciesOf(frequencies, factorsOf).map((weights) => ({ stage }: World, { returns = false }: Bound): Draw<World, Event> => {
+    const events = new Choice(stage, (event) => (returns ? weightWithReturns(event) : weightOf(weights[event._tag] ?? 0, event)))
+    return (choice, world) => events.draw(choice, world)
+  })
+
+const phases = stretchesOf(withFaults(ofAllRuns), 700).map((stretch) => [[stretch]])
+
+/** A loss does most harm after the ensemble has worked. So these runs let it settle several times. */
+const phasesWithLosses = fc.array(
+  stretchesOf(withFaults(usual), 300).map((stretch) => [stretch]),
+  { minLength: 1, maxLength: 5 },
+)
+
+export const untimedScenarios = {
+  usual: scenariosOf(ensemblesWith(special), phases),
+  losses: scenariosOf(ensemblesWith(withLosses), phasesWithLosses),
+  identities: scenariosOf(ensemblesWith(withIdentities), phasesWithLosses),
+  /** ZooKeeper's peer alone. */
+  plain: scenariosOf(ensemblesWith(special.map((conditions) => ({ ...conditions, isPlain: true, endsEarly: false }))), phases),
+  /** The state machine with the further inputs of `zoocheck/protocol`. */
+  adapted: scenariosOf(
+    ensemblesWith(fc.record({ remembers: fc.constant(true), removesLeaders: fc.boolean(), handOverAt: fc.constant(undefined) })),
+    phases,
+  ),
+}
+
+/** The scenarios for the protocol, a mutant or another implementation. Half of the seeds have lost files, which other implementations do not know. */
+const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
+  if (subject !== undefined) return scenariosOf(ensemblesWith(special).map(serverIn(subject).supported), phases)
+  if (mutant === undefined && seed % 4 === 2) return untimedScenarios.identities
+  const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
+  return hasLosses ? untimedScenarios.losses : untimedScenarios.usual
+}
+
+const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
+
+/** Checks these properties of states and steps. Each state must follow the one before. */
+export const judgeFrom = (first: World, chosen: readonly string[]): ((world: World) => string | undefined) => {
+  const { layout, count } = first.stage
+  let before = first
+  let zab: ZabWorld = asZabWorld(first)
+  const names = serverNames.filter((name) => chosen.includes(name))
+  const invariants = invariantNames.filter((name) => chosen.includes(name))
+  const core = chosen.some(isRule) ? new CoreRun(zab) : undefined
+  return (world) => {
+    const zabBefore = zab
+    zab = zabWorldAfter(before, zab, world)
+    const old = before
+    before = world
+    for (let at = 0; at < count; at++) {
+      const server = partOf(world, layout.server(at))
+      if (server === partOf(old, layout.server(at))) continue
+      const violated = names.find((name) => !ofServers[name](server))
+      if (violated !== undefined) return violated
+    }
+    if (zab === zabBefore) return undefined
+    const broken = core?.broken(zab)
+    const change = changeOf(zabBefore, zab)
+    return invariants.find((name) => !twins[name](change)) ?? (broken !== undefined && chosen.includes(broken) ? broken : undefined)
+  }
+}
+
+/** True if one server leads an established epoch, and all others follow it. */
+export const serves = ({ stage, parts }: World): boolean => servesAtRest(readerOf(parts), stage)
+
+/**
+ * True if all servers that do not follow the leader have promised a later epoch, and the leader may not resign for them. They can follow the
+ * next leader. (src/protocol/extensions/quick-election/later-epoch.ts: needsElection.)
+ */
+const awaitsElection = (world: World): boolean => {
+  const { layout, ensemble } = world.stage
+  const servers = ensemble.members.map((_, at) => partOf(world, layout.server(at)))
+  const leader = servers.find(({ peer }) => peer?.zab.role === "LEADING" && peer.zab.phase === "BROADCAST")?.peer
+  if (leader === undefined) return false
+  return servers.every(({ peer, disk }, at) => {
+    const id = ensemble.members[at]?.id ?? 0
+    if (peer?.zab === leader.zab || (peer?.zab.phase === "BROADCAST" && peer.zab.leader === leader.zab.settings.self)) return true
+    const members = { configured: ensemble, former: ensemble }
+    return disk.accepted > leader.zab.epoch && (world.stage.isPlain || !needsElection(leader.peers, leader.zab, members, id, disk.accepted))
+  })
+}
+
+/**
+ * True if an ensemble need not serve, because of lost files: the intact servers cannot continue, or only one voter is intact. After an outdated
+ * better vote, even a server whose own weight is a quorum needs a proposal of another one.
+ */
+const mayWait = ({ stage, parts }: World): boolean => {
+  const reader = readerOf(parts)
+  const { layout, ensemble } = stage
+  if (!ensemble.members.some((_, at) => reader.read(layout.server(at), isLost))) return false
+  const intact = ensemble.voters.filter((at) => reader.read(layout.server(at), isIntact))
+  return !canContinue(reader, stage) || intact.length === 1
+}
+
+/** Limit of the steps in a phase without faults. Most ensembles need a few hundred. Six servers, of which three are lost, can need 2,300. */
+const settlingMaxOf = ({ stage }: World): number => (stage.count > 5 ? 10_000 : 2_000)
+
+/** The steps in which only safety is checked, while an ensemble may wait. */
+const waitingMax = 300
+
+const counters = walkCounters({ events: tags, actions })
+
+/** The properties that were checked for another implementation. */
+const checkedText = (file: string, { only, validate }: RunOptions): readonly string[] => {
+  const subject = serverIn(file)
+  const checked = [
+    ...propertyNames.filter((name) => ![...subject.unchecked, ...repairRules].includes(name)),
+    ...(validate > 0 ? [notNext] : []),
+  ]
+  return [
+    `checked properties: ${only ?? checked.join(", ")}`,
+    ...uncheckedText(subject),
+    ...(only === undefined || only === notNext
+      ? [`not compared with the specification: ${validate > 0 ? "the steps of elections" : "all steps, because of --validate 0"}`]
+      : []),
+  ]
+}
+
+const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =>
+  runOf(steps.map(({ after: world, ...step }) => ({ ...step, world })))
+
+export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
+  nameOf: () => "machine",
+  folder: "machine",
+  promises: ["OneLeaderPerEpoch", "PrefixAgreement"],
+  scenarios: scenariosFor,
+  beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
+  faultFree: ({ stage }) => {
+    const events = new Choice(stage, weightWithoutFaults)
+    return (choice, world) => events.draw(choice, world)
+  },
+  step: after,
+  judges: (first, only, accepted = []) => {
+    const chosen = (only === undefined ? propertyNames : [only]).filter((name) => !accepted.includes(name))
+    return () => judgeFrom(first, chosen)
+  },
+  settle: (phase) => {
+    const settlingMax = settlingMaxOf(phase.world)
+    const hasWaited = (world: World): boolean => phase.steps >= waitingMax && mayWait(world)
+    phase.until((world) => serves(world) || hasWaited(world), settlingMax)
+    const { world, steps } = phase
+    const limit = limitOfRepair(readerOf(world.parts), world.stage)
+    const holds =
+      limit !== undefined
+        ? isExempt(limit)
+        : serves(world) ||
+          (mayWait(world) && isExempt("TooFewIntact")) ||
+          (steps === settlingMax && awaitsElection(world) && isExempt("FarLaterEpoch"))
+    return holds ? [] : [liveness]
+  },
+  liveness: [liveness],
+  take: (world, event) => {
+    const code = codeOf(event)
+    return possible(world).some((one) => codeOf(one) === code) ? after(world, event).world : undefined
+  },
+  placesOf: ({ _tag, server, other }) =>
+    ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal", "Ping", "Request"].includes(_tag) ? [server, other] : [server],
+  compare,
+  counters,
+  count: ({ events, actions: counted }, { event, action }) => {
+    events[event._tag] += 1
+    if (action in counted) counted[action as keyof typeof counted] += 1
+  },
+  lines: (steps) => shown(steps).lines,
+  report: {
+    about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
+    view: (world) => {
+      const { ensemble, layout } = world.stage
+      return {
+        ids: ensemble.members.map(({ id }) => id),
+        server: (at) => partOf(world, layout.server(at)),
+        messages: (from, to) => ({ packets: partOf(world, layout.channel(from, to)), notification: partOf(world, layout.wire(from, to)) }),
+        text: (at) => serverText(partOf(world, layout.server(at))),
+      }
+    },
+    causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
+    diagram,
+    picture: (_, steps) => shown(steps).picture(),
+    summary: ({ events, actions: counted }, options) => ({
+      lines: options.subject === undefined ? [] : checkedText(options.subject, options),
+      tables: {
+        events: Object.entries(events),
+        "actions of the servers": Object.entries(counted).filter(([, times]) => times > 0),
+      },
+    }),
+  },
+}

@@ -1,0 +1,129 @@
+/**
+ * A client that keeps sending and reading, with the pings and timeouts of Apache's Java client. It keeps no answers and no watches, so one
+ * process can run thousands.
+ */
+import { connect, type Socket } from "node:net"
+import { setTimeout as pause } from "node:timers/promises"
+import { connect as connectSecurely, type SecureContext } from "node:tls"
+import { framed, frameOf, pingXid, readFrames } from "../tools/connection.ts"
+import { zero, type Zxid } from "../../../../src/base/zxid.ts"
+import { writeConnectRequest } from "../../../../src/request/connect.ts"
+import { errorCode } from "../../../../src/request/error-code.ts"
+import { loopback } from "../../../../src/testing/local-layout.ts"
+
+export type Answer = {
+  readonly code: number
+  readonly zxid: Zxid
+  /** The first integer of the body: the length of a value, the number of children, or the type of a multi's first result. */
+  readonly first: number | undefined
+}
+
+export type HealthyClient = {
+  /** Opens the session, or moves it to this port. */
+  readonly connect: (port: number) => Promise<void>
+  readonly call: (frame: Uint8Array) => Promise<Answer>
+  /** Sends a request in even pieces, as over a slow link. No other call may begin meanwhile. */
+  readonly callSlowly: (frame: Uint8Array, durationMs: number) => Promise<Answer>
+  readonly nextEvent: () => Promise<void>
+  /** Closes the connection, but not the session. */
+  readonly disconnect: () => void
+}
+
+export type ClientOptions = {
+  readonly timeoutMs?: number | undefined
+  readonly secureContext?: SecureContext | undefined
+  /** Gets the reason why the client has lost its connection. Its promises then never settle. */
+  readonly onLoss: (reason: string) => void
+}
+
+export const ping = frameOf(pingXid, { _tag: "ping" })
+const eventXid = -1
+const pieceMs = 200
+
+/** The name of an error code, as ZooKeeper's tools print it. */
+export const errorName = (code: number): string =>
+  Object.entries(errorCode)
+    .find(([, known]) => known === code)?.[0]
+    .toUpperCase() ?? `error ${code}`
+
+export const healthyClient = ({ timeoutMs = 30_000, secureContext, onLoss }: ClientOptions): HealthyClient => {
+  const silenceMs = (timeoutMs * 2) / 3
+  let session = { sessionId: 0n, passwd: new Uint8Array(16) }
+  let socket: Socket | undefined
+  let pinging: NodeJS.Timeout | undefined
+  let silence: NodeJS.Timeout | undefined
+  let waiting: ((answer: Answer) => void)[] = []
+  let onEvent: (() => void) | undefined
+  let isInRequest = false
+
+  const disconnect = (): void => {
+    clearInterval(pinging)
+    clearTimeout(silence)
+    socket?.destroy()
+    socket = pinging = silence = undefined
+    waiting = []
+  }
+  const lose = (reason: string): void => {
+    disconnect()
+    onLoss(reason)
+  }
+  const send = (bytes: Uint8Array): void => {
+    pinging?.refresh()
+    socket?.write(bytes)
+  }
+  const nextAnswer = (): Promise<Answer> => new Promise((resolve) => void waiting.push(resolve))
+  const take = (frame: Buffer): void => {
+    const xid = frame.readInt32BE(4)
+    if (xid === eventXid) onEvent?.()
+    else if (xid !== pingXid)
+      waiting.shift()?.({
+        zxid: { epoch: frame.readInt32BE(8), counter: frame.readUInt32BE(12) },
+        code: frame.readInt32BE(16),
+        first: frame.readInt32BE(0) >= 20 ? frame.readInt32BE(20) : undefined,
+      })
+  }
+
+  return {
+    connect: (port) =>
+      new Promise((resolve) => {
+        disconnect()
+        const target = { host: loopback, port }
+        const own: Socket = secureContext ? connectSecurely({ ...target, secureContext, servername: "localhost" }) : connect(target)
+        let isOpen = false
+        socket = own.setNoDelay(true).on("error", () => undefined)
+        own.once("close", () => socket === own && lose(isOpen ? "a client is disconnected" : "a connection is refused"))
+        silence = setTimeout(lose, silenceMs, `a client gets no answer for ${Math.round(silenceMs / 1000)} s`)
+        const request = { protocolVersion: 0, lastZxidSeen: zero, timeOut: timeoutMs, readOnly: false, ...session }
+        send(framed((writer) => writeConnectRequest(writer, request)))
+        readFrames(own, (bytes, from) => {
+          const frame = bytes.subarray(from)
+          silence?.refresh()
+          if (isOpen) return take(frame)
+          if (frame.readInt32BE(8) <= 0) return lose("a session has expired")
+          isOpen = true
+          session = { sessionId: frame.readBigInt64BE(12), passwd: Uint8Array.from(frame.subarray(24, 40)) }
+          pinging = setInterval(() => isInRequest || send(ping), silenceMs / 2)
+          resolve()
+        })
+      }),
+    call: (frame) => {
+      send(frame)
+      return nextAnswer()
+    },
+    callSlowly: async (frame, durationMs) => {
+      const answer = nextAnswer()
+      const beganMs = performance.now()
+      isInRequest = true
+      for (let sent = 0; sent < frame.length;) {
+        await pause(pieceMs)
+        const due = Math.ceil((frame.length * (performance.now() - beganMs)) / durationMs)
+        send(frame.subarray(sent, due))
+        sent = due
+      }
+      isInRequest = false
+      return answer
+    },
+    nextEvent: () => new Promise((resolve) => void (onEvent = resolve)),
+    disconnect,
+  }
+}

@@ -1,0 +1,59 @@
+/** `npm run campaign -- zab`: random runs of Zab with faults, checked by the specification. */
+import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
+import { zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { flag, helpOf, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import type { Event } from "../../worlds/zab/world/step.ts"
+import type { World } from "../../worlds/zab/world/world.ts"
+import { pairs as runPairs } from "./pairs.ts"
+import { missingIn } from "./sometimes.ts"
+import { type Constants, type Options, propertyNames, type Tally, zabWalk } from "./walk.ts"
+
+const options = {
+  with: oneOf("runs only this variant", ["failover", "catch-up", "recovery", "soak"]),
+  ...walkOptions<Event, Constants, string>("Zab", propertyNames, zabMutantNames, ({ constants }) =>
+    Array.isArray(constants?.members) ? constants : undefined,
+  ),
+  mutant: option("NAME", "adds a seeded fault, or several joined by +; npm run campaign -- faults lists them", (given, name) => {
+    for (const one of given?.split("+") ?? []) known(`--${name}`, one, zabMutantNames)
+    return given
+  }),
+  trace: text("DIR", "writes traces of all validated runs and of the violation to DIR, as NDJSON"),
+  formulas: integer(
+    "also checks one of N runs, and each violation, by the specification's own formulas, which is slower than the equivalent code; 0 for none",
+    0,
+    1000,
+  ),
+  pairs: flag("runs all pairs of mutants, for --seconds in total, and lists the pairs in which one mutant hides the other"),
+}
+
+/** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
+export const readOptions = (about: Options["about"], args: readonly string[]) => {
+  const { with: variant = about, formulas, pairs, ...values } = read(args, options)
+  const given = walkOptionsIn(values)
+  if (pairs && (given.mutant ?? given.subject) !== undefined)
+    throw new UsageError(`--pairs runs all mutants, so it excludes ${given.mutant === undefined ? "--subject" : "--mutant"}`)
+  return { ...given, about: variant, formulas, pairs }
+}
+
+export const zabCampaign = (about: Options["about"], args: readonly string[]): Promise<number> =>
+  walkCommand<World, Event, Constants, ReturnType<typeof readOptions>, Tally>(zabWalk, {
+    help: helpOf({
+      usage: "npm run campaign -- zab [options]",
+      about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run. By default, the
+runs mix elections with faults and the first three of these variants:
+
+  --with failover   leaders fail as soon as they serve
+  --with catch-up   servers miss transactions, return, and synchronize by DIFF, TRUNC or SNAP
+  --with recovery   crashes and power losses, mostly during disk operations
+  --with soak       long runs, in which phases with and without faults alternate
+
+The campaigns failover, catch-up, recovery and zab-soak are aliases of these variants.`,
+      options,
+      notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to
+decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,
+    }),
+    read: (given) => readOptions(about, given),
+    program: new URL("worker.ts", import.meta.url),
+    missingIn,
+    instead: (given) => (given.pairs ? runPairs(given) : undefined),
+  })(args)

@@ -1,0 +1,66 @@
+/** `npm run campaign -- NAME [options]`: starts a campaign. */
+import { type Campaign, campaigns } from "./campaigns.ts"
+import { withWorld } from "../subject-worlds.ts"
+import { known, runWithHelp, UsageError } from "../../engine/options.ts"
+
+const nameWidth = 18
+
+const linesOf = (group: Campaign["group"]): string =>
+  Object.entries(campaigns)
+    .filter(([, campaign]) => campaign.group === group)
+    .map(
+      ([name, { argument = "", about = "" }]) =>
+        `  ${name} ${argument}`.padEnd(nameWidth) + about.replaceAll("\n", `\n${" ".repeat(nameWidth)}`),
+    )
+    .join("\n")
+
+const usage = `npm run campaign -- NAME [options]
+npm run campaign -- --subject FILE [options]
+
+Runs random tests with faults. The main campaigns are:
+
+${linesOf("main")}
+
+--subject FILE tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
+NAME --help lists the options of a campaign. With --html, every campaign prints its result as a page for a browser.
+With --no-keep, no campaign adds a violation to the corpus.`
+
+const otherNames = `Further simulations:
+
+${linesOf("simulated")}
+
+Further campaigns with real servers:
+
+${linesOf("real")}
+
+For contributors, the tests of the checks and tools themselves:
+
+${linesOf("selfTest")}
+
+Aliases: failover, catch-up, recovery and zab-soak for zab --with NAME, and NAME-mutants for mutants NAME.`
+
+const run = async (name: string, given: readonly string[]): Promise<number> => {
+  const campaign = campaigns[known("campaign", name, Object.keys(campaigns))]!
+  // Campaigns that add nothing to the corpus accept the option, so that one command line fits every campaign.
+  const args = campaign.keeps === true ? given : given.filter((arg) => arg !== "--no-keep")
+  if (campaign.hasPage === true || !args.includes("--html")) return campaign.run(args)
+  const { printLogPage } = await import("../../engine/report/log-page.ts")
+  return printLogPage(
+    process.argv[1] ?? "",
+    name,
+    args.filter((arg) => arg !== "--html"),
+  )
+}
+
+const args = process.argv.slice(2)
+
+const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n--help --all lists the other campaigns.`
+
+/** `--help` after the name of a campaign belongs to that campaign. */
+const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
+
+void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
+  const [name = "", ...rest] = await withWorld("campaign", args)
+  if (name === "") throw new UsageError("the name of a campaign is missing")
+  return run(name, rest)
+}).then((code) => (process.exitCode = code))

@@ -1,0 +1,171 @@
+/** `npm run check:trace`: checks if the specification allows recorded traces. */
+import { tlcEngine } from "../../../src/cli/engines/tlc.ts"
+import { TlaError } from "../../../packages/tla/src/index.ts"
+import { flag, helpOf, integer, readWords, runWithHelp, someOf, UsageError } from "../../engine/options.ts"
+import { diagnose } from "../../worlds/traces/diagnosis.ts"
+import { checkEmbedded } from "../../worlds/traces/embedded.ts"
+import { openFailOverTrace } from "../../worlds/traces/fail-over.ts"
+import { linesOf, readBytes, TraceError } from "../../worlds/traces/lines.ts"
+import type { Recorded, TraceFile } from "../../worlds/traces/reading.ts"
+import { openSessionTrace } from "../../worlds/traces/sessions/trace-file.ts"
+import { checkTlc } from "../../worlds/traces/tlc.ts"
+import { openTrace } from "../../worlds/traces/trace-file.ts"
+import { tracePage } from "./page.ts"
+import { wrongStepIn } from "../../worlds/traces/zab/core.ts"
+import { openServerTrace } from "../../worlds/traces/zab/server-trace.ts"
+import { openZabTrace } from "../../worlds/traces/zab/trace-file.ts"
+import { type Verdict, verdictOf, verdictText } from "../../worlds/traces/verdict.ts"
+
+const engineNames = ["embedded", "tlc"] as const
+
+const options = {
+  engine: someOf("engines that check the traces", engineNames, "embedded"),
+  missing: integer("accepts up to N unrecorded steps before each event; needs a trace of all servers", 0, 0, 99),
+  json: flag("prints one JSON object for each file and engine"),
+  html: flag("prints one HTML page for a browser; needs a single file and engine"),
+}
+
+const help = helpOf({
+  usage: "npm run check:trace -- [options] FILE…",
+  about: "Checks if the specification allows the recorded events of each trace. spec/traces/README.md describes the format.",
+  options,
+  notes: "Exit codes: 0 all traces are allowed; 1 some are rejected; 2 some could not be checked, the engines disagree, or invalid usage.",
+})
+
+type EngineName = Verdict["engine"]
+
+const optionsIn = (args: readonly string[]) => {
+  const { values, words: files } = readWords(args, options)
+  const engines = [...new Set(values.engine ?? ["embedded" as const])]
+  if (files.length === 0) throw new UsageError("the file name of a trace is missing")
+  if (values.html && (values.json || files.length > 1 || engines.length > 1))
+    throw new UsageError("--html prints one page, so it needs a single file and engine, and excludes --json")
+  return { ...values, engines, files }
+}
+
+/** The result of an engine, without the parts that are the same for all results. */
+type Result = Pick<Verdict, "verdict"> & Partial<Verdict>
+
+const refused = (reason: string): Result => ({ verdict: "not checked", reason })
+
+const withEmbedded = async (trace: TraceFile, missing: number): Promise<Result> => {
+  const outcome = await checkEmbedded(trace, missing)
+  if (outcome._tag === "Allowed") return { verdict: "allowed", events: outcome.events }
+  const { line, text } = outcome.event
+  if (outcome._tag === "TooMany") {
+    const remedy =
+      trace.protocol === "election" ? "record more fields, such as 'replaces', or reduce --missing" : "record more fields of each step"
+    return refused(`more than ${outcome.states - 1} states are possible up to line ${line}; ${remedy}`)
+  }
+  const diagnosis = await diagnose(trace, outcome.event, outcome.states)
+  return { verdict: "rejected", events: outcome.events, line, event: text, diagnosis }
+}
+
+/** The events before the first invalid line, which can follow a rejected event. */
+const validLinesOf = function* (trace: TraceFile): Generator<Recorded> {
+  try {
+    yield* trace.events()
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error
+  }
+}
+
+/** Compares the trace of Zab on one server also with module ZabCore. The earlier of both objections decides. */
+const withCore = (trace: TraceFile, result: Result): Result => {
+  if (trace.protocol !== "zab" || trace.observed === null || result.verdict === "not checked") return result
+  const wrong = wrongStepIn(validLinesOf(trace))
+  if (wrong === undefined) return result
+  const { line, rule, events, text } = wrong
+  const isFirst = line < (result.line ?? Number.POSITIVE_INFINITY)
+  return { ...(isFirst ? { verdict: "rejected", events, line, event: text } : result), core: { line, rule } }
+}
+
+const withTlc = async (trace: TraceFile, missing: number): Promise<Result> => {
+  if (trace.protocol !== "election")
+    return refused(`only the embedded engine can check traces of ${titles[trace.protocol]}; use --engine embedded`)
+  const engine = tlcEngine(process.env)
+  if (engine.readiness._tag === "Missing") return refused(engine.readiness.install)
+  const outcome = await checkTlc(engine, trace, missing)
+  if (outcome._tag === "Failed") return refused(outcome.reason)
+  if (outcome._tag === "Allowed") return { verdict: "allowed", events: outcome.events }
+  const event = outcome.events === null ? undefined : [...trace.events()][outcome.events]
+  return { verdict: "rejected", events: outcome.events, line: event?.line ?? null, event: event?.text ?? null }
+}
+
+const titles = { election: "elections", zab: "Zab", sessions: "sessions", failover: "leases and holds" } as const
+
+/** Opens a trace of the protocol that its header names. */
+const open = (file: string): TraceFile => {
+  const bytes = readBytes(file)
+  const header = linesOf(bytes).next().value?.text ?? ""
+  const [, protocol] = /"protocol"\s*:\s*"(zab|sessions|failover)"/.exec(header) ?? []
+  if (protocol === "failover") return openFailOverTrace(file, bytes)
+  if (protocol === "zab" && header.includes('"observed"')) return openServerTrace(file, bytes)
+  return (protocol === "zab" ? openZabTrace : protocol === "sessions" ? openSessionTrace : openTrace)(file, bytes)
+}
+
+const check = async (file: string, engine: EngineName, missing: number): Promise<Result> => {
+  const trace = open(file)
+  if (missing > 0 && trace.protocol !== "election")
+    throw new TraceError(file, 1, `--missing only works for traces of elections, but this is a trace of ${titles[trace.protocol]}`)
+  if (missing > 0 && trace.observed !== null)
+    throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
+  return engine === "tlc" ? withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
+}
+
+/** Checks a file with all engines. An unreadable file is reported once. */
+const checkFile = async (file: string, engines: readonly EngineName[], missing: number): Promise<readonly Verdict[]> => {
+  const verdicts: Verdict[] = []
+  let isReadable = true
+  for (const engine of engines) {
+    if (!isReadable) break
+    const since = performance.now()
+    const result = await check(file, engine, missing).catch((error: unknown): Result => {
+      isReadable = false
+      if (error instanceof TraceError) return refused(error.message)
+      if (error instanceof TlaError) return refused(error.format())
+      throw error
+    })
+    verdicts.push(verdictOf({ file, engine, ...result, seconds: (performance.now() - since) / 1000 }))
+  }
+  return verdicts
+}
+
+const disagreementIn = (verdicts: readonly Verdict[]): string | undefined => {
+  const [one, other] = verdicts.filter(({ verdict }) => verdict !== "not checked")
+  if (one === undefined || other === undefined) return undefined
+  if (one.verdict === other.verdict && (one.line === other.line || one.line === null || other.line === null)) return undefined
+  return `${one.file}: the engines disagree: ${one.engine} says ${one.verdict}, ${other.engine} says ${other.verdict}; please report this`
+}
+
+const exitCodes = { allowed: 0, rejected: 1, "not checked": 2 } as const
+
+/** Checks all files, and returns the exit code. */
+const run = async (
+  { engines, missing, json, html, files }: ReturnType<typeof optionsIn>,
+  write: Write,
+  complain: Write,
+): Promise<number> => {
+  let code = 0
+  for (const file of files) {
+    const verdicts = await checkFile(file, engines, missing)
+    for (const verdict of verdicts) {
+      code = Math.max(code, exitCodes[verdict.verdict])
+      if (html && verdict.verdict !== "not checked") write(tracePage(verdict))
+      else if (json) write(JSON.stringify(verdict))
+      else for (const line of verdictText(verdict)) (verdict.verdict === "not checked" ? complain : write)(line)
+    }
+    const disagreement = disagreementIn(verdicts)
+    if (disagreement !== undefined) {
+      complain(disagreement)
+      code = 2
+    }
+  }
+  return code
+}
+
+type Write = (line: string) => void
+
+/** Runs the command, and returns its exit code. `write` and `complain` print lines of results and of errors. */
+export const runCheckTrace = (args: readonly string[], write: Write, complain: Write): Promise<number> =>
+  runWithHelp(args, help, () => run(optionsIn(args), write, complain), { log: write, error: complain })

@@ -1,0 +1,72 @@
+/** Shows a trace on a page, up to the event that the specification does not allow. */
+import { readFileSync } from "node:fs"
+import { basename } from "node:path"
+import { explanationsOf } from "../../../src/page/manual.ts"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
+import { type RecordedEvent, RecordedRun } from "../../../src/page/recorded-run.ts"
+import type { Run, Step } from "../../../packages/viewer/run.ts"
+import type { Diagnosis } from "../../worlds/traces/diagnosis.ts"
+import { shown, type Verdict, verdictText } from "../../worlds/traces/verdict.ts"
+
+type Header = { readonly members?: readonly { readonly id: number }[] }
+
+type Tables = NonNullable<Run["tables"]>
+
+/** The state before the rejected event, and the steps that the specification allows there. */
+const tablesOf = ({ server, before, underWay, allowed }: Diagnosis): Tables => {
+  const state: readonly (readonly [string, unknown])[] = [
+    ...Object.entries(before),
+    ...Object.entries(underWay).map(([sender, notes]) => [`undelivered from ${sender}`, notes] as const),
+  ]
+  const steps = allowed.flatMap(({ action, from, differences }) => {
+    const name = `${action}${from === null ? "" : ` with server ${from}`}`
+    return differences.length === 0
+      ? [[name, "", "", ""]]
+      : differences.map(({ field, spec, recorded }) => [name, field, shown(spec), shown(recorded)])
+  })
+  return [
+    { title: "Steps that the specification allows instead", rows: [["step", "difference", "specified", "recorded"], ...steps] },
+    {
+      title: `State of server ${server} before the rejected event`,
+      rows: [["variable", "value"], ...state.map(([name, value]) => [name, shown(value)])],
+    },
+  ]
+}
+
+/** Marks the rejected event, with its differences from the most similar allowed step. */
+const rejectedStep = (step: Step, diagnosis: Diagnosis | null): Step => {
+  const differences = diagnosis?.allowed[0]?.differences ?? []
+  const texts = differences.map(({ field, spec, recorded }) => ({ what: field, here: shown(recorded), correct: shown(spec) }))
+  return { ...step, kind: "violation", ...(texts.length === 0 ? {} : { differences: texts }) }
+}
+
+/** The run of a trace up to the rejected event. */
+export const recordedRun = (verdict: Verdict): Run => {
+  const { file, line, diagnosis } = verdict
+  const [header = "{}", ...lines] = readFileSync(file, "utf8")
+    .replace(/^\uFEFF/, "")
+    .split(/\r?\n/)
+  const { members = [] } = JSON.parse(header) as Header
+  const ids = members.map(({ id }) => id)
+  const run = new RecordedRun(ids)
+  // Line 1 is the header.
+  const events = lines.slice(0, line == null ? undefined : line - 1).filter((text) => text.trim() !== "")
+  for (const text of events) run.add(JSON.parse(text) as RecordedEvent)
+  const last = run.steps.at(-1)
+  const isRejected = verdict.verdict === "rejected"
+  if (isRejected && last !== undefined) run.steps.splice(-1, 1, rejectedStep(last, diagnosis))
+  return {
+    title: `Trace ${basename(file)}`,
+    summary: verdictText(verdict).slice(0, 1),
+    violations: isRejected ? [{ property: "The specification", promise: `line ${line ?? "?"} is not allowed` }] : [],
+    isUndecided: verdict.verdict === "not checked",
+    lanes: ids.map((id) => ({ name: `server ${id}` })),
+    initial: [],
+    steps: run.steps,
+    messages: run.messages,
+    explanations: explanationsOf(run.steps),
+    tables: diagnosis === null ? [] : tablesOf(diagnosis),
+  }
+}
+
+export const tracePage = (verdict: Verdict): string => pageOf(recordedRun(verdict), pageParts())

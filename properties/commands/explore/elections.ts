@@ -1,0 +1,38 @@
+/** `npm run explore -- elections`: leader election. */
+import type { Exploration } from "../../engine/explorer/command.ts"
+import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
+import { mutantNamed, type MutantName, mutantNames } from "../../worlds/mutants/registry.ts"
+import { type BoundName, boundNames } from "../../worlds/elections/bounds/bounds.ts"
+import { lines, spaceTimeDiagram } from "../../worlds/elections/report/lines.ts"
+import { causeOf } from "../../worlds/elections/checks/specification.ts"
+import { checkedText, electionIn } from "../../worlds/elections/implementation.ts"
+import { electionRun } from "../../worlds/elections/report/picture.ts"
+
+export const electionsExploration: Exploration<BoundName, MutantName> = {
+  name: "elections",
+  section: "election",
+  about: `Runs the code of the election in every state that simulated servers can reach within a bound, and checks the properties of the
+specification in each state.`,
+  aboutBounds: "each bound has the constants of the model with the same name in spec/models.md or spec/mutants.md",
+  bounds: boundNames,
+  defaultBound: "crash",
+  mutants: mutantNames,
+  boundOf: (mutant) => mutantNamed(mutant).bound,
+  threadsMax: 16,
+  hasTraces: true,
+  hasHosts: true,
+  explore: (task, limits, callbacks, threads) => explore(task, threads, limits, callbacks),
+  replay: (task, path) => {
+    const { initial, steps } = replay(taskOf(task), path)
+    const last = steps.at(-1)
+    return {
+      lines: [...lines(steps), "", ...spaceTimeDiagram(initial, steps)],
+      trace: steps.map(({ event, action }) => ({ event, action })),
+      picture: () => electionRun(initial, steps, true),
+      causeOf: async (property) => last && causeOf(property, last.before, last.after),
+    }
+  },
+  goal: { actions: ["Finalize", "HearDecision"], missing: "no server has completed an election" },
+  notes: (file, only) => checkedText(electionIn(file), only),
+  traceOf: (task, path) => traceOfPath(taskOf(task), path),
+}

@@ -1,0 +1,55 @@
+/**
+ * `npm run explore -- elections|zab|machine [options]`: visits every state that simulated servers can reach within a bound. Exit codes: 0 all properties hold, 1 a
+ * property is violated, 2 the result is not decided or the usage is invalid.
+ */
+import { driftCommand } from "./drift/command.ts"
+import { withWorld } from "../subject-worlds.ts"
+import { known, runWithHelp, UsageError } from "../../engine/options.ts"
+import { electionsExploration } from "./elections.ts"
+import { machineExploration } from "./machine.ts"
+import { zabExploration } from "./zab.ts"
+import { explorationCommand } from "../../engine/explorer/command.ts"
+
+/** Runs an exploration. Its messages use `name`, which can be an alias. */
+type Run = (name: string, args: readonly string[]) => Promise<number>
+
+const elections: Run = (name, args) => explorationCommand({ ...electionsExploration, name }, args)
+const zab: Run = (name, args) => explorationCommand({ ...zabExploration, name }, args)
+const machine: Run = (name, args) => explorationCommand({ ...machineExploration, name }, args)
+
+const names = ["elections", "zab", "machine"] as const
+
+/** The explorations by their names and aliases. */
+const explorations = { elections, zab, machine, election: elections, server: machine }
+
+const isName = (word: string): word is keyof typeof explorations => Object.hasOwn(explorations, word)
+
+const help = `npm run explore -- NAME [options]
+npm run explore -- --subject FILE [options]
+
+Visits every state that simulated servers can reach within a bound, and checks the properties of each state. The names are:
+
+  elections  leader election (alias: election)
+  zab        discovery, synchronization and broadcast
+  machine    the state machine of complete servers: elections, Zab and disks together (alias: server)
+
+npm run explore -- drift finds the first step in which code and specification differ.
+--subject FILE explores another implementation of the protocol (docs/implementations.md).
+npm run explore -- NAME --help lists the options.
+`
+
+const run = async (given: readonly string[]): Promise<number> => {
+  if (given[0] === "drift") return driftCommand(given.slice(1))
+  let args = given
+  if ((await runWithHelp([], help, async () => ((args = await withWorld("explore", given)), 0))) !== 0) return 2
+  // The name may follow the options.
+  const found = args.find(isName)
+  if (found !== undefined) return explorations[found](found, args.toSpliced(args.indexOf(found), 1))
+  return runWithHelp(args, help, () => {
+    const [name = ""] = args
+    if (name === "" || name.startsWith("-")) throw new UsageError(`the name of an exploration is missing; choose from ${names.join(", ")}`)
+    return explorations[known("exploration", name, names)](name, args.slice(1))
+  })
+}
+
+void run(process.argv.slice(2)).then((code) => (process.exitCode = code))

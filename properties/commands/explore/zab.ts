@@ -1,0 +1,38 @@
+/** `npm run explore -- zab`: Zab between two elections. */
+import type { Exploration } from "../../engine/explorer/command.ts"
+import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { type BoundName, boundNames } from "../../worlds/zab/explorer/bounds.ts"
+import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
+import { coreRules } from "../../worlds/zab/checks/core.ts"
+import { stateNames } from "../../worlds/zab/checks/invariants.ts"
+import { causeOf } from "../../worlds/zab/checks/specification.ts"
+import { hidden } from "../../worlds/zab/hosting/hosting.ts"
+import { lines } from "../../worlds/zab/report/lines.ts"
+import { zabRun } from "../../worlds/zab/report/picture.ts"
+
+export const zabExploration: Exploration<BoundName, ZabMutantName> = {
+  name: "zab",
+  section: "Synchronization",
+  about: `Runs the code of Zab in every state that simulated servers can reach within a bound, and checks the invariants of module
+SyncProperties in each state. Compares each step with the proved module ZabCore.`,
+  aboutBounds: "spec/models.md describes the bounds that begin with sync",
+  bounds: boundNames,
+  defaultBound: "sync-crash",
+  mutants: zabMutantNames,
+  boundOf: (mutant) => zabMutantNamed(mutant).bound,
+  properties: [...stateNames, ...coreRules],
+  hasHosts: true,
+  goal: { actions: ["HearNewLeaderAck", "HearUptodate"], missing: "no server has completed its synchronization" },
+  notes: () => [`not checked: ${hidden}`],
+  explore,
+  replay: (task, path) => {
+    const steps = replay(task, path)
+    const last = steps.at(-1)
+    return {
+      lines: lines(steps),
+      trace: steps.map(({ event, action }) => ({ event, action })),
+      picture: () => zabRun(worldOf(task), steps, true),
+      causeOf: async (property) => last && causeOf(property, last.before, last.after),
+    }
+  },
+}

@@ -1,0 +1,50 @@
+/** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
+import { leasesMutants } from "../../worlds/mutants/leases.ts"
+import { helpOf, known, readWords, runWithHelp, say } from "../../engine/options.ts"
+import { linesOf, type Listing } from "../../engine/report/listing.ts"
+import { familyNames, mutantTable as simulatedTable, readKills } from "../../campaigns/server/mutant-families.ts"
+import { diskMutantTable, storedKills } from "../../campaigns/disk/main.ts"
+import { election } from "./election.ts"
+import { stored } from "./mutated-protocol.ts"
+import { inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
+import { zab } from "./zab.ts"
+
+const help = helpOf({
+  usage: "npm run campaign -- faults [NAME ...]",
+  about: `Lists the seeded faults of the code, or those with these names. Many of them are historic bugs of ZooKeeper. Each one shows that a check works. The
+exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations adds a fault.`,
+  options: {},
+  notes: "Exit codes: 0 listed; 2 invalid usage.",
+})
+
+/** All seeded faults. */
+export const listings = (): readonly Listing[] => [
+  mutantTable(election, stored(election)),
+  mutantTable(zab, stored(zab)),
+  serverMutantTable(),
+  repairMutantTable(),
+  inputMutantTable(),
+  diskMutantTable(storedKills()),
+  ...familyNames.map((family) => simulatedTable(family, readKills(family))),
+  {
+    about: "Short runs of complete servers",
+    titles: ["search"],
+    rows: Object.entries(leasesMutants).map(([name, { description }]) => [
+      name,
+      description,
+      `npm run campaign -- leases --mutant ${name}`,
+    ]),
+  },
+]
+
+/** Runs the command, and returns its exit code. */
+export const listFaults = (args: readonly string[]): Promise<number> =>
+  runWithHelp(args, help, () => {
+    const { words } = readWords(args, {})
+    const all = listings()
+    const names = all.flatMap(({ rows }) => rows.map(([name = ""]) => name))
+    for (const word of words) known("fault", word, names)
+    // One write, so that a reader such as `head` can end early.
+    say(all.flatMap((listing) => linesOf(listing, words)).join("\n"))
+    return 0
+  })

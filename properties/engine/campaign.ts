@@ -1,0 +1,369 @@
+/** Runs a campaign of simulated runs: searches for violations with several threads, stores them, and prints the report. */
+import { pageOf, pageParts } from "../../packages/viewer/page.ts"
+import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
+import type { Run } from "../../packages/viewer/run.ts"
+import { type Coverage, coverageLines, takeCoverage } from "./exemptions.ts"
+import { withFormerNames } from "./former-names.ts"
+import { withSubject } from "./subject/subject.ts"
+import { count, rate, table } from "./report/table.ts"
+import type { Cause } from "../../packages/tla/src/index.ts"
+import { causeText, withCause } from "../../src/cli/spec/cause.ts"
+import { type ViolatingRun, writeTrace } from "./corpus.ts"
+import type { Counters } from "./counters.ts"
+import { type Judgement, judgementOf, type NeededWork, rareSentence } from "./judgement.ts"
+import {
+  duration,
+  exclude,
+  flag,
+  htmlFlag,
+  integer,
+  jsonFlag,
+  oneOf,
+  randomSeed,
+  runWithHelp,
+  secondsOf,
+  seedOption,
+  text,
+  type Values,
+} from "./options.ts"
+import { search, type SearchOptions } from "./search.ts"
+
+/** The fields that all simulated campaigns print with `--json`. Most print others as well. */
+export type CampaignResult = {
+  readonly campaign: string
+  readonly seed: number
+  /** The number of runs, and their size. */
+  readonly summary: string
+  /** Processor time of the simulation. */
+  readonly processorSeconds: number
+  /** The violated properties, each with the command that repeats the run. */
+  readonly violations: readonly { readonly property: string; readonly again: string }[]
+  readonly [other: string]: unknown
+}
+
+export type CampaignOptions = SearchOptions & {
+  readonly mutant: string | undefined
+  /** The file with the tested implementation; undefined for the protocol. */
+  readonly subject?: string | undefined
+  readonly only: string | undefined
+  /** The folder for traces of validated runs and violations. */
+  readonly trace: string | undefined
+  /** With N, about one of N runs is validated against the specification's Next; with 0, none. */
+  readonly validate: number
+  /** True if violations are added to the corpus. */
+  readonly keep: boolean
+  /** True to search beyond the time while the result is undecided. */
+  readonly awaitsDecision?: boolean
+  /** True to print an HTML page. */
+  readonly html: boolean
+}
+
+/** The options of all campaigns in threads. */
+export const commonOptions = (threads: number, properties: readonly string[]) => ({
+  ...duration,
+  seed: seedOption,
+  threads: integer("number of threads", 1, threads),
+  property: withFormerNames(oneOf("checks only this property", properties)),
+  "no-keep": flag("does not add violations to the corpus"),
+  json: jsonFlag,
+  html: htmlFlag,
+})
+
+/** The option for another implementation. */
+export const subjectOption = text(
+  "FILE",
+  "tests another implementation instead of the protocol: a JavaScript module or a program (docs/implementations.md)",
+)
+
+export const campaignOptionsIn = (
+  values: Values<ReturnType<typeof commonOptions>> & Partial<Pick<CampaignOptions, "subject" | "trace" | "validate">>,
+): Omit<CampaignOptions, "mutant"> => {
+  exclude(values, "json", "html")
+  return {
+    seconds: secondsOf(values),
+    seed: values.seed ?? randomSeed(),
+    threads: values.threads,
+    json: values.json,
+    html: values.html,
+    only: values.property,
+    subject: values.subject,
+    trace: values.trace,
+    validate: values.validate ?? 0,
+    keep: !values["no-keep"],
+  }
+}
+
+export type Violation = {
+  /** The command that repeats the run, and the run's seed. */
+  readonly again: string
+  readonly seed: number
+  /** The ensemble, and the length of the run. */
+  readonly about: readonly string[]
+  /** If the specification does not allow the last step: the difference, as text. */
+  readonly difference?: readonly string[] | undefined
+  /** The part of the property that is false after the last step. */
+  readonly cause?: Cause | null | undefined
+  readonly lines: readonly string[]
+  /** A part of the title of the section in spec/properties.md that explains the property. */
+  readonly section?: string | undefined
+  readonly diagram: readonly string[]
+  /** The first effect of a seeded fault, and the end of the run. */
+  readonly explanation: readonly string[]
+  readonly picture: () => Pick<Run, "lanes" | "initial" | "steps" | "messages">
+  readonly json: object
+}
+
+export type Summary = {
+  readonly lines: readonly string[]
+  readonly tables: Readonly<Record<string, Parameters<typeof table>[1]>>
+  readonly json: object
+}
+
+/** A kind of step in which another implementation differs from the specification, with a run that ends with it. It is no violation. */
+export type DifferingStep = { readonly action: string; readonly again: string; readonly lines: readonly string[] }
+
+const differingText = ({ action, again, lines }: DifferingStep): readonly string[] => [
+  "",
+  `DIFFERENT: ${action}. This is no fault: the runs went on, and their properties were checked`,
+  `  repeat with: ${again}`,
+  ...shortened(lines).map((line) => `  ${line}`),
+]
+
+type Basics = { runs: number; steps: number; cpuMs: number }
+
+/** A campaign: what a protocol adds to the search and to the report. */
+export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun> = NeededWork & {
+  readonly help: string
+  readonly read: (args: readonly string[]) => Options
+  readonly nameOf: (options: Options) => string
+  /** The module of the threads, which calls `serveSearch`. */
+  readonly program: URL
+  readonly counters: Counters<Tally>
+  /** Further numbers for the progress line. */
+  readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
+  /** The expected actions, faults and situations that never occurred. */
+  readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
+  /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
+  readonly instead?: (options: Options) => Promise<number> | undefined
+  /** Repeats the run of `--replay`; undefined without this option. */
+  readonly replay: (
+    options: Options,
+    tally: Tally,
+  ) => Promise<{ readonly run: string; readonly finding: Finding | undefined; readonly noted?: readonly Finding[] }> | undefined
+  /** Describes the runs that the search has noted. */
+  readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
+  /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
+  readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
+  /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
+  readonly keep: (finding: Finding) => string | undefined
+  readonly traceOf: (finding: Finding) => string
+  readonly violationOf: (finding: Finding, options: Options) => Violation | Promise<Violation>
+  readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
+}
+
+/** The maximum number of printed lines of a list or a diagram. The middle of a longer one is omitted. */
+const linesMax = 200
+
+const shortened = (lines: readonly string[]): readonly string[] =>
+  lines.length <= linesMax
+    ? lines
+    : [...lines.slice(0, linesMax / 2), `… ${lines.length - linesMax} lines …`, ...lines.slice(-linesMax / 2)]
+
+/** The violated property, with its promise. `Next` is the name of all steps in the specification. */
+const violatedIn = (property: string, section?: string): ReturnType<typeof violationsOf> =>
+  property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property], section)
+
+export const violationText = (
+  { property, mutant, subject }: ViolatingRun,
+  { again, about, difference = [], cause, lines, diagram, explanation, section }: Violation,
+): readonly string[] => [
+  "",
+  `VIOLATED: ${property}${mutant === undefined ? "" : ` by the mutant ${mutant}`}${subject === undefined ? "" : ` by ${subject}`}`,
+  ...violatedIn(property, section).flatMap(({ promise }) =>
+    promise === undefined ? [] : [`  ${subject === undefined ? "promise" : "meaning"}: ${promise}`],
+  ),
+  `  repeat with: ${again}`,
+  ...[...about, ...difference, ...causeText(cause)].map((line) => `  ${line}`),
+  "",
+  ...shortened(lines),
+  "",
+  ...(diagram.length === 0 ? [] : [...shortened(diagram), ""]),
+  ...explanation,
+]
+
+type Missing = string | { readonly kind: string; readonly name: string }
+
+const missingText = (missing: readonly Missing[]): readonly string[] =>
+  missing.length === 0
+    ? []
+    : ["", "never happened:", ...missing.map((one) => `  ${typeof one === "string" ? one : `${one.kind} ${one.name}`}`)]
+
+type Result<Tally, Finding> = {
+  readonly tally: Tally
+  readonly coverage: Coverage
+  readonly findings: readonly Finding[]
+  readonly noted: readonly Finding[]
+  readonly seconds: number
+  readonly judgement: Judgement<Missing>
+  readonly repeated?: string
+}
+
+type Found = { readonly property: string; readonly violation: Violation }
+
+/** The result as an HTML page, with the first violation. */
+const page = (
+  title: string,
+  summary: Summary,
+  { sentence, missing, exitCode }: Judgement<Missing>,
+  first: Found | undefined,
+  differing: readonly DifferingStep[],
+): string => {
+  const never = missing.map((one) => [typeof one === "string" ? one : `${one.kind} ${one.name}`])
+  const tables = [
+    ...differing.map(({ action, again, lines }) => ({
+      title: `Different, but no fault: ${action}`,
+      rows: [again, ...lines].map((line) => [line]),
+    })),
+    ...(missing.length === 0 ? [] : [{ title: "never happened", rows: [["situation"], ...never] }]),
+    ...Object.entries(summary.tables).map(([name, rows]) => ({
+      title: name,
+      rows: [["name", "number", ""], ...rows.map(([cell, value, description = ""]) => [cell, count(value), description])],
+    })),
+  ]
+  if (first === undefined) {
+    const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
+    return pageOf({ title, ...run, lanes: [], initial: [], steps: [], messages: [], tables }, pageParts())
+  }
+  const { property, violation } = first
+  const picture = violation.picture()
+  const run = {
+    summary: [...violation.about, ...violation.explanation.map((line) => line.trim())],
+    violations: violatedIn(property, violation.section).map((one) => withCause(one, violation.cause)),
+    command: violation.again,
+  }
+  const difference = violation.difference?.map((line) => [line.trim()])
+  const differences =
+    difference === undefined ? [] : [{ title: "Difference from the specification", rows: [["last step"], ...difference.slice(1)] }]
+  return pageOf(
+    { title, ...run, ...picture, explanations: explanationsOf(picture.steps), tables: [...differences, ...tables] },
+    pageParts(),
+  )
+}
+
+const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+  campaign: Campaign<Options, Tally, Finding>,
+  options: Options,
+  { tally, coverage, findings, noted, seconds, judgement, repeated }: Result<Tally, Finding>,
+): Promise<void> => {
+  const { exitCode, sentence, missing } = judgement
+  const violations = await Promise.all(
+    findings.map(async (finding) => ({ finding, violation: await campaign.violationOf(finding, options) })),
+  )
+  const files = violations.flatMap(({ finding, violation }) => {
+    const file = options.keep && repeated === undefined ? campaign.keep(finding) : undefined
+    const traceName = `violation-${finding.property}-${violation.seed}`
+    const trace = options.trace === undefined ? undefined : writeTrace(options.trace, traceName, campaign.traceOf(finding))
+    return [file, trace].flatMap((path) => (path === undefined ? [] : [`kept as ${path}`]))
+  })
+  files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
+  const differences = (await campaign.differencesIn?.(noted, options)) ?? []
+  const own = campaign.summaryOf(tally, seconds, options)
+  const summary = { ...own, lines: [...own.lines, ...coverageLines(coverage)], json: { ...own.json, coverage } }
+  if (options.json) {
+    const result = {
+      campaign: campaign.nameOf(options),
+      seed: repeated === undefined ? options.seed : (violations[0]?.violation.seed ?? Number.parseInt(repeated, 10)),
+      threads: options.threads,
+      mutant: options.mutant ?? null,
+      ...(options.subject === undefined ? {} : { subject: options.subject, differences }),
+      seconds,
+      processorSeconds: tally.cpuMs / 1000,
+      summary: summary.lines[0] ?? "",
+      ...summary.json,
+      violations: violations.map(({ finding, violation }) => ({ property: finding.property, again: violation.again, ...violation.json })),
+      missing,
+      verdict: sentence,
+      exitCode,
+      files,
+    } satisfies CampaignResult
+    return console.log(JSON.stringify(result, undefined, 2))
+  }
+  if (options.html) {
+    const [first] = violations
+    const shown = first === undefined ? undefined : { property: first.finding.property, violation: first.violation }
+    const tested = options.mutant === undefined ? (options.subject ?? "") : `mutant ${options.mutant}`
+    const title = `Campaign ${campaign.nameOf(options)}${tested === "" ? "" : `, ${tested}`}`
+    process.stdout.write(page(title, summary, judgement, shown, differences))
+    return
+  }
+  const found = [
+    ...differences.flatMap(differingText),
+    ...violations.flatMap(({ finding, violation }) => violationText(finding, violation)),
+  ]
+  if (repeated !== undefined) {
+    const passed = violations.length === 0 ? [`no property is violated in the ${tally.steps} steps of run ${repeated}`] : []
+    return console.log([...found, ...passed, ...files].join("\n"))
+  }
+  const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
+  const verdict = ["", `${sentence} (seed ${options.seed})`, ...files]
+  console.log(["", ...summary.lines, ...tables, ...missingText(missing), ...found, ...verdict].join("\n"))
+}
+
+const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+  campaign: Campaign<Options, Tally, Finding>,
+  options: Options,
+): Promise<number> => {
+  const { mutant } = options
+  const exitCode = await campaign.instead?.(options)
+  if (exitCode !== undefined) return exitCode
+  const tally = campaign.counters.empty()
+  const replay = campaign.replay(options, tally)
+  if (replay !== undefined) {
+    const { run: repeated, finding, noted = [] } = await replay
+    const findings = finding === undefined ? [] : [finding]
+    const judgement = judgementOf<Missing>([], tally, findings.length, mutant ?? "the protocol")
+    await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated })
+    return findings.length === 0 ? 0 : 1
+  }
+
+  const judged = (sum: Tally, violations: number) =>
+    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, campaign)
+  const found = await search<Options, Tally, Finding>({
+    about: campaign.nameOf(options),
+    program: campaign.program,
+    options,
+    counters: campaign.counters,
+    isDecided: options.awaitsDecision === true ? (sum) => judged(sum, 0).exitCode !== 2 : undefined,
+    progressLine: (sum, seconds) =>
+      [
+        `${count(seconds)} s`,
+        options.awaitsDecision === true && seconds > options.seconds
+          ? "until a verdict"
+          : `${count(Math.max(0, options.seconds - seconds))} s left`,
+        `${count(sum.runs)} runs`,
+        `${count(sum.steps)} steps`,
+        `${count(rate(sum.steps, sum.cpuMs / 1000))} steps/s per thread`,
+        ...campaign.progressOf(sum, seconds),
+      ].join("  "),
+  })
+  const judgement = judged(found.tally, found.findings.length)
+  const { tables } = campaign.summaryOf(found.tally, found.seconds, options)
+  const hasZeros = Object.values(tables).some((rows) => [...rows].some(([, times]) => times === 0))
+  const isComplete = judgement.exitCode === 0 && mutant === undefined && options.subject === undefined
+  await report(campaign, options, { ...found, judgement: isComplete && hasZeros ? { ...judgement, sentence: rareSentence } : judgement })
+  return judgement.exitCode
+}
+
+/** Runs a campaign. The implementation of `--subject` is open in this thread as well, because the report repeats its runs. */
+const run = <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+  campaign: Campaign<Options, Tally, Finding>,
+  options: Options,
+): Promise<number> => {
+  exclude(options, "subject", "mutant")
+  return withSubject(options.subject, () => runCampaign(campaign, options))
+}
+
+export const campaignCommand =
+  <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(campaign: Campaign<Options, Tally, Finding>) =>
+  (args: readonly string[]): Promise<number> =>
+    runWithHelp(args, campaign.help, () => run(campaign, campaign.read(args)))

@@ -1,0 +1,229 @@
+/** `npm run explore`: runs the search, and prints the result. */
+import { accessSync, constants, existsSync, writeFileSync } from "node:fs"
+import { dirname } from "node:path"
+import { setImmediate } from "node:timers/promises"
+import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
+import { counted } from "../../../src/base/plural.ts"
+import { explanationsOf, violationsOf } from "../../../src/page/manual.ts"
+import type { Run as PageRun } from "../../../packages/viewer/run.ts"
+import { subjectIn, withSubject } from "../subject/subject.ts"
+import { type FailedExploration, isSubjectError } from "../subject/subject-error.ts"
+import { runWithHelp, shellWord, UsageError } from "../options.ts"
+import type { Found, Limits, SearchCallbacks } from "./search.ts"
+import {
+  helpOfExploration,
+  readExplorationOptions,
+  type ExplorationNames,
+  type ExplorationOptions,
+  type ExplorationTask,
+} from "./options.ts"
+import { collisionProbability } from "./visited.ts"
+import { count } from "../report/table.ts"
+import type { Cause } from "../../../packages/tla/src/index.ts"
+import { causeText, withCause } from "../../../src/cli/spec/cause.ts"
+
+/** A counterexample: its lines for people, its steps as data, and its picture for a page. */
+export type Run = {
+  readonly lines: readonly string[]
+  readonly trace: readonly { readonly event: unknown; readonly action: string }[]
+  readonly picture: () => Pick<PageRun, "lanes" | "initial" | "steps" | "messages">
+  /** The part of a property that is false after the last step. */
+  readonly causeOf?: (property: string) => Promise<Cause | null | undefined>
+}
+
+/** A counterexample, with the cause for each violated property. */
+type Explained = Run & { readonly causes: readonly (Cause | null | undefined)[] }
+
+/** An exploration: the search of one simulated world, and the texts of its report. */
+export type Exploration<B extends string, M extends string> = ExplorationNames<B, M> & {
+  /** A part of the title of the section in spec/properties.md that describes the properties. */
+  readonly section: string
+  readonly explore: (task: ExplorationTask<B, M>, limits: Limits, callbacks: SearchCallbacks, threads: number) => Promise<Found>
+  /** Replays the path to a violation. */
+  readonly replay: (task: ExplorationTask<B, M>, path: readonly number[]) => Run
+  /** The task of another implementation: one of these actions must occur. `missing` is the text for the report if none does. */
+  readonly goal: { readonly actions: readonly string[]; readonly missing: string }
+  /** The checked and unchecked properties of another implementation, for the report. `only` are those that the user has selected. */
+  readonly notes?: (file: string, only: readonly string[] | undefined) => readonly string[]
+  /** The trace of a path, as text. */
+  readonly traceOf?: (task: ExplorationTask<B, M>, path: readonly number[]) => string
+}
+
+/** The part of an exploration that its report needs. */
+type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "goal" | "notes">
+
+/** The largest amount of memory that this process has used, in bytes. */
+const memory = (): number => process.resourceUsage().maxRSS * 1024
+
+const perSecond = (value: number, seconds: number): string => count(value / Math.max(seconds, 0.001))
+
+/** An implementation that does nothing violates no property, so its exploration is not decided. */
+const withGoal = (found: Found, { actions }: Reported["goal"]): Found =>
+  found.outcome._tag === "Holds" && !actions.some((action) => found.actions.has(action))
+    ? { ...found, outcome: { _tag: "Limit", limit: "idle" } }
+    : found
+
+const verdict = ({ outcome }: Found, { maxStates, timeoutSeconds }: Limits, { missing }: Reported["goal"]): string => {
+  switch (outcome._tag) {
+    case "Holds":
+      return "All properties hold in every reachable state."
+    case "Violated":
+      return `${outcome.properties.join(", ")} ${outcome.properties.length === 1 ? "is" : "are"} broken after ${count(outcome.path.length)} steps. There is no shorter run:`
+    case "Limit":
+      if (outcome.limit === "interrupt") return "Interrupted: not decided."
+      if (outcome.limit === "idle") return `Not decided: ${missing}, so the properties had nothing to check.`
+      return outcome.limit === "states"
+        ? `Not decided: there are more than ${count(maxStates)} states (--max-states).`
+        : `Not decided: ${count(timeoutSeconds)} s have passed (--timeout).`
+  }
+}
+
+type Options = ExplorationOptions<string, string>
+
+const commandOf = (name: string, { task: { bound, mutant, subject: file, properties }, threads }: Options): string =>
+  [
+    `npm run explore -- ${name} --bound ${bound}`,
+    ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
+    ...(file === undefined ? [] : [`--subject ${shellWord(file)}`]),
+    ...(properties ?? []).map((property) => `--property ${property}`),
+    ...(threads === 1 ? [] : [`--threads ${threads}`]),
+  ].join(" ")
+
+/** The result as an HTML page. Without a violation, the page shows what was covered. */
+const asPage = ({ name, section, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+  const { outcome, distinct, diameter, actions } = found
+  const { bound, mutant, subject: file } = options.task
+  const picture = run?.picture() ?? { lanes: [], initial: [], steps: [], messages: [] }
+  const rows = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => [action, count(times)])
+  return pageOf(
+    {
+      title: `Exploration of ${name}, bound ${bound}${mutant === undefined ? "" : `, mutant ${mutant}`}${file === undefined ? "" : `, ${file}`}`,
+      summary: [
+        outcome._tag === "Violated" ? "There is no shorter run with a violation." : verdict(found, options.limits, goal),
+        `${count(distinct)} distinct states, diameter ${diameter}.`,
+        ...(file === undefined ? [] : (notes?.(file, options.task.properties) ?? [])),
+      ],
+      violations:
+        outcome._tag === "Violated" ? violationsOf(outcome.properties, section).map((one, at) => withCause(one, run?.causes[at])) : [],
+      isUndecided: outcome._tag === "Limit",
+      command: commandOf(name, options),
+      ...picture,
+      explanations: explanationsOf(picture.steps),
+      tables: [{ title: "Steps", rows: [["action", "number"], ...rows] }],
+    },
+    pageParts(),
+  )
+}
+
+const asText = ({ name, threadsMax, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+  const { distinct, generated, diameter, seconds, actions } = found
+  const taken = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => `${action} ${count(times)}`)
+  const threads = threadsMax === undefined ? "" : ` with ${counted(options.threads, "thread")}`
+  return `${[
+    verdict(found, options.limits, goal),
+    ...(run === undefined ? [] : ["", ...run.lines]),
+    ...(run?.causes.map(causeText).flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines])) ?? []),
+    ...(options.task.subject === undefined ? [] : ["", ...(notes?.(options.task.subject, options.task.properties) ?? [])]),
+    "",
+    `${count(distinct)} distinct states, ${count(generated)} generated, diameter ${diameter}, ${seconds.toFixed(1)} s, ${perSecond(distinct, seconds)} states/s${threads}, ${count(memory() / 1e6)} MB of memory.`,
+    `Steps: ${taken.join(", ")}.`,
+    `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
+    `Repeat with: ${commandOf(name, options)}`,
+  ].join("\n")}\n`
+}
+
+/**
+ * The result as JSON. If no limit is reached, it depends only on the task, except for `seconds`, `memory`, `threads`, and, with several
+ * threads, `trace`.
+ */
+const asJson = ({ task, threads }: Options, found: Found, run: Explained | undefined): string => {
+  const { outcome, distinct, generated, diameter, seconds, levels, actions } = found
+  return `${JSON.stringify({
+    bound: task.bound,
+    mutant: task.mutant ?? null,
+    ...(task.subject === undefined ? {} : { subject: task.subject }),
+    threads,
+    verdict: { Holds: "holds", Violated: "violated", Limit: "not decided" }[outcome._tag],
+    properties: outcome._tag === "Violated" ? outcome.properties : [],
+    limit: outcome._tag === "Limit" ? outcome.limit : null,
+    distinct,
+    generated,
+    diameter,
+    levels,
+    seconds,
+    memory: memory(),
+    collisionProbability: collisionProbability(distinct),
+    actions: Object.fromEntries(actions),
+    trace: run?.trace ?? null,
+    causes: run?.causes.flatMap(causeText) ?? [],
+  })}\n`
+}
+
+/** Calls `use`, which accesses the file of `--trace`. @throws UsageError if this fails */
+const withTrace = (use: () => void): void => {
+  try {
+    use()
+  } catch (error) {
+    throw new UsageError(`--trace: ${error instanceof Error ? error.message : String(error)}`, { cause: error })
+  }
+}
+
+const run = async <B extends string, M extends string>(
+  exploration: Exploration<B, M>,
+  options: ExplorationOptions<B, M>,
+): Promise<number> => {
+  const { task, threads, limits, json, html, trace } = options
+  if (task.subject !== undefined && !subjectIn(task.subject).returnsStates)
+    throw new UsageError(
+      `${task.subject} keeps its states itself, so it can only be tested with npm run campaign; see docs/implementations.md`,
+    )
+  // A search can take an hour, so the path is checked before the search begins.
+  if (trace !== undefined) withTrace(() => accessSync(existsSync(trace) ? trace : dirname(trace), constants.W_OK))
+  let interrupted = false
+  process.once("SIGINT", () => (interrupted = true))
+  let reported = 0
+  const callbacks: SearchCallbacks = {
+    nowMs: () => performance.now(),
+    pause: async () => setImmediate(),
+    isInterrupted: () => interrupted,
+    report: ({ level, distinct, generated, queue, seconds }) => {
+      const now = Math.floor(seconds)
+      if (json || now < reported + (process.stderr.isTTY ? 1 : 5)) return
+      reported = now
+      process.stderr.write(
+        `level ${level}  ${count(distinct)} distinct  ${count(generated)} generated  ${count(queue)} queued  ${perSecond(distinct, seconds)} states/s  ${now} s\n`,
+      )
+    },
+  }
+  const explored = await exploration.explore(task, limits, callbacks, threads).catch((error: unknown) => {
+    const { path } = error as FailedExploration
+    if (!isSubjectError(error) || path === undefined) throw error
+    error.message += path.length === 0 ? "" : `\n\nthe shortest run before this call:\n${exploration.replay(task, path).lines.join("\n")}`
+    error.message += `\n\nrepeat with: ${commandOf(exploration.name, options)}`
+    throw error
+  })
+  const found = task.subject === undefined ? explored : withGoal(explored, exploration.goal)
+  const { outcome } = found
+  const explained = async (path: readonly number[], properties: readonly string[]): Promise<Explained> => {
+    const shortest = exploration.replay(task, path)
+    return { ...shortest, causes: await Promise.all(properties.map(async (name) => shortest.causeOf?.(name))) }
+  }
+  const shown = outcome._tag === "Violated" ? await explained(outcome.path, outcome.properties) : undefined
+  const names = exploration as unknown as Reported
+  process.stdout.write(
+    json ? asJson(options, found, shown) : html ? asPage(names, options, found, shown) : asText(names, options, found, shown),
+  )
+  if (trace !== undefined && outcome._tag === "Violated")
+    withTrace(() => writeFileSync(trace, exploration.traceOf?.(task, outcome.path) ?? ""))
+  return { Holds: 0, Violated: 1, Limit: 2 }[outcome._tag]
+}
+
+/** Runs the command, and returns its exit code. */
+export const explorationCommand = <B extends string, M extends string>(
+  exploration: Exploration<B, M>,
+  args: readonly string[],
+): Promise<number> =>
+  runWithHelp(args, helpOfExploration(exploration as unknown as ExplorationNames<string, string>), () => {
+    const options = readExplorationOptions(exploration, args)
+    return withSubject(options.task.subject, () => run(exploration, options))
+  })

@@ -1,0 +1,177 @@
+/** Searches for violations with several threads until the time is over, and shows the progress. */
+import { parentPort, threadId, Worker, workerData } from "node:worker_threads"
+import { addCoverage, type Coverage, noCoverage, takeCoverage } from "./exemptions.ts"
+import { closeSubject, openSubject } from "./subject/subject.ts"
+import { progressOn } from "./report/progress.ts"
+import type { Counters } from "./counters.ts"
+import { threadCpuMs } from "./processor-time.ts"
+
+export type SearchOptions = {
+  readonly seed: number
+  readonly seconds: number
+  readonly threads: number
+  /** True if the standard output has only a JSON object, or only an HTML page. */
+  readonly json: boolean
+  readonly html?: boolean
+  /** The file of another implementation, which each thread opens. */
+  readonly subject?: string | undefined
+}
+
+export type Search<Options, Tally> = {
+  readonly about: string
+  /** A module that calls `serveSearch`. */
+  readonly program: URL
+  readonly options: Options
+  readonly counters: Counters<Tally>
+  readonly progressLine: (tally: Tally, seconds: number) => string
+  /** If defined, the search continues after its time until this is true. */
+  readonly isDecided?: ((tally: Tally) => boolean) | undefined
+}
+
+export type SearchResult<Tally, Finding> = {
+  readonly tally: Tally
+  readonly coverage: Coverage
+  readonly findings: readonly Finding[]
+  /** The runs that the threads have noted without ending the search. */
+  readonly noted: readonly Finding[]
+  readonly seconds: number
+}
+
+/** The input of a thread. All threads stop when the first number in `stop` is not 0. */
+type Work<Options> = { readonly options: Options; readonly index: number; readonly stop: SharedArrayBuffer }
+
+/** A message from a thread. `tally` has the counts since the thread's previous `Progress` message. */
+type Message<Tally, Finding> =
+  | { readonly _tag: "Progress"; readonly tally: Tally }
+  /** A violation was found. Next, the thread shortens the run. */
+  | { readonly _tag: "Violated"; readonly property: string; readonly seed: number; readonly lines: readonly string[] }
+  | { readonly _tag: "Shortening"; readonly line: string }
+  | { readonly _tag: "Noted"; readonly finding: Finding }
+  | { readonly _tag: "Done"; readonly tally: Tally; readonly coverage: Coverage; readonly finding: Finding | undefined }
+
+/** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
+export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
+
+/** Runs until the time is over, a thread has found a violation, or the user presses Ctrl+C. */
+export const search = async <Options extends SearchOptions, Tally, Finding>(
+  campaign: Search<Options, Tally>,
+): Promise<SearchResult<Tally, Finding>> => {
+  const { about, program, options, counters, progressLine, isDecided } = campaign
+  const stream = options.json || options.html === true ? process.stderr : process.stdout
+  if (stream === process.stdout) console.log(`${about}, seed ${options.seed}, ${options.seconds} s, ${options.threads} threads`)
+  const progress = progressOn(stream, options.seconds)
+  const begun = performance.now()
+  const seconds = (): number => (performance.now() - begun) / 1000
+  const tally = counters.empty()
+  const coverage = noCoverage()
+  const findings: Finding[] = []
+  const noted: Finding[] = []
+  const stop = new SharedArrayBuffer(4)
+  const stopAll = (): void => void Atomics.store(new Int32Array(stop), 0, 1)
+  process.once("SIGINT", stopAll)
+  const ofThreads = isDecided === undefined ? options : { ...options, seconds: Number.POSITIVE_INFINITY }
+  const run = (index: number): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const worker = new Worker(program, { workerData: { options: ofThreads, index, stop } satisfies Work<Options>, resourceLimits })
+      worker.on("message", (message: Message<Tally, Finding>) => {
+        if (message._tag === "Violated") {
+          stopAll()
+          progress.end()
+          const title = `${message.property} is violated in a run of seed ${message.seed}; shortening the run`
+          return void stream.write(`${[title, ...message.lines].join("\n")}\n`)
+        }
+        if (message._tag === "Shortening") return progress.show(message.line, seconds())
+        if (message._tag === "Noted") return void noted.push(message.finding)
+        counters.add(tally, message.tally)
+        if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
+        if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
+        addCoverage(message.coverage, coverage)
+        if (message.finding !== undefined) findings.push(message.finding)
+        resolve()
+      })
+      worker.on("error", (error) => {
+        stopAll()
+        reject(error)
+      })
+      worker.on("exit", (code) => (code === 0 ? resolve() : reject(new Error(`a thread of the campaign ended with code ${code}`))))
+    })
+  try {
+    await Promise.all(Array.from({ length: options.threads }, (_, index) => run(index)))
+  } finally {
+    process.off("SIGINT", stopAll)
+    progress.end()
+  }
+  return { tally, coverage, findings, noted, seconds: seconds() }
+}
+
+export type Share<Options, Tally> = {
+  readonly options: Options
+  /** The numbers of the runs, or of the batches of runs, that this thread executes. They end when the search is over. */
+  readonly numbers: Iterable<number>
+  readonly tally: () => Tally
+  readonly isOver: () => boolean
+  /** Must be called for a violation, before its run is shortened. `lines` are printed at once. */
+  readonly violated: (property: string, seed: number, lines?: readonly string[]) => void
+}
+
+/** Further messages of a thread. */
+type Notices<Finding> = {
+  /** Shows the progress of shortening. */
+  readonly shortening: (line: string) => void
+  /** Passes a run to the report, and lets the search continue. */
+  readonly note: (finding: Finding) => void
+}
+
+const reportEveryMs = 500
+
+/** Searches in this thread. `find` returns the first violation. Does nothing in the main thread. */
+export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
+  { empty }: Counters<Tally>,
+  find: (share: Share<Options, Tally> & Notices<Finding>) => Promise<Finding | undefined>,
+): void => {
+  const port = parentPort
+  if (port === null || threadId === 0 || !("stop" in ((workerData as object | undefined) ?? {}))) return
+  const { options, index, stop } = workerData as Work<Options>
+  const report = (message: Message<Tally, Finding>): void => port.postMessage(message)
+  let begun = performance.now()
+  const isStopped = new Int32Array(stop)
+  let tally = empty()
+  let reportedAt = begun
+  let cpuMs = threadCpuMs()
+  const measure = (): void => {
+    const nowMs = threadCpuMs()
+    tally.cpuMs += nowMs - cpuMs
+    cpuMs = nowMs
+  }
+  const isOver = (): boolean => {
+    const now = performance.now()
+    if (now - reportedAt > reportEveryMs) {
+      measure()
+      report({ _tag: "Progress", tally })
+      tally = empty()
+      reportedAt = now
+    }
+    return now - begun > 1000 * options.seconds || Atomics.load(isStopped, 0) !== 0
+  }
+  function* numbers(): Generator<number> {
+    for (let number = index; !isOver(); number += options.threads) yield number
+  }
+  // The attempts to shorten a run do not count.
+  let beforeViolation: Coverage | undefined
+  const violated = (property: string, seed: number, lines: readonly string[] = []): void => {
+    beforeViolation ??= takeCoverage()
+    report({ _tag: "Violated", property, seed, lines })
+  }
+  const shortening = (line: string): void => report({ _tag: "Shortening", line })
+  const note = (finding: Finding): void => report({ _tag: "Noted", finding })
+  const searched = async (): Promise<void> => {
+    if (options.subject !== undefined) await openSubject(options.subject)
+    // The program may have to be compiled first. This time does not count, so that there is at least one run.
+    begun = performance.now()
+    const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, violated, shortening, note })
+    measure()
+    report({ _tag: "Done", tally, coverage: beforeViolation ?? takeCoverage(), finding })
+    if (options.subject !== undefined) closeSubject(options.subject)
+  }
+  void searched()
+}

@@ -1,0 +1,126 @@
+/**
+ * Calls a part of a subject, and checks its answers: their form, the servers that they name, and that the same input has the same answer. A
+ * fault ends with a SubjectError, which names the call.
+ */
+import { resolve } from "node:path"
+import { pathToFileURL } from "node:url"
+import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
+import type { Answer, Declared, PartName } from "../../../src/protocol/subject.ts"
+import { ProgramFailure } from "./conversation.ts"
+import { isRecord, shapes, unlike } from "./shapes.ts"
+import { SubjectError } from "./subject-error.ts"
+
+/** The settings that every part has. */
+export type PartSettings = { readonly ensemble: Ensemble; readonly self: ServerId }
+
+/** A part as simulated ensembles call it. `State` has the visible fields, and the subject's own fields, which only the subject reads. */
+export type CheckedPart = {
+  readonly declared: Required<Declared>
+  readonly start: <State, Output>(settings: PartSettings, recovered?: unknown) => Answer<State, Output>
+  readonly step: <State, Output>(settings: PartSettings, state: State, input: unknown) => Answer<State, Output>
+}
+
+/** The calls of a part without checks: a module's functions, or requests to a program. The answers can be any values. */
+export type RawPart = {
+  readonly start: (settings: PartSettings, recovered: unknown) => unknown
+  /** `isRepeated` is true for the second of two equal calls, whose answers are compared. */
+  readonly step: (settings: PartSettings, state: unknown, input: unknown, isRepeated?: boolean) => unknown
+}
+
+/**
+ * The first calls, and then one of this many, are repeated and must have the same answer. They are rarer if a program has to take all its steps
+ * again.
+ */
+const repeatedAtFirst = 64
+const repeatedEvery = { often: 64, rarely: 4096 }
+
+/** A name that an error message can show. Maps have no JSON form. */
+const textOf = (value: unknown): string =>
+  JSON.stringify(value, (_, inner: unknown) => (inner instanceof Map ? [...inner] : typeof inner === "bigint" ? `${inner}` : inner)) ?? ""
+
+/** An error with its stack up to the functions of the subject, without those of zoocheck. */
+const errorText = (file: string, error: unknown): string => {
+  if (!(error instanceof Error)) return String(error)
+  const lines = error.stack?.split("\n") ?? []
+  const last = lines.findLastIndex((line) => line.includes(pathToFileURL(resolve(file)).href))
+  return last === -1 ? `${error.name}: ${error.message}` : lines.slice(0, last + 1).join("\n")
+}
+
+const problemIn = (part: PartName, answer: unknown, { positions }: Ensemble): string | undefined => {
+  if (!isRecord(answer)) return unlike(answer, "the answer", "an object with state and outputs")
+  const { state, outputs } = answer
+  const { state: stateShape, output: outputShape } = shapes[part]
+  if (!Array.isArray(outputs)) return unlike(outputs, "outputs", "a list")
+  const wrong = stateShape(state, "state")
+  if (wrong !== undefined) return wrong
+  for (let at = 0; at < outputs.length; at++) {
+    const output = outputs[at] as Readonly<Record<string, unknown>>
+    if (outputShape(output, "") !== undefined) return outputShape(output, `outputs[${at}]`)
+    for (const id of [output["to"], output["learner"]])
+      if (id !== undefined && !positions.has(id as ServerId))
+        return `outputs[${at}] names server ${textOf(id)}, which is not a member of the ensemble`
+  }
+  return undefined
+}
+
+/** Adds the checks to the calls of a part. `file` is the name of the subject in messages, and `causeOf` can replace the description of a problem. */
+export const checkedPart = (
+  file: string,
+  part: PartName,
+  raw: RawPart,
+  declared: Required<Declared>,
+  repeats: keyof typeof repeatedEvery = "often",
+  causeOf = (problem: string): string => problem,
+): CheckedPart => {
+  let calls = 0
+
+  const call = (settings: PartSettings, input: unknown, given: unknown, run: (isRepeated: boolean) => unknown): Answer<never, never> => {
+    const refuse = (problem: string): never => {
+      throw new SubjectError(file, causeOf(problem), { part, server: settings.self, input })
+    }
+    const answered = (isSecond = false): unknown => {
+      try {
+        return run(isSecond)
+      } catch (error) {
+        return refuse(error instanceof ProgramFailure ? error.message : `threw an error: ${errorText(file, error)}`)
+      }
+    }
+    calls += 1
+    const isRepeated = calls <= repeatedAtFirst || calls % repeatedEvery[repeats] === 0
+    const before = isRepeated ? textOf([given, input]) : ""
+    const answer = answered()
+    const problem = problemIn(part, answer, settings.ensemble)
+    if (problem !== undefined) refuse(`invalid answer: ${problem}`)
+    if (!isRepeated) return answer as Answer<never, never>
+    const first = textOf(answer)
+    if (textOf([given, input]) !== before) refuse("has changed its arguments; it must return a new state")
+    const second = textOf(answered(true))
+    if (second !== first) refuse(`answers differently to the same input\n  first:  ${first}\n  second: ${second}`)
+    return answer as Answer<never, never>
+  }
+
+  return {
+    declared,
+    start: (settings, recovered) => call(settings, undefined, recovered, () => raw.start(settings, recovered)),
+    step: (settings, state, input) => call(settings, input, state, (isSecond) => raw.step(settings, state, input, isSecond)),
+  }
+}
+
+const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
+  supportsObservers: [false, true],
+  supportsWeights: [false, true],
+  preferredId: ["highest", "lowest"],
+  appliesLater: [false, true],
+  needsOrderedLinks: [false, true],
+}
+
+/** Returns the declared values. Missing ones have their defaults. `refuse` gets the description of an invalid value. */
+export const declaredIn = (part: unknown, refuse: (problem: string) => never): Required<Declared> => {
+  const given = isRecord(part) ? part : {}
+  const values = Object.entries(allowed).map(([name, choices]) => {
+    const value = given[name] ?? choices[0]
+    if (choices.includes(value)) return [name, value] as const
+    return refuse(`${name} must be ${choices.map((choice) => JSON.stringify(choice)).join(" or ")}, not ${JSON.stringify(value)}`)
+  })
+  return Object.fromEntries(values) as Required<Declared>
+}

@@ -1,0 +1,261 @@
+/** The commands of random walks: options, repetition of runs, and the report. */
+import {
+  type Campaign,
+  campaignCommand,
+  type CampaignOptions,
+  campaignOptionsIn,
+  commonOptions,
+  type DifferingStep,
+  subjectOption,
+  type Violation,
+} from "../campaign.ts"
+import { causeText } from "../../../src/cli/spec/cause.ts"
+import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
+import { storedRunOf } from "../replay.ts"
+import { startTimekeeper } from "../shrinking.ts"
+import { flag, integer, mutantOption, option, seedOption, text, UsageError, type Values } from "../options.ts"
+import { progressOn } from "../report/progress.ts"
+import { count, rate } from "../report/table.ts"
+import { type Finding, findingsOf } from "./finding.ts"
+import { commandOf, playRuns, searchRuns } from "./play.ts"
+import { accept, acceptedNamesIn, kindOf, kindText, nameOf } from "./results.ts"
+import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
+
+/** The value of `--replay`: the seed of a run, the seed of an earlier version, whose runs were different, or a stored run. */
+type Replay<Event, Constants> =
+  | number
+  | { readonly earlierSeed: number }
+  | { readonly file: string; readonly stored: Finding<Event, Constants> }
+
+export type WalkOptions<Event, Constants> = RunOptions &
+  CampaignOptions & {
+    readonly replay: Replay<Event, Constants> | undefined
+    readonly path: string | undefined
+    readonly updateAccepted?: boolean
+  }
+
+/** Another implementation can be slow. The runs of zoocheck have no such limit, so that all machines get the same result. */
+const usualShrinkSeconds = 60
+
+export const pathOption = option(
+  "PATH",
+  "fast-check's path of the run of --replay, such as 17:0:3 (default: the first run of the seed)",
+  (given) => {
+    if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
+    throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
+  },
+)
+
+/**
+ * The options of all random walks. `kind` names the runs, for messages. `constantsOf` returns the constants of a stored run; undefined if it is a
+ * run of another campaign.
+ */
+export const walkOptions = <Event, Constants, Mutant extends string>(
+  kind: string,
+  properties: readonly string[],
+  mutants: readonly Mutant[],
+  constantsOf: (run: Partial<Finding<Event, Constants>>) => Constants | undefined,
+) => ({
+  ...commonOptions(2, [anySafety, ...properties, notNext]),
+  subject: subjectOption,
+  validate: validateOption(),
+  "equal-steps": flag("fails if a validated step of --subject differs from the specification, instead of only reporting it"),
+  accepted: text("FILE", "the supporting rules that --subject may break, and the steps in which it may differ"),
+  "update-accepted": flag("adds the broken supporting rule and the differing steps to the file of --accepted"),
+  "shrink-seconds": integer(
+    `limit of the time for shortening a run (default: ${usualShrinkSeconds} with --subject, otherwise none)`,
+    0,
+    undefined,
+  ),
+  mutant: mutantOption("adds a seeded fault", mutants),
+  replay: option(
+    "SEED",
+    "repeats the run with this seed; the report of a violation contains the complete command; or the file with the run",
+    (given, name): Replay<Event, Constants> | undefined => {
+      if (given?.endsWith(".json") === true) {
+        const run = storedRunOf<Finding<Event, Constants>>(kind, (some) => constantsOf(some) !== undefined)(given)
+        // Runs of earlier versions have no seed.
+        return { file: given, stored: { ...run, seed: run.seed ?? 0, constants: constantsOf(run) as Constants } }
+      }
+      // Earlier versions added the number of the ensemble, or of the attempt.
+      const [, earlier] = /^(\d+)(?::\w+)+$/.exec(given ?? "") ?? []
+      return earlier === undefined ? seedOption.read(given === undefined ? [] : [given], name) : { earlierSeed: Number(earlier) }
+    },
+  ),
+  path: pathOption,
+})
+
+/** The values of `walkOptions`. A stored run also determines the mutant, or the other implementation. */
+export const walkOptionsIn = <Event, Constants>(
+  values: Values<ReturnType<typeof walkOptions<Event, Constants, string>>> & { readonly trace?: string | undefined },
+): WalkOptions<Event, Constants> => {
+  const { mutant, replay, path, validate, accepted, "equal-steps": equalSteps, "update-accepted": updateAccepted, ...others } = values
+  if (path !== undefined && typeof replay !== "number") throw new UsageError("--path needs the seed of the run: add --replay SEED")
+  const stored = typeof replay === "object" && "stored" in replay ? replay.stored : undefined
+  const subject = others.subject ?? stored?.subject
+  if (accepted !== undefined && subject === undefined)
+    throw new UsageError("--accepted needs --subject, because zoocheck must keep all its rules")
+  if (equalSteps && validate === 0) throw new UsageError("--validate 0 excludes --equal-steps, because no step would be compared")
+  return {
+    ...campaignOptionsIn({ ...others, subject, validate: validateShareOf(subject, validate, others.property) }),
+    mutant: mutant ?? stored?.mutant,
+    replay,
+    path,
+    equalSteps,
+    accepted,
+    updateAccepted,
+    shrinkSeconds: others["shrink-seconds"] ?? (subject === undefined ? undefined : usualShrinkSeconds),
+  }
+}
+
+/** Describes a violation for the report. `again` is the command that repeats it. */
+export const violationIn = async <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  finding: Finding<Event, Constants>,
+  again: string,
+): Promise<Violation> => {
+  const { report } = walk
+  const { beginningOf, explain } = findingsOf(walk)
+  const { property, seed, found, events, constants, difference } = finding
+  const first = beginningOf(finding)
+  const steps = stepsFrom(walk.step, first, events)
+  const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [], explanation: explain(finding) }
+  const last = steps.at(-1)
+  const cause = last && (await report.causeOf?.(property, last.before, last.after))
+  return {
+    again,
+    seed,
+    about: [
+      ...(finding.subject === undefined ? [] : [kindText(walk, finding)]),
+      report.about(constants),
+      `shortened from ${found} steps to ${events.length}`,
+    ],
+    difference,
+    cause,
+    section: report.section,
+    ...run,
+    picture: () => report.picture(first, steps),
+    // Programs find the command under both names.
+    json: { ...finding, kind: kindOf(walk, property), again, replay: again, ...run, cause: causeText(cause) },
+  }
+}
+
+/** Limit of runs in the search for the violation of a mutant that the run of `--replay` does not show. */
+const searchedMax = 5_000
+
+/** Shows the progress of shortening in the main thread. */
+const withProgress = async <T>(shorten: (show: (line: string) => void) => Promise<T>): Promise<T> => {
+  const progress = progressOn(process.stderr, 0)
+  const begun = performance.now()
+  return shorten((line) => progress.show(line, (performance.now() - begun) / 1000)).finally(progress.end)
+}
+
+/** The command of a campaign. `program` is the module that calls `serveWalk` in each thread. */
+export const walkCommand = <World, Event, Constants, Options extends WalkOptions<Event, Constants>, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  command: Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "help" | "read" | "program" | "missingIn"> &
+    Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf" | "neededRuns">>,
+) => {
+  const { report } = walk
+  const { beginningOf, keep, repeated } = findingsOf(walk)
+
+  /**
+   * Repeats the run of a seed. A seed without a path may be from an earlier version. If its run does not show the fault of a mutant or of another
+   * implementation, other runs are tried.
+   */
+  const repeatSeed = async (options: Options, seed: number, isEarlier: boolean, tally: Tally, noted: Finding<Event, Constants>[]) => {
+    const { path, mutant, subject } = options
+    // A repeated run is always compared with the specification.
+    const found = await withProgress((onShortening) =>
+      playRuns(
+        walk,
+        { ...options, validate: 1 },
+        { seed, path, runs: 1, onShortening, onDifference: (one) => noted.push(one) },
+        () => tally,
+      ),
+    )
+    if (found !== undefined || path !== undefined || (!isEarlier && (mutant ?? subject) === undefined)) return found
+    console.error(
+      `--replay: run ${seed} violates no property. Searching other runs, because earlier versions had other runs for the same seed`,
+    )
+    return searchRuns(walk, options, { seed, runs: searchedMax }, tally)
+  }
+
+  /** Describes each kind of differing step that is not accepted, by its shortest run. The kinds share the time for shortening. */
+  const differencesIn = async (noted: readonly Finding<Event, Constants>[], options: Options): Promise<readonly DifferingStep[]> => {
+    const { shrinkSeconds = usualShrinkSeconds, acceptedNames = [] } = options
+    const fresh = noted.filter((one) => !acceptedNames.includes(nameOf(one)))
+    const shortest = new Map(fresh.toSorted((one, other) => other.found - one.found).map((one) => [one.action ?? notNext, one]))
+    const differences: DifferingStep[] = []
+    for (const [action, run] of shortest) {
+      const shorter = await withProgress((show) => repeated(run, startTimekeeper(Math.ceil(shrinkSeconds / shortest.size), show)))
+      const { seed, path = "0", constants, events, difference = [] } = shorter ?? run
+      const lines = [report.about(constants), ...walk.lines(stepsFrom(walk.step, beginningOf(run), events)), ...difference]
+      differences.push({ action, again: commandOf(walk, options, { seed, path }), lines })
+    }
+    return differences
+  }
+
+  return campaignCommand<Options, Tally, Finding<Event, Constants>>({
+    progressOf: () => [],
+    ...command,
+    read: (args) => {
+      const options = command.read(args)
+      return { ...options, acceptedNames: acceptedNamesIn(walk, options) }
+    },
+    differencesIn,
+    accept: (runs, options) => accept(walk, options, runs),
+    nameOf: walk.nameOf,
+    counters: walk.counters,
+    replay: (options, tally) => {
+      const { replay, subject } = options
+      if (replay === undefined) return undefined
+      if (typeof replay === "number" || "earlierSeed" in replay) {
+        const [seed, isEarlier] = typeof replay === "number" ? [replay, false] : [replay.earlierSeed, true]
+        const noted: Finding<Event, Constants>[] = []
+        return repeatSeed(options, seed, isEarlier, tally, noted).then((finding) => ({
+          run: String(finding?.seed ?? seed),
+          finding,
+          noted,
+        }))
+      }
+      const { file, stored } = replay
+      tally.steps += stored.events.length
+      const run = { ...stored, ...(subject === undefined ? {} : { subject }) }
+      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => ({ run: file, finding }))
+    },
+    keep,
+    traceOf: (finding) => {
+      const { seed, mutant, events } = finding
+      return report.trace?.(beginningOf(finding), events, { seed: String(seed), ...(mutant === undefined ? {} : { mutant }) }) ?? ""
+    },
+    violationOf: (finding, options) => {
+      const { seed, path = "0", mutant, subject } = finding
+      const { replay } = options
+      const run = typeof replay === "object" && "file" in replay ? replay.file : { seed, path }
+      return violationIn(walk, finding, commandOf(walk, { ...options, mutant, subject }, run))
+    },
+    summaryOf: (tally, seconds, options) => {
+      const { lines, tables } = report.summary(tally, options)
+      const { accepted, acceptedNames = [] } = options
+      const stepsPerSecond = rate(tally.steps, tally.cpuMs / 1000)
+      return {
+        lines: [
+          `${count(tally.runs)} runs, ${count(tally.steps)} steps`,
+          `${count(stepsPerSecond)} steps/s per thread (${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${options.threads} threads)`,
+          ...(options.validate === 0
+            ? []
+            : [
+                `${count(tally.validatedSteps)} steps in ${count(tally.validatedRuns)} runs were validated against the specification`,
+                ...fewComparedLines(tally, options),
+              ]),
+          ...(tally.slowest === 0 ? [] : [`the runs that settled did so within ${count(tally.slowest)} steps after the last fault`]),
+          ...lines,
+          ...(acceptedNames.length === 0 ? [] : [`ignored, because ${accepted} accepts them: ${acceptedNames.join(", ")}`]),
+        ],
+        tables,
+        json: { ...tally, stepsPerSecond },
+      }
+    },
+  })
+}

@@ -1,0 +1,101 @@
+/** Explains the way to the violation of a random walk: the first effect of a seeded fault, and the state in which the run ends. */
+import { inspect } from "node:util"
+import { withNobody } from "../report/nobody-text.ts"
+import type { Step } from "./walk.ts"
+
+/** The parts of a state that reports compare and show. Servers are identified by their position. */
+export type View = {
+  readonly ids: readonly number[]
+  readonly server: (position: number) => unknown
+  /** The messages that are under way from one server to another. */
+  readonly messages: (from: number, to: number) => unknown
+  /** The state of a server in one line. */
+  readonly text: (position: number) => string
+}
+
+/** The steps of a run, and its last steps if it ends with a phase without faults. */
+export type ExplainedRun<World, Event> = {
+  readonly steps: readonly Step<World, Event>[]
+  readonly faultFree: readonly Step<World, Event>[]
+  /** The first state without the seeded fault; undefined if there is no such fault. */
+  readonly correct: World | undefined
+}
+
+type Difference = { readonly field: string; readonly one: unknown; readonly other: unknown }
+
+const isComposite = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null
+
+/** The fields in which two values differ. Lists of different lengths differ as a whole. Rules of the simulation are functions, and do not count. */
+const differencesOf = (one: unknown, other: unknown, field = ""): readonly Difference[] => {
+  if (Object.is(one, other) || typeof one === "function") return []
+  if (!isComposite(one) || !isComposite(other) || one["length"] !== other["length"] || one["_tag"] !== other["_tag"])
+    return [{ field, one, other }]
+  const fieldOf = (key: string): string => (Array.isArray(one) ? `${field}[${key}]` : `${field}${field === "" ? "" : "."}${key}`)
+  const found = Object.keys({ ...one, ...other }).flatMap((key) => differencesOf(one[key], other[key], fieldOf(key)))
+  // One part of a zxid means nothing without the other.
+  return found.length > 0 && "counter" in one ? [{ field, one, other }] : found
+}
+
+const valueMax = 160
+
+const valueText = (value: unknown): string => {
+  if (value === undefined) return "missing"
+  const text = withNobody(inspect(value, { depth: 4, breakLength: Number.POSITIVE_INFINITY, compact: true }))
+    .replaceAll(/\{ epoch: (-?\d+), counter: (-?\d+) \}/g, "$1.$2")
+    .replaceAll(/_tag: '(\w+)'/g, "$1")
+  return text.length > valueMax ? `${text.slice(0, valueMax)}…` : text
+}
+
+/** The differences between the servers and messages of two states, one line each. */
+const differenceLines = (faulty: View, correct: View): readonly string[] => {
+  const linesOf = (part: string, of: (view: View) => unknown): readonly string[] =>
+    differencesOf(of(faulty), of(correct)).map(
+      ({ field, one, other }) => `${part}${field === "" ? "" : `, ${field}`}: ${valueText(one)} instead of ${valueText(other)}`,
+    )
+  return faulty.ids.flatMap((id, at) => [
+    ...linesOf(`server ${id}`, (view) => view.server(at)),
+    ...faulty.ids.flatMap((other, to) => (to === at ? [] : linesOf(`messages from ${id} to ${other}`, (view) => view.messages(at, to)))),
+  ])
+}
+
+const differencesMax = 6
+const lastStepsMax = 10
+
+const indented = (lines: readonly string[]): readonly string[] => lines.map((line) => `  ${line}`)
+
+/** Explains a run. `take` applies an event if it is possible. */
+export const explanationOf = <World, Event>(
+  { steps, faultFree, correct }: ExplainedRun<World, Event>,
+  viewOf: (world: World) => View,
+  take: (world: World, event: Event) => World | undefined,
+): readonly string[] => {
+  const all = [...steps, ...faultFree]
+  const nameOf = (index: number): string => `step ${index + 1} (${all[index]?.action})`
+
+  const firstEffect = (first: World): readonly string[] => {
+    let world = first
+    const atStart = all[0] === undefined ? [] : differenceLines(viewOf(all[0].before), viewOf(world))
+    if (atStart.length > 0)
+      return ["the run differs from the run without the fault at its start:", ...indented(atStart.slice(0, differencesMax))]
+    for (const [index, { event, after }] of all.entries()) {
+      world = take(world, event) ?? world
+      const lines = differenceLines(viewOf(after), viewOf(world)).slice(0, differencesMax)
+      if (lines.length > 0) return [`after ${nameOf(index)}, the run first differs from the run without the fault:`, ...indented(lines)]
+    }
+    return []
+  }
+
+  const end = (world: World): readonly string[] => {
+    const { ids, text } = viewOf(world)
+    const lineOf = (id: number, at: number): string => {
+      const index = all.findLastIndex(({ before, after }) => differencesOf(viewOf(before).server(at), viewOf(after).server(at)).length > 0)
+      return `server ${id}: ${text(at)}; ${index === -1 ? "never changed" : `last changed by ${nameOf(index)}`}`
+    }
+    const last = faultFree.slice(-lastStepsMax).map(({ action }) => action)
+    const phase = `${faultFree.length} steps without faults follow, which end with ${last.join(", ")}`
+    return [...(faultFree.length === 0 ? [] : [phase]), "at the end of the run:", ...indented(ids.map(lineOf))]
+  }
+
+  const last = all.at(-1)
+  return [...(correct === undefined ? [] : firstEffect(correct)), ...(last === undefined ? [] : end(last.after))]
+}

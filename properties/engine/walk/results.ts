@@ -1,0 +1,68 @@
+/**
+ * The three kinds of result for another implementation. A broken promise always fails. A broken supporting rule fails unless a file accepts it. A
+ * step that differs from the specification fails only on demand.
+ */
+import { type AcceptedOptions, readAccepted, writeAccepted } from "../../../src/audit/accepted.ts"
+import { NotAudited } from "../../../src/audit/not-audited.ts"
+import { UsageError } from "../options.ts"
+import { notNext } from "../conformance.ts"
+import type { RunOptions } from "./walk.ts"
+
+/** The name of a walk in the file of accepted results, and its forms of the promise of progress. */
+type Named = { readonly folder: string; readonly liveness: readonly string[] }
+
+/** A violated property. For `Next`, `action` is the name of the differing step. */
+type Result = { readonly property: string; readonly action?: string | undefined }
+
+/** The four promises of properties/invariants.ts. */
+const promises: readonly string[] = ["OneLeaderPerEpoch", "PrefixAgreement", "Progress", "RecoveryIsPrefix"]
+
+export const kindOf = ({ liveness }: Named, property: string): "promise" | "supporting rule" | "difference" => {
+  if (property === notNext) return "difference"
+  return promises.includes(property) || liveness.includes(property) ? "promise" : "supporting rule"
+}
+
+/** The name of a result among the accepted ones of its walk. */
+export const nameOf = ({ property, action }: Result): string => (action === undefined ? property : `${property}/${action}`)
+
+/** True if a differing step with this action fails. zoocheck's own code always must take the steps of the specification. */
+export const mustBeEqual = ({ subject, only, equalSteps = false, acceptedNames = [] }: RunOptions, action: string): boolean =>
+  (subject === undefined || only === notNext || equalSteps) && !acceptedNames.includes(nameOf({ property: notNext, action }))
+
+/** The kind of a violation, for the report. */
+export const kindText = (walk: Named, result: Result): string => {
+  const remedy = `--accepted FILE --update-accepted accepts it as ${walk.folder}/${nameOf(result)}`
+  return {
+    promise: "this is a broken promise, which every implementation must keep",
+    "supporting rule": `this is a supporting rule, and no promise is broken yet. If your design does not rely on the rule, ${remedy}`,
+    difference: `this step only differs from the specification, and no promise is broken yet. ${remedy}`,
+  }[kindOf(walk, result.property)]
+}
+
+const asUsage = <T>(use: () => T): T => {
+  try {
+    return use()
+  } catch (error) {
+    throw error instanceof NotAudited ? new UsageError(error.message) : error
+  }
+}
+
+/** The accepted rules and steps of a walk. @throws UsageError if the file is invalid, or accepts a promise */
+export const acceptedNamesIn = (walk: Named, options: AcceptedOptions): readonly string[] => {
+  const prefix = `${walk.folder}/`
+  const names = asUsage(() => readAccepted(options)).flatMap(({ id }) => (id.startsWith(prefix) ? [id.slice(prefix.length)] : []))
+  const promise = names.find((name) => kindOf(walk, name) === "promise")
+  if (promise === undefined) return names
+  throw new UsageError(`--accepted ${options.accepted}: ${prefix}${promise} is a promise, and cannot be accepted; remove this entry`)
+}
+
+/** With `--update-accepted`, adds these results to the file, except for promises. Returns lines for the report. */
+export const accept = (walk: Named, options: AcceptedOptions, results: readonly Result[]): readonly string[] => {
+  const { accepted: file, updateAccepted = false } = options
+  if (file === undefined || !updateAccepted) return []
+  const ids = results.filter(({ property }) => kindOf(walk, property) !== "promise").map((one) => `${walk.folder}/${nameOf(one)}`)
+  const entries = [...new Set(ids)].map((id) => ({ id }))
+  // A campaign without a violation does not show that its cause is gone, so no entry is removed.
+  asUsage(() => writeAccepted(file, readAccepted(options), entries, []))
+  return entries.map(({ id }) => `${file} accepts ${id} from now on`)
+}

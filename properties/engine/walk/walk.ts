@@ -1,0 +1,243 @@
+/**
+ * Random walks: runs that choose random events of an explored world, and check each state. fast-check generates, shrinks and repeats them. A campaign
+ * describes its world by a `Walk`. The other files of this folder play, shorten, store, compare and report the runs, in the same way for each world.
+ */
+import * as fc from "fast-check"
+import { Random } from "../../../src/base/random.ts"
+import type { Run as Picture } from "../../../packages/viewer/run.ts"
+import type { Cause } from "../../../packages/tla/src/index.ts"
+import { LatestSteps } from "../subject/subject-error.ts"
+import type { CampaignOptions, Summary } from "../campaign.ts"
+import { anySafety, type Rejection } from "../conformance.ts"
+import { type Counters, countersOf } from "../counters.ts"
+import type { Effort } from "../falsify.ts"
+import type { Tested } from "../replay.ts"
+import type { View } from "./explanation.ts"
+import { type Draw, eventsOf, type Scenario } from "./scenarios.ts"
+
+export type Step<World, Event> = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
+
+/** The steps of these events, without events that change nothing. */
+export const stepsFrom = <World, Event>(
+  apply: (world: World, event: Event) => { readonly world: World; readonly action: string },
+  first: World,
+  events: readonly Event[],
+): readonly Step<World, Event>[] => {
+  let before = first
+  return events.flatMap((event) => {
+    const { world: after, action } = apply(before, event)
+    const step = { before, event, action, after }
+    before = after
+    return step.before === after ? [] : [step]
+  })
+}
+
+/** Returns the property that a state, or the step to it, violates. Gets all states of a run, one after the other. */
+export type Judge<World> = (world: World) => string | undefined
+
+/** The phase without faults at the end of a run. */
+export type FaultFreePhase<World, Event> = {
+  /** The present state, and the number of steps since the last fault. */
+  readonly world: World
+  readonly steps: number
+  /** Takes a step. Returns false if the run is over, because the step violates a property. */
+  readonly take: (event: Event) => boolean
+  /** Takes random steps until the condition holds. Returns false if it does not hold after `most` steps, or if no event is possible. */
+  readonly until: (holds: (world: World) => boolean, most: number) => boolean
+}
+
+/** The options that affect single runs. */
+export type RunOptions = Tested &
+  Pick<CampaignOptions, "only" | "validate"> &
+  Partial<Pick<CampaignOptions, "trace">> & {
+    /** True if a step of another implementation fails when it differs from the specification. */
+    readonly equalSteps?: boolean
+    /** The file of `--accepted`, and the supporting rules and differing steps that it has for this walk. */
+    readonly accepted?: string | undefined
+    readonly acceptedNames?: readonly string[]
+    /** Limit of the time for shortening a run. */
+    readonly shrinkSeconds?: number | undefined
+  }
+
+/** The counters of all campaigns. `slowest` is the greatest number of steps in a phase without faults that has settled. */
+const sums = ["runs", "steps", "validatedRuns", "validatedSteps", "cpuMs"] as const
+const maxima = ["slowest"] as const
+
+export type WalkTally = Record<(typeof sums)[number] | (typeof maxima)[number], number>
+
+/** The counters of a campaign, with tables of its own. */
+export const walkCounters = <const Tables extends Readonly<Record<string, readonly string[]>>>(tables: Tables) =>
+  countersOf(sums, maxima, tables)
+
+/**
+ * An explored world, and the random choices that lead through it. `Constants` describes the ensemble of a run, and is stored as JSON. `Options` has
+ * the options of the campaign.
+ */
+export type Walk<World, Event, Constants, Options extends RunOptions, Tally extends WalkTally> = {
+  /** The name of the campaign, for commands that repeat a run. */
+  readonly nameOf: (options: Options) => string
+  /** Further options that a repeated run needs, as on the command line. */
+  readonly argumentsOf?: (options: Options) => readonly string[]
+  /** The folder of violating runs in properties/corpus. */
+  readonly folder: string
+  /** The promises that judge each step, for the report. */
+  readonly promises?: readonly string[]
+
+  /** The ensembles and schedules of the runs of a seed. An implementation must be open in this thread. */
+  readonly scenarios: (options: Options, seed: number) => fc.Arbitrary<Scenario<World, Event, Constants>>
+  /** The number of runs that a campaign takes from each seed, if it is not the usual one. */
+  readonly runsOfSeed?: (options: Options) => number
+  /** The state before the first event. An implementation must be open in this thread. */
+  readonly beginning: (constants: Constants, tested: Tested) => World
+  /** The choices without faults. */
+  readonly faultFree: (first: World) => Draw<World, Event>
+  /** Applies a possible event. An event that changes nothing returns the same state. */
+  readonly step: (world: World, event: Event) => { readonly world: World; readonly action: string }
+
+  /** Returns a function that starts a judge at the first state. With `only`, all other properties are ignored. So are the `accepted` ones, which must not hide another violation in the same step. */
+  readonly judges: (
+    first: World,
+    only: string | undefined,
+    accepted?: readonly string[],
+  ) => (() => Judge<World>) | Promise<() => Judge<World>>
+  /** Continues a run without faults, and returns the violated ones of the properties `liveness`. */
+  readonly settle: (phase: FaultFreePhase<World, Event>) => readonly string[]
+  readonly liveness: readonly string[]
+
+  /** Applies an event of a changed run. Returns undefined if it is impossible or changes nothing. */
+  readonly take: (world: World, event: Event) => World | undefined
+  /** The servers that an event concerns. */
+  readonly placesOf: (event: Event) => readonly number[]
+  /** Limit of the changed runs that are tried to shorten a run, if it is not the usual one. */
+  readonly attemptsMax?: number
+  /** The work of fast-check before that, if it is not the usual one. */
+  readonly effort?: Effort
+
+  /** Compares a run with the specification's Next: the number of allowed steps, and the first forbidden one. With `server`, only the steps of this server. */
+  readonly compare: (
+    first: World,
+    events: readonly Event[],
+    server?: number,
+  ) => Promise<{ readonly steps: number; readonly rejected?: (Rejection<Event> & { readonly server?: number }) | undefined }>
+  /** A further check of a finished run. Returns the violated property, which replaces that of the run. */
+  readonly review?: (run: Run<Event, Constants>, options: Options, seed: number) => Promise<string | undefined>
+
+  readonly counters: Counters<Tally>
+  readonly count: (tally: Tally, step: Step<World, Event>) => void
+  readonly lines: (steps: readonly Step<World, Event>[]) => readonly string[]
+  readonly report: {
+    /** Describes the ensemble of a run. */
+    readonly about: (constants: Constants) => string
+    /** The part of a property that is false after a step. Null if the specification does not define the property. */
+    readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
+    /** A part of the title of the section in spec/properties.md that explains the properties, because names occur in several. */
+    readonly section?: string
+    readonly view: (world: World) => View
+    readonly diagram?: (first: World, steps: readonly Step<World, Event>[]) => readonly string[]
+    readonly picture: (first: World, steps: readonly Step<World, Event>[]) => Pick<Picture, "lanes" | "initial" | "steps" | "messages">
+    /** The trace of a run as text, for `--trace`. */
+    readonly trace?: (first: World, events: readonly Event[], about: { readonly seed: string; readonly mutant?: string }) => string
+    /** Further lines, and the tables with the counters. */
+    readonly summary: (tally: Tally, options: Options) => Pick<Summary, "lines" | "tables">
+  }
+}
+
+export type Run<Event, Constants> = {
+  readonly constants: Constants
+  /** All events, up to the one that violates a property. */
+  readonly events: readonly Event[]
+  readonly violated: string | undefined
+  /** The number of events before the last phase without faults. */
+  readonly faulty: number
+  /** The number of steps in the longest phase without faults that has settled. */
+  readonly slowest: number
+}
+
+/** Runs the phase without faults. `take` returns the next state, or undefined to end the run. */
+export const runFaultFreePhase = <World, Event>(
+  walk: Pick<Walk<World, Event, never, never, never>, "faultFree" | "settle">,
+  first: World,
+  random: Random,
+  take: (world: World, event: Event) => World | undefined,
+): { readonly violated: readonly string[]; readonly steps: number; readonly isSettled: boolean } => {
+  const draw = walk.faultFree(first)
+  let isSettled = true
+  const phase = {
+    world: first,
+    steps: 0,
+    take: (event: Event): boolean => {
+      const after = take(phase.world, event)
+      phase.steps += 1
+      phase.world = after ?? phase.world
+      return after !== undefined
+    },
+    until: (holds: (world: World) => boolean, most: number): boolean => {
+      for (let left = most; !holds(phase.world); left--) {
+        const event = left > 0 ? draw(random.fraction(), phase.world) : undefined
+        if (event === undefined || !phase.take(event)) return (isSettled = false)
+      }
+      return true
+    },
+  }
+  const violated = walk.settle(phase)
+  return { violated, steps: phase.steps, isSettled: isSettled && violated.length === 0 }
+}
+
+/** Simulates a run, and checks every state. `watch` gets each step. */
+export const runScenario = async <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  options: Options,
+  { constants, phases, seed }: Scenario<World, Event, Constants>,
+  watch?: (step: Step<World, Event>) => void,
+): Promise<Run<Event, Constants>> => {
+  const { only, subject } = options
+  const random = new Random(seed)
+  let world = walk.beginning(constants, options)
+  const judge = (await walk.judges(world, only === anySafety ? undefined : only, options.acceptedNames))()
+  const latest = new LatestSteps<Step<World, Event>>(subject !== undefined, walk.lines)
+  const events: Event[] = []
+  let violated: string | undefined
+  let [faulty, slowest] = [0, 0]
+  const take = (before: World, event: Event): World | undefined => {
+    const { world: after, action } = walk.step(before, event)
+    if (after === before) return before
+    world = after
+    events.push(event)
+    const step = { before, event, action, after }
+    latest.add(step)
+    watch?.(step)
+    violated = judge(after)
+    return violated === undefined ? after : undefined
+  }
+  latest.explaining(() => {
+    for (const stretches of phases) {
+      for (const stretch of stretches) {
+        for (const event of eventsOf(stretch, () => world, constants)) if (take(world, event) === undefined) break
+        if (violated !== undefined) break
+      }
+      faulty = events.length
+      if (violated !== undefined) return
+      const end = runFaultFreePhase(walk, world, random, take)
+      if (end.isSettled) slowest = Math.max(slowest, end.steps)
+      violated ??= end.violated.find((name) => only === undefined || name === only)
+      if (violated !== undefined) return
+    }
+  })
+  return { constants, events, violated, faulty, slowest }
+}
+
+/** The scenario of a seed, by default the first one. */
+export const scenarioOf = <World, Event, Constants, Options extends RunOptions>(
+  walk: Pick<Walk<World, Event, Constants, Options, never>, "scenarios">,
+  options: Options,
+  seed: number,
+  path = "0",
+): Scenario<World, Event, Constants> => fc.sample(walk.scenarios(options, seed), { seed, path, numRuns: 1, unbiased: true })[0]!
+
+/** Simulates the first run of a seed, without shrinking it. */
+export const runSeed = <World, Event, Constants, Options extends RunOptions, Tally extends WalkTally>(
+  walk: Walk<World, Event, Constants, Options, Tally>,
+  options: Options,
+  seed: number,
+  watch?: (step: Step<World, Event>) => void,
+): Promise<Run<Event, Constants>> => runScenario(walk, options, scenarioOf(walk, options, seed), watch)

@@ -1,5 +1,0 @@
-/** A thread of an exploration of elections. */
-import { prepare } from "./exploration.ts"
-import { serve } from "../../../explorer/worker.ts"
-
-void serve(prepare)

@@ -1,5 +1,0 @@
-/** A thread of an exploration of complete servers. */
-import { serve } from "../../explorer/worker.ts"
-import { prepare } from "./exploration.ts"
-
-void serve(prepare)

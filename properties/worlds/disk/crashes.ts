@@ -1,0 +1,156 @@
+/**
+ * Crashes a server at every possible point of a sequence of operations: between two changes of its disk and within a write, by a kill and
+ * by a power loss. Optionally crashes the restarted server once more, also at every possible point.
+ */
+import { snapshotsIn } from "../../../src/store/storage/directory.ts"
+import type { EnterWorld } from "../server/system/install.ts"
+import { stillInUse } from "./harm.ts"
+import { type Expectation, expectationKey, judgeCrash, nothing, type Recovery, type Violation } from "./judging.ts"
+import { contentKey, copyOf, directoriesOf, digestOf, filesIn, type Image, imageKey } from "./images.ts"
+import { type Machine, machineOf, Stuck } from "./machine.ts"
+import { type Changed, type Moment, recorderOf } from "./recording.ts"
+import { continuations, type Operation, operationText } from "./script.ts"
+import { Failed, recover, type RunOptions, serverRun, type Situation } from "./server.ts"
+import { afterCrash, type Survivor } from "./survivors.ts"
+
+/** A violation, with the crashes or the damage that cause it. */
+export type Failure = Violation & { readonly causes: readonly string[] }
+
+export type Tried = {
+  /** The number of possible points of the first and of the second crash. */
+  readonly points: number
+  /** The number of disk images from which a server has recovered. Equal images are counted each time. */
+  readonly images: number
+  readonly failure: Failure | undefined
+}
+
+export type Attempt = {
+  readonly script: readonly Operation[]
+  readonly crashes: 1 | 2
+  readonly seed: number
+}
+
+/** Number of random subsets of the unsynced data that are tried at the first crash, if there are too many subsets to try all. */
+const drawsAtFirst = 4
+
+/** Executes a script on a disk, and returns all moments at which a crash is possible. */
+export const recorded = async (
+  machine: Machine,
+  image: Image,
+  given: RunOptions,
+  changed?: Changed,
+): Promise<{ readonly moments: readonly Moment<Situation>[]; readonly violation: Violation | undefined }> => {
+  const run = serverRun(machine, given)
+  let recorder: ReturnType<typeof recorderOf<Situation>> | undefined
+  const observe = (): void => {
+    recorder ??= recorderOf(machine.root, run.situation, changed)
+    recorder.observe()
+  }
+  let violation: Violation | undefined
+  try {
+    await machine.run(image, run.play, observe)
+  } catch (error) {
+    if (error instanceof Failed) ({ violation } = error)
+    else if (error instanceof Stuck) violation = { property: "Continues", what: error.message }
+    else throw error
+  }
+  return { moments: recorder?.moments() ?? [], violation }
+}
+
+/**
+ * Returns a function that recovers a server from an image, in which one file can be unreadable. The result depends only on the files and on
+ * `unreadable`, so it is reused for images with equal files.
+ */
+export const recoveries = (machine: Machine): ((image: Image, unreadable?: string) => Promise<Recovery>) => {
+  const known = new Map<string, Recovery>()
+  return async (image, unreadable = "") => {
+    const key = `${contentKey(image)} ${unreadable}`
+    const before = known.get(key)
+    if (before !== undefined) return before
+    if (unreadable !== "")
+      machine.disk.fault = {
+        code: "EIO",
+        concerns: new RegExp(`/${unreadable.replaceAll(".", "\\.")}$`),
+        calls: /./,
+        callsLeft: 0,
+        isLasting: true,
+      }
+    const result = await machine
+      .run(image, () => recover(machine.system))
+      .catch((error: Error): Recovery => ({
+        _tag: "Failed",
+        what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
+      }))
+    machine.disk.fault = undefined
+    const recovery =
+      result._tag === "Recovered" ? { ...result, base: snapshotsIn(directoriesOf(machine.root).data.names)[0]?.zxid } : result
+    known.set(key, recovery)
+    return recovery
+  }
+}
+
+/** Tries all crash points of a script, until the first violation. `onRecovery` gets each recovery, also the violating one. */
+export const attempt = async (
+  enterWorld: EnterWorld,
+  { script, crashes: most, seed }: Attempt,
+  onRecovery?: (recovery: Recovery, expected: Expectation, crashes: readonly string[]) => void,
+): Promise<Tried> => {
+  const machine = machineOf(enterWorld, seed)
+  const recoveryOf = recoveries(machine)
+  const seen = new Set<string>()
+  const isKnown = (key: string): boolean => {
+    const { size } = seen
+    return seen.add(key).size === size
+  }
+  let points = 0
+  let images = 0
+
+  /** The interrupted operation, and the change of the disk that the crash has prevented or interrupted. */
+  const placeOf = ({ situation: { operation }, next }: Moment<Situation>): string => {
+    const task = script[operation]
+    const place = operation < 0 ? "recovery" : task === undefined ? "shutdown" : operationText(task)
+    return next === undefined ? place : `${place}, before: ${next.text}`
+  }
+
+  /** Recovers from the files after a crash, and continues to the next crash. Returns the first violation. */
+  const crashed = async (moment: Moment<Situation>, { image, how }: Survivor, before: readonly string[]): Promise<Failure | undefined> => {
+    const { expected, operation } = moment.situation
+    const crashes = [...before, `crash ${before.length + 1} in ${placeOf(moment)}: ${how}`]
+    images += 1
+    const digests = new Set(filesIn(image).map(({ file }) => digestOf(file)))
+    if (!expected.kept.every((digest) => digests.has(digest)))
+      return { property: "KeepsDamagedFiles", what: "a damaged file or a saved tree is gone or changed", causes: crashes }
+    const recovery = await recoveryOf(image)
+    onRecovery?.(recovery, expected, crashes)
+    const verdict = judgeCrash(recovery, expected)
+    if (verdict._tag === "Violated") return { ...verdict.violation, causes: crashes }
+    if (crashes.length >= most) return undefined
+    const inUse = stillInUse(image)
+    const kept = expected.kept.filter((digest) => !inUse.includes(digest))
+    for (const from of continuations(script, operation)) {
+      if (isKnown(`${from} ${imageKey(image)} ${expectationKey(expected)}`)) continue
+      const failure = await runFrom(image, from, { ...expected, kept }, crashes)
+      if (failure !== undefined) return failure
+    }
+    return undefined
+  }
+
+  /** Executes the script from an operation on, and tries all crashes. */
+  const runFrom = async (image: Image, from: number, before: Expectation, crashes: readonly string[]): Promise<Failure | undefined> => {
+    const { moments, violation } = await recorded(machine, image, { script, from, before })
+    for (const moment of moments) {
+      points += 1
+      // After different first crashes, servers often reach the same state, which is tried only once.
+      if (crashes.length > 0 && isKnown(`${imageKey(moment.image)} ${moment.next?.text} ${expectationKey(moment.situation.expected)}`))
+        continue
+      for (const survivor of afterCrash(moment, machine.random, crashes.length === 0 ? drawsAtFirst : "lean")) {
+        const failure = await crashed(moment, survivor, crashes)
+        if (failure !== undefined) return failure
+      }
+    }
+    return violation && { ...violation, causes: crashes }
+  }
+
+  const failure = await runFrom(copyOf(machine.root), 0, nothing, [])
+  return { points, images, failure }
+}

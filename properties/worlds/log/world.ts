@@ -1,0 +1,105 @@
+/** The world of the campaign `log`: servers whose messages and files are opaque. Servers have the ids from 1. */
+import type { ServerId } from "../../../src/base/ensemble.ts"
+import type { LogOutput, LogSettings } from "../../../src/protocol/log-part.ts"
+import type { CheckedPart } from "../../engine/subject/checked-part.ts"
+import type { Change, Disk } from "./disk.ts"
+
+/** `progressMs` is the limit of simulated time for the promise `Progress`. */
+export type Constants = { readonly servers: number; readonly variant: number; readonly progressMs: number }
+
+/** A message under way. Without `message`, it is the end of a connection. */
+export type Packet = { readonly from: ServerId; readonly to: ServerId; readonly message?: string; readonly text: string }
+
+/** The part of a server that a power loss erases. */
+export type Process = {
+  readonly settings: LogSettings
+  readonly state: unknown
+  readonly nowMs: number
+  /** The earliest timer is the first one. */
+  readonly timers: readonly { readonly timer: string; readonly atMs: number }[]
+  /** The outputs behind an unfinished `Sync`; undefined if the server is not blocked. */
+  readonly blocked: readonly LogOutput[] | undefined
+  /** The number of finished flushes that the server has not heard of, because it was blocked. */
+  readonly flushed: number
+  /** True until the first input. */
+  readonly isStarting: boolean
+  /** The last epoch that this process has led. */
+  readonly epoch: string | undefined
+  readonly delivered: readonly number[]
+}
+
+export type Server = {
+  readonly id: ServerId
+  readonly disk: Disk
+  readonly starts: number
+  readonly process: Process | undefined
+  readonly recovered: { readonly values: readonly number[]; readonly why: string }
+  /** The reason of `Fail`. Such a server never starts again. */
+  readonly failure: string | undefined
+}
+
+/** Something that has happened at a server, for reports and counters. */
+export type Effect = { readonly server: ServerId } & (
+  | { readonly output: LogOutput }
+  | { readonly lost: Change }
+  | { readonly packet: Packet }
+)
+
+export type World = {
+  readonly constants: Constants
+  /** The name of the subject, for messages. */
+  readonly name: string
+  readonly part: CheckedPart
+  readonly servers: readonly Server[]
+  readonly packets: readonly Packet[]
+  /** The time that has passed for all servers together. */
+  readonly elapsedMs: number
+  /** The last proposed value. Values are the numbers from 1. */
+  readonly proposed: number
+  readonly leaders: readonly { readonly epoch: string; readonly leader: ServerId }[]
+  readonly committed: readonly number[]
+  /** The effects of the last event, without timers. */
+  readonly effects: readonly Effect[]
+}
+
+/**
+ * Names a packet by its text, and by the number of newer ones with this text. A position in the link would mean another packet as soon as the
+ * shrinker omits an earlier event.
+ */
+export type PacketName = { readonly server: ServerId; readonly from: ServerId; readonly text: string; readonly newer: number }
+
+/** The flushes of a server finish within its event, which keeps runs short. With `hasSlowDisk`, they wait for a later event. */
+export type Event = { readonly hasSlowDisk?: true } & (
+  | ({ readonly _tag: "Receive" | "Duplicate" | "Lose" } & PacketName)
+  /** Loses all messages between two servers. */
+  | { readonly _tag: "Break"; readonly server: ServerId; readonly from: ServerId }
+  /** `Timeout` advances the clock of one server until a timer has an effect. */
+  | { readonly _tag: "Propose" | "Compact" | "Flush" | "Timeout" | "Start"; readonly server: ServerId }
+  /** `Reboot` is a power loss and a start. `seed` selects the changes that survive. */
+  | { readonly _tag: "PowerLoss" | "Reboot"; readonly server: ServerId; readonly seed: number }
+  /** Advances all clocks until a timer has an effect, but at most by `ms`. */
+  | { readonly _tag: "Elapse"; readonly ms: number }
+)
+
+export const serverIn = ({ servers }: Pick<World, "servers">, id: ServerId): Server => servers[id - 1]!
+
+export const takesInputs = ({ process }: Server): boolean => process !== undefined && process.blocked === undefined
+
+export const linkOf = ({ packets }: World, from: ServerId, to: ServerId): readonly Packet[] =>
+  packets.filter((packet) => packet.from === from && packet.to === to)
+
+export const nameOf = (world: World, packet: Packet): PacketName => {
+  const { from, to, text } = packet
+  const alike = linkOf(world, from, to).filter((one) => one.text === text)
+  return { server: to, from, text, newer: alike.length - 1 - alike.indexOf(packet) }
+}
+
+/** The first word of a message's text. */
+export const kindOf = (text: string): string => /\w+/.exec(text)?.[0] ?? ""
+
+/** Finds a packet. A shortened run has other numbers in its messages, so the newest packet of the same kind replaces a missing one. */
+export const packetNamed = (world: World, { server, from, text, newer }: PacketName): Packet | undefined => {
+  const link = linkOf(world, from, server)
+  if (world.part.declared.needsOrderedLinks || from === server) return link[0]
+  return link.filter((one) => one.text === text).at(-1 - newer) ?? link.findLast((one) => kindOf(one.text) === kindOf(text))
+}

@@ -1,0 +1,150 @@
+/** Explores complete servers, and replays the path to a violation. */
+import { assert } from "../../../src/base/assert.ts"
+import { Cached } from "../../engine/explorer/cached.ts"
+import { apply, type Draft, type Move, stepsIn } from "../../engine/explorer/drafts.ts"
+import type { Prepared, RowChecks, StateSpace } from "../../engine/explorer/state-space.ts"
+import type { Found, Limits, SearchCallbacks } from "../../engine/explorer/search.ts"
+import { searchWith } from "../../engine/explorer/team.ts"
+import type { ExplorationTask } from "../../engine/explorer/options.ts"
+import { openSubject } from "../../engine/subject/subject.ts"
+import { decorated } from "../mutants/machine.ts"
+import type { ServerMutantName } from "../mutants/server.ts"
+import { stateNames as invariants } from "../zab/checks/invariants.ts"
+import { specificationOf } from "../zab/checks/specification.ts"
+import { withCore, withDamage } from "../zab/explorer/core.ts"
+import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
+import { codeOf, type Event, eventOf, isFault, type Listing, listings, notificationListings } from "./events.ts"
+import { serverIn } from "./hosting.ts"
+import { serverChecks, serverProperties } from "./invariants.ts"
+import { Packing } from "./packing.ts"
+import { after, begun, notificationsMax, settled, settling, type Step } from "./running.ts"
+import { applyEvent } from "./step.ts"
+import { first, protocol, stageOf, type World } from "./world.ts"
+import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
+
+/** The task of an exploration. */
+export type Task = ExplorationTask<BoundName, ServerMutantName>
+
+/** The state in which an exploration begins. */
+export const beginningOf = ({ bound, mutant, subject }: Task): World =>
+  beginningIn(subject === undefined ? boundNamed(bound) : serverIn(subject).supported(boundNamed(bound)), mutant, subject)
+
+/** The state in which runs begin. */
+export const beginningIn = (constants: Bound, mutant: string | undefined, subject?: string): World => {
+  const correct = subject === undefined ? protocol : { ...protocol, subject: serverIn(subject).machine }
+  const rules = mutant === undefined ? correct : decorated(correct, mutant)
+  const world = first(stageOf(settingOf(constants, subject !== undefined), rules))
+  if (!constants.begun) return constants.delays ? world : settled(world)
+  const packing = new Packing(world.stage)
+  // Notifications take no time here, even if the bound delays them later. Delays could use up election rounds before the exploration
+  // begins, and the number of rounds is limited.
+  return begun(world, (one, other) => packing.pack(one).join() === packing.pack(other).join())
+}
+
+/** The states and steps for the search. If notifications take no time, they belong to the step before them. */
+const spaceOf = (packing: Packing, delays: boolean): StateSpace<Move> => {
+  const { store, stage } = packing
+  const { width } = store
+  const events = { codeOf, isFault, stepOf: (event: Event) => (draft: Draft) => applyEvent(stage, event, draft) }
+  const { moveOf, steps } = stepsIn(store, events, (row, offset, changed) => (delays ? changed : settle(row, offset, changed)))
+  const cached = (list: Listing): Cached<readonly Move[]> => new Cached(store, (reader) => list(reader).map(moveOf))
+  const notifications = notificationListings(stage).map(cached)
+  const lists = [...(delays ? notifications : []), ...listings(stage).map(cached)]
+  const moves: (readonly Move[])[] = lists.map(() => [])
+  const last = new Int32Array(width)
+  /** Delivers all notifications, and returns the changed places. Before `changed`, no notification was on its way. */
+  function settle(row: Int32Array, offset: number, changed: number): number {
+    let places = changed
+    for (let at = 0, deliveries = 0; at < notifications.length;) {
+      const list = notifications[at] as Cached<readonly Move[]>
+      const [move] = (list.reads & places) === 0 ? [] : list.of(row, offset)
+      if (move === undefined) at++
+      else {
+        places |= apply(move, row, offset).changed
+        at = 0
+        assert(deliveries++ < notificationsMax, "the number of successive notifications is limited")
+      }
+    }
+    return places
+  }
+  return {
+    ...steps,
+    moves: (rows, offset) => {
+      // Successive states often differ in few places, so most lists are those of the state before.
+      let changed = 0
+      for (let place = 0; place < width; place++) {
+        const part = rows[offset + place] as number
+        if (part !== last[place]) changed |= 1 << place
+        last[place] = part
+      }
+      for (let i = 0; i < lists.length; i++) {
+        const list = lists[i] as Cached<readonly Move[]>
+        if (list.reads === -1 || (list.reads & changed) !== 0) moves[i] = list.of(rows, offset)
+      }
+      return moves
+    },
+    // If notifications can be delayed, they are ordinary events, and `settle` is not called.
+    meet: (rows, offset) => {
+      if (!delays) for (const list of notifications) list.of(rows, offset)
+    },
+  }
+}
+
+/** Combines the checks of servers with those of Zab. Zab has no checks of steps or of states at rest. */
+const together = (ofServers: RowChecks, ofZab: RowChecks): RowChecks => ({
+  ...ofServers,
+  violated: (rows, offset) => [...ofServers.violated(rows, offset), ...ofZab.violated(rows, offset)],
+  violatedAfter: (...step) => {
+    const [some, others] = [ofServers.violatedAfter(...step), ofZab.violatedAfter(...step)]
+    return some.length === 0 ? others : [...new Set([...some, ...others])]
+  },
+})
+
+/** Prepares the exploration of a bound. Each thread opens the tested implementation. */
+export const prepare = async (task: Task): Promise<Prepared<Move>> => {
+  if (task.subject !== undefined) await openSubject(task.subject)
+  return prepareFrom(beginningOf(task), boundNamed(task.bound).delays, task.properties)
+}
+
+/** Prepares steps from this state. If `delays` is false, notifications take no time. */
+const prepareFrom = async (beginning: World, delays: boolean, properties?: readonly string[]): Promise<Prepared<Move>> => {
+  const { stage } = beginning
+  const packing = new Packing(stage)
+  const ofServers = serverChecks(packing, properties)
+  const checksZab = properties === undefined || properties.some((name) => invariants.includes(name))
+  const prepared = {
+    space: spaceOf(packing, delays),
+    checks: checksZab
+      ? together(ofServers, zabChecks(packing, (await specificationOf(asZabWorld(first(stage)))).inspector, properties))
+      : ofServers,
+    first: packing.pack(beginning),
+    settings: stage.settings.flatMap(({ election, zab, role }) => [election, zab, role]),
+  }
+  const places = stage.settings.map((_, at) => ({
+    place: stage.layout.server(at),
+    serverOf: (part: number) => asZabServer(stage, at, packing.servers.part(part)),
+  }))
+  return withCore(prepared, asZabWorld(beginning), places, properties)
+}
+
+/** Explores a bound. */
+export const explore = async (task: Task, limits: Limits, callbacks: SearchCallbacks, threads = 1): Promise<Found> => {
+  const searchFor = async (properties: readonly string[] | undefined): Promise<Found> => {
+    const own = properties === undefined ? task : { ...task, properties }
+    return searchWith(threads, await prepare(own), { program: new URL("worker.ts", import.meta.url), task: own }, limits, callbacks)
+  }
+  return withDamage(searchFor, task.properties, [...serverProperties, ...invariants])
+}
+
+/** Replays a path without the caches of the search. The result also has the events that take no time, which the path does not contain. */
+export const replay = (task: Task, path: readonly number[]): readonly Step[] => {
+  const { delays } = boundNamed(task.bound)
+  let before = beginningOf(task)
+  return path.flatMap((code) => {
+    const event = eventOf(code)
+    const { world, action } = after(before, event)
+    const steps = [{ before, event, action, world }, ...(delays ? [] : settling(world))]
+    before = steps.at(-1)?.world ?? world
+    return steps
+  })
+}

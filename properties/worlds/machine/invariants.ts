@@ -1,0 +1,139 @@
+/**
+ * Properties that connect election, Zab and disk in one server, and a property of an ensemble at rest. spec/properties.md explains them.
+ */
+import { isVoter } from "../../../src/base/ensemble.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
+import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
+import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { Cached, type Reader } from "../../engine/explorer/cached.ts"
+import type { RowChecks } from "../../engine/explorer/state-space.ts"
+import { durableOf } from "../zab/world/world.ts"
+import { clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } from "./events.ts"
+import type { Packing } from "./packing.ts"
+import type { Position, Server, Stage } from "./world.ts"
+
+/**
+ * An intact server that looks for a leader votes with exactly the history and the epoch that remain on its disk after a power loss. (I11)
+ */
+const votesWithItsDisk = ({ peer, disk, loss }: Server): boolean => {
+  if (loss !== undefined || isUnderRepair(peer?.repair)) return true
+  if (peer?.election.state !== "LOOKING" || !isVoter(peer.election.settings.ensemble, peer.election.settings.self)) return true
+  const { zxid, peerEpoch } = peer.election.own
+  return Zxid.equal(zxid, lastZxidOf(durableOf(disk))) && peerEpoch === disk.current
+}
+
+/** Zab has the role and the leader that the election has decided. A server without a role holds back no snapshot of a leader. */
+const hasElectedRole = ({ peer }: Server): boolean => {
+  if (peer === undefined) return true
+  const { election, zab, held } = peer
+  if (zab.role === "LOOKING" && held !== undefined) return false
+  if (election.state === "LOOKING" || election.state === "LEADING") return zab.role === election.state
+  return zab.role === "FOLLOWING" && zab.leader === election.vote.leader
+}
+
+/**
+ * The server knows the epochs and the last transaction on its disk, and the number of unfinished tasks, for which it waits before its role
+ * ends.
+ */
+const knowsItsDisk = ({ peer, disk, todo }: Server): boolean =>
+  peer === undefined ||
+  (peer.zab.acceptedEpoch === disk.accepted &&
+    peer.zab.currentEpoch === disk.current &&
+    Zxid.equal(peer.zab.lastLogged, lastZxidOf(durableOf(disk))) &&
+    peer.unfinishedTasks === todo.length + disk.log.length - disk.flushed)
+
+/** A member of an established epoch answers a newcomer with its leader and this epoch. So the newcomer finds a quorum of equal votes. (L2) */
+const answersWithItsEpoch = ({ peer }: Server): boolean => {
+  if (peer?.zab.phase !== "BROADCAST") return true
+  const { vote, settings } = peer.election
+  return vote.peerEpoch === peer.zab.epoch && vote.leader === (peer.zab.role === "LEADING" ? settings.self : peer.zab.leader)
+}
+
+/**
+ * A server without a role serves nobody, except in read-only mode. A role is over as soon as the server has decided to leave it, even if it
+ * still pauses or waits for its disk. (Spec: ServesOnlyInRole in module CompositionRounds.)
+ */
+const servesOnlyInRole = ({ peer, serving }: Server): boolean => {
+  if (peer === undefined || serving === undefined) return true
+  return serving === "read-only" ? peer.zab.role === "LOOKING" : peer.zab.phase === "BROADCAST" && !hasEnded(peer)
+}
+
+/** Properties of single servers, by name. */
+export const ofServers = {
+  VotesWithItsDisk: votesWithItsDisk,
+  HasElectedRole: hasElectedRole,
+  KnowsItsDisk: knowsItsDisk,
+  AnswersWithItsEpoch: answersWithItsEpoch,
+  ServesOnlyInRole: servesOnlyInRole,
+  AssertionsHold: ({ failed }: Server): boolean => failed === undefined,
+} as const
+
+const leads = ({ peer }: Server): boolean => peer?.zab.role === "LEADING"
+/** An observer under repair serves clients, and returns with a later transaction. */
+const isServing = ({ peer, todo, loss, serving }: Server): boolean =>
+  peer?.zab.phase === "BROADCAST" && peer.zab.pending.length === 0 && todo.length === 0 && (loss === undefined || serving === "observer")
+const acceptedEpochOf = ({ disk }: Server): number => disk.accepted
+
+/**
+ * If nothing can happen without a new fault, one server leads an established epoch, and all others follow it. The property does not apply
+ * if only the bound prevents another round or epoch.
+ */
+export const servesAtRest = (reader: Reader, stage: Stage): boolean => {
+  const { layout, count, maxEpoch } = stage
+  const all = Array.from({ length: count }, (_, at) => at)
+  const leader = all.find((at) => reader.read(layout.server(at), leads)) ?? -1
+  const serves = (at: Position): boolean =>
+    reader.read(layout.server(at), isServing) &&
+    (at === leader || (reader.read(layout.server(at), connectedTo) === leader && isOpen(reader, stage, leader, at)))
+  if (leader >= 0 && all.every(serves)) return true
+  if (isBeyondBound(reader, stage)) return true
+  return all.some(
+    (at) =>
+      (!hasRounds(stage, reader.read(layout.server(at), clockOf)) && mustLeave(reader, stage, at)) ||
+      reader.read(layout.server(at), acceptedEpochOf) >= maxEpoch,
+  )
+}
+
+/** The names of all properties in this file. */
+export const serverProperties: readonly string[] = [...Object.keys(ofServers), "EpochsNeverRegress", "ServesAtRest"]
+
+const none: readonly string[] = []
+
+/** Creates the checks of encoded states for the properties in this file, or for some of them. */
+export const serverChecks = ({ stage, store, servers }: Packing, only: readonly string[] = serverProperties): RowChecks => {
+  const { layout, count } = stage
+  const positions = Array.from({ length: count }, (_, at) => at)
+  const chosen = Object.entries(ofServers).filter(([name]) => only.includes(name))
+  const each = positions.map(
+    (at) => new Cached(store, (reader) => chosen.flatMap(([name, holds]) => (reader.read(layout.server(at), holds) ? [] : [name]))),
+  )
+  const rest = new Cached(store, (reader) => (servesAtRest(reader, stage) ? none : ["ServesAtRest"]))
+  const diskOf = (at: Position, rows: Int32Array, offset: number): Server["disk"] =>
+    servers.part(rows[offset + layout.server(at)] as number).disk
+  /** The properties that servers violate. `changed` has the places of the servers that are checked, as bits. */
+  const violated = (changed: number, rows: Int32Array, offset: number): readonly string[] => {
+    let names = none
+    for (let at = 0; at < count; at++) {
+      if ((changed & (1 << layout.server(at))) === 0) continue
+      const found = (each[at] as Cached<readonly string[]>).of(rows, offset)
+      if (found.length > 0) names = [...new Set([...names, ...found])]
+    }
+    return names
+  }
+  const checksEpochs = only.includes("EpochsNeverRegress")
+  return {
+    violated: (rows, offset) => violated(-1, rows, offset),
+    violatedAfter: violated,
+    violatedByStep: (changed, rows, offset, before, offsetBefore) => {
+      if (!checksEpochs) return none
+      for (let at = 0; at < count; at++) {
+        if ((changed & (1 << layout.server(at))) === 0) continue
+        const [now, was] = [diskOf(at, rows, offset), diskOf(at, before, offsetBefore)]
+        if (now.accepted < was.accepted || now.current < was.current) return ["EpochsNeverRegress"]
+      }
+      return none
+    },
+    violatedAtRest: (rows, offset) => (only.includes("ServesAtRest") ? rest.of(rows, offset) : none),
+  }
+}

@@ -1,0 +1,106 @@
+/** Runs simulated servers without the caches of the search, for the beginning of explorations and for counterexamples. */
+import type { Lens, Place, Reader } from "../../engine/explorer/cached.ts"
+import type { Draft } from "../../engine/explorer/drafts.ts"
+import { type Event, isFault, type Listing, listings, notificationListings } from "./events.ts"
+import { applyEvent } from "./step.ts"
+import { silent, type Stage, type World } from "./world.ts"
+
+/** Reads the parts of a state. */
+export const readerOf = (parts: readonly unknown[]): Reader => ({ read: (place, lens) => lens(parts[place] as never) })
+
+/** The next state of a run. */
+export class RunDraft implements Draft {
+  readonly #before: readonly unknown[]
+  readonly parts: unknown[]
+
+  constructor(before: readonly unknown[]) {
+    this.#before = before
+    this.parts = before.slice()
+  }
+
+  read<P, V>(place: Place<P>, lens: Lens<P, V>): V {
+    return lens(this.#before[place] as P)
+  }
+
+  write<P>(place: Place<P>, part: P): void {
+    this.parts[place] = part
+  }
+
+  append<T>(place: Place<readonly T[]>, elements: readonly T[]): void {
+    this.parts[place] = [...(this.parts[place] as readonly T[]), ...elements]
+  }
+
+  removeFirst(place: Place<readonly unknown[]>): void {
+    const queue = this.parts[place] as readonly unknown[]
+    this.parts[place] = queue.length === 1 ? silent : queue.slice(1)
+  }
+}
+
+/** Applies an event that is possible. */
+export const after = ({ stage, parts }: World, event: Event): { readonly world: World; readonly action: string } => {
+  const draft = new RunDraft(parts)
+  const action = applyEvent(stage, event, draft)
+  return { world: { stage, parts: draft.parts }, action }
+}
+
+type Listings = { readonly notifications: readonly Listing[]; readonly others: readonly Listing[] }
+
+const known = new WeakMap<Stage, Listings>()
+
+const listingsOf = (stage: Stage): Listings => {
+  let lists = known.get(stage)
+  if (lists === undefined) known.set(stage, (lists = { notifications: notificationListings(stage), others: listings(stage) }))
+  return lists
+}
+
+/** The functions that together list all possible events. */
+export const allListings = (stage: Stage): readonly Listing[] => {
+  const { notifications, others } = listingsOf(stage)
+  return [...notifications, ...others]
+}
+
+const listed = (lists: readonly Listing[], parts: readonly unknown[]): readonly Event[] => {
+  const reader = readerOf(parts)
+  return lists.flatMap((list) => list(reader))
+}
+
+/** The notifications that can arrive. */
+const arriving = ({ stage, parts }: World): readonly Event[] => listed(listingsOf(stage).notifications, parts)
+
+/** All possible events. Some may change nothing. */
+export const possible = ({ stage, parts }: World): readonly Event[] => listed(allListings(stage), parts)
+
+/** One step of a run. */
+export type Step = { readonly before: World; readonly event: Event; readonly action: string; readonly world: World }
+
+/** The limit of successive notifications, if these take no time. In practice, there are at most a few dozen. */
+export const notificationsMax = 1000
+
+/** Delivers notifications until there are none, and returns the steps. Each step takes the first one that `arriving` lists. */
+export const settling = (first: World): readonly Step[] => {
+  const steps: Step[] = []
+  let before = first
+  for (;;) {
+    const [event] = arriving(before)
+    if (event === undefined) return steps
+    if (steps.length === notificationsMax) throw new Error(`servers send more than ${notificationsMax} notifications without end`)
+    const { world, action } = after(before, event)
+    steps.push({ before, event, action, world })
+    before = world
+  }
+}
+
+/** The state after `settling`. */
+export const settled = (world: World): World => settling(world).at(-1)?.world ?? world
+
+/** Runs the servers without faults and transactions until no event changes their state any more. Notifications take no time. */
+export const begun = (first: World, isEqual: (one: World, other: World) => boolean): World => {
+  let world = first
+  for (let steps = 0; steps < notificationsMax; steps++) {
+    const before = world
+    const next = possible(before).find((event) => !isFault(event) && !isEqual(settled(after(before, event).world), before))
+    if (next === undefined) return before
+    world = settled(after(before, next).world)
+  }
+  throw new Error(`the servers still change their state after ${notificationsMax} steps`)
+}

@@ -1,0 +1,152 @@
+/** The names of the properties that simulated runs check. */
+import { type Guarantee, guarantees } from "../../../../src/audit/live/judging/violation.ts"
+import { known } from "../../../engine/options.ts"
+import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "../../zab/checks/core.ts"
+import { type ChangeRule, changeRules, isChangeRule } from "../../traces/zab/changes.ts"
+import type { CampaignName } from "../campaign-name.ts"
+import { properties as ofRecipes } from "../recipes/judging.ts"
+
+/** The properties of the complete server. */
+const general = [
+  "AdvertisedIsDurable",
+  "PacketsAreLegal",
+  "CommittedIsDurable",
+  "OneLeaderPerEpoch",
+  "FallsSilent",
+  "EqualZxidEqualTree",
+  "Converges",
+  "EverybodyIsServed",
+  "Restartable",
+  "CrashIsNoLoss",
+  "DamagedFilesStay",
+  "NewestDataWins",
+  "ShortagesWait",
+  "DiscardedIsSaved",
+  "WarnsOfLoss",
+  "LinksStay",
+  "LimitsHold",
+  "LivingSessionsStay",
+  "LeaderStays",
+  "ServesOnlyInRole",
+  "ServesOnlyWithQuorum",
+  "LearnersReleaseClients",
+  "PingsWait",
+  "LeasesHold",
+  "AnswersFitRequests",
+  "IdentitiesOfTheirTime",
+  "CloseIsAnswered",
+  "SessionsCanBePassed",
+  "DeadSessionsEnd",
+  "ReadsDoNotWait",
+  "DisturbancesCostOnlyTime",
+  "ClientsMoveInTime",
+  "WritesAreFair",
+  "LoadOnlySlows",
+  "MemoryWithinBudget",
+  "MainThreadIsFree",
+  "TurnsAreShort",
+  "QuorumCommits",
+  "StalledFollowersLeave",
+  "StopIsBrief",
+  "FailOverIsBrief",
+  "EnsembleRecovers",
+  "HealthyServersAnswer",
+  "NewAddressIsFound",
+  "NewServersWait",
+  "CredentialsApply",
+  "TicketsDecide",
+  "BackupsAreExact",
+  "BackupsAreRestored",
+  "ReportsSucceed",
+  "OkToStopIsTrue",
+  "FullDiskIsAnnounced",
+  "NoFalseAlarm",
+  "ServersKeepRunning",
+] as const
+
+/** If all transactions are known, these guarantees of `zoocheck audit live` follow from the others. */
+const implied: readonly string[] = [
+  "SessionIdsUnique",
+  "SequenceNumbersUnique",
+  "MultiIsAtomic",
+  "VersionsCount",
+  "ReadsReturnWrites",
+  "SameTree",
+  "StatsAreExact",
+]
+
+/** The guarantees that the clients of the campaign `service` check. */
+export const ofService: { readonly [name in Guarantee]?: string } = Object.fromEntries(
+  Object.entries(guarantees).filter(([name]) => !implied.includes(name)),
+)
+
+/** The properties that only runs with the condition `operator` check. */
+const ofOperator = { WritesAreServed: true, WritesAreTraceable: true, NoForeignNodes: true, ServesWhenSafe: true } as const
+
+export type PropertyName =
+  | (typeof general)[number]
+  | keyof typeof ofOperator
+  | keyof typeof ofRecipes
+  | Guarantee
+  | CoreRule
+  | ChangeRule
+  | RepairRule
+
+/** A line of the report. The compiler refuses one without its property. */
+export type Violation = `${PropertyName}: ${string}`
+
+export const propertyOf = (violation: Violation): PropertyName => violation.slice(0, violation.indexOf(":")) as PropertyName
+
+const names = [
+  ...general,
+  ...Object.keys({ ...ofOperator, ...ofRecipes, ...guarantees }),
+  ...coreRules,
+  ...changeRules,
+  ...repairRules,
+] as readonly PropertyName[]
+
+/** The properties that only the clients of one campaign check. */
+const special: Partial<Record<CampaignName, object>> = { server: { ...ofOperator, ...ofRecipes, ...guarantees }, service: ofService }
+
+/** Former names, with the properties that they stand for in `--property`. Some names once had a wider meaning. */
+const aliases = {
+  AnswersInOrder: ["ValidReplies"],
+  AnswersAreTrue: ["ReadsInOrder"],
+  EventsInTime: ["WatchBeforeState", "WatchesNotLost", "WatchesNotRepeated", "WatchesInOrder"],
+  NothingMissed: ["WatchesNotLost"],
+  SyncSeesAll: ["ReadsAfterSync"],
+  EndedSessionsAreSilent: ["EphemeralsEndWithSession"],
+  SessionsGetTheirTime: ["SessionsEndInTime"],
+  TreesAreRight: ["AcknowledgedIsKept"],
+  TransactionsAreRight: ["ConditionsHold"],
+  ReadOnlyServersOnlyRead: ["ValidReplies"],
+  WritesInOrder: ["WritesInOrder", "WrittenOnce"],
+  CommittedStays: ["AcknowledgedIsKept"],
+  StillCommits: ["EverybodyIsServed"],
+  SilentSessionsEnd: ["Converges"],
+  SessionsEndByOrder: ["SessionsEndInTime"],
+  EphemeralsHaveSessions: ["EphemeralsEndWithSession"],
+} as const satisfies Readonly<Record<string, readonly PropertyName[]>>
+
+/** A name that a user can give: a present or a former one. */
+export type GivenName = PropertyName | keyof typeof aliases
+
+const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases, name) ? aliases[name as keyof typeof aliases] : [name])
+
+/** The names of the properties that a campaign checks. */
+export const propertyNamesOf = (campaign: CampaignName): readonly PropertyName[] =>
+  names.filter(
+    (name) => isRule(name) || isChangeRule(name) || general.some((one) => one === name) || Object.hasOwn(special[campaign] ?? {}, name),
+  )
+
+/** Checks that a campaign has a property with this present or former name. @throws UsageError if there is none */
+export const propertyNamed = (campaign: CampaignName, name: string): GivenName => {
+  for (const present of presentNames(name)) known("--property", present, propertyNamesOf(campaign))
+  return name as GivenName
+}
+
+/** Selects the violations of one property, and prints them with the given name. */
+export const violationsOf = (only: GivenName, wrong: readonly string[]): readonly string[] =>
+  presentNames(only).flatMap((present) =>
+    wrong.filter((line) => line.startsWith(`${present}: `)).map((line) => `${only}${line.slice(present.length)}`),
+  )

@@ -1,0 +1,41 @@
+/** A thread in which functions of Node.js are simulated. */
+import * as nodeModule from "node:module"
+import { tmpdir } from "node:os"
+import { join, posix } from "node:path"
+import { workerData } from "node:worker_threads"
+import { type Functions, serveCalls } from "../../../engine/threads.ts"
+import { openArchive } from "./archive.ts"
+import type { EnterWorld } from "../system/install.ts"
+import { plant } from "./plant.ts"
+
+/** The arguments of the thread. */
+export type ThreadData = {
+  /** The URL of a module. Its function `functionsOf` returns the functions that can be called in this thread. */
+  readonly program: string
+  /** The name of the server's seeded fault; undefined if it has none. */
+  readonly mutant: string | undefined
+}
+
+type Installation = { readonly install: () => EnterWorld }
+type Program = { readonly functionsOf: (enterWorld: EnterWorld) => Functions }
+
+/** Changes the sources of the server first, then replaces the functions, and loads the program with the server last. */
+const start = async ({ program, mutant }: ThreadData): Promise<void> => {
+  // Without a cache, half of the time of a short run is compilation. Node.js has this function since version 22.1.
+  const enableCompileCache = Reflect.get(nodeModule, "enableCompileCache") as ((folder: string) => void) | undefined
+  enableCompileCache?.(join(tmpdir(), "zoocheck-compile-cache"))
+  // An installed package has no source files. Its archive contains the changed server, also with each seeded fault.
+  const load = program.endsWith(".ts") ? undefined : openArchive(mutant)
+  if (load === undefined) plant(mutant)
+  // The simulated world needs the real functions of Node.js, so its modules must be loaded before `install` replaces these functions.
+  const [installation] = load
+    ? [load("properties-worlds-server-system-install"), load("properties-worlds-server-system-world")]
+    : await Promise.all([import("../system/install.ts"), import("../system/world.ts")])
+  const enterWorld = (installation as Installation).install()
+  const { functionsOf } = (load ? load(posix.basename(program, ".js")) : await import(program)) as Program
+  // A simulated process that was ended can leave promises that are rejected later.
+  process.on("unhandledRejection", () => undefined)
+  serveCalls(functionsOf(enterWorld))
+}
+
+void start(workerData as ThreadData)

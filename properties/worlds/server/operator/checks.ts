@@ -1,0 +1,227 @@
+/** The clients of a run with an operator, and the properties that they check. A violation ends the run, because the next step relies on the last. */
+import { setTimeout as sleep } from "node:timers/promises"
+import { epochOf } from "../../../../src/audit/live/clients/history.ts"
+import { ask, statusOf } from "../../../../src/audit/live/clients/status.ts"
+import type { Random } from "../../../../src/base/random.ts"
+import { isClientError } from "../../../../src/client/failure.ts"
+import { type Client, connect } from "../../../../src/client/index.ts"
+import { pick } from "../../../engine/ensembles.ts"
+import type { PropertyName } from "../checks/properties.ts"
+import { becomes } from "../events.ts"
+import { type Installation, namesOf, type Server, type Site } from "./site.ts"
+import { filesOf, isHistory, nodeOf, nodesIn } from "./volumes.ts"
+
+export class Violation extends Error {
+  constructor(property: PropertyName, what: string) {
+    super(`${property}: ${what}`)
+  }
+}
+
+/** The time in which servers must serve, in ms. It is less than initLimit, so a wait for this limit is a violation. */
+const soonMs = 10_000
+const pollMs = 200
+const clientOptions = { sessionTimeoutMs: 4000, connectTimeoutMs: 1000 }
+
+const warning = / - (?:WARN|ERROR) /
+
+/** Some of many nodes, for a message. */
+const listOf = (nodes: readonly string[]): string => `${nodes[0]}${nodes.length > 1 ? ` and ${nodes.length - 1} more` : ""}`
+
+/** True if a line has this path, or its beginning with a `*`. */
+const names = (line: string, path: string): boolean =>
+  (line.match(/\/[\w./-]*[\w*]/g) ?? []).some((named) => (named.endsWith("*") ? path.startsWith(named.slice(0, -1)) : path === named))
+
+const isUp = async ({ clientPort }: Server): Promise<boolean> => /^Mode: (?:leader|follower)$/m.test(await ask(clientPort, "srvr"))
+
+export type Checks = ReturnType<typeof checksOf>
+
+export const checksOf = (site: Site) => {
+  const { world } = site
+  const totals = { answers: 0, acknowledged: 0 }
+  /** The acknowledged writes of all ensembles, also those that a restore has taken back. */
+  const acknowledged = new Set<string>()
+  let writes = 0
+
+  /** Calls a function with a new client, which has seen no zxid of an abandoned history. Returns undefined if the server does not serve. */
+  const withClient = async <A>({ clientPort }: Server, use: (client: Client) => Promise<A>): Promise<A | undefined> => {
+    let client: Client | undefined
+    try {
+      client = await connect(`127.0.0.1:${clientPort}`, clientOptions)
+      const result = await use(client)
+      totals.answers += 1
+      return result
+    } catch (error) {
+      if (!isClientError(error)) throw error
+      return undefined
+    } finally {
+      await client?.close()
+    }
+  }
+
+  /** Creates nodes. Returns true if all are acknowledged. */
+  const write = ({ name, nodes }: Installation, server: Server, count: number): Promise<true | undefined> =>
+    withClient(server, async (client) => {
+      for (let left = count; left > 0; left -= 1) {
+        writes += 1
+        const node = nodeOf(name, writes)
+        nodes.requested.add(node)
+        await client.create(node)
+        for (const set of [nodes.acknowledged, acknowledged]) set.add(node)
+        totals.acknowledged += 1
+      }
+      return true as const
+    })
+
+  const read = (server: Server): Promise<ReadonlySet<string> | undefined> =>
+    withClient(server, async (client) => {
+      await client.sync("/")
+      const { children } = await client.getChildren("/")
+      return new Set(children.filter((name) => name !== "zookeeper").map((name) => `/${name}`))
+    })
+
+  /** The epoch that a server serves. The new session is a transaction of this epoch. */
+  const servedEpoch = (server: Server): Promise<number | undefined> =>
+    withClient(server, async () => {
+      const status = await statusOf(server.clientPort)
+      return status && epochOf(status.zxid)
+    })
+
+  /** Repeats an attempt until it has a result. Returns undefined after the time limit. */
+  const within = async <A>(ms: number, attempt: () => Promise<A | undefined | false>): Promise<A | undefined> => {
+    for (const untilMs = world.now() + ms; ; await sleep(pollMs)) {
+      const result = await attempt()
+      if (result !== undefined && result !== false) return result
+      if (world.now() > untilMs) return undefined
+    }
+  }
+
+  const unserved = async (servers: readonly Server[]): Promise<never> => {
+    const states = await Promise.all(
+      servers.map(async ({ number, clientPort }) => {
+        const text = await ask(clientPort, "srvr")
+        return `server ${number}: ${/^Mode: .*/m.exec(text)?.[0] ?? (text.trim().split("\n").at(-1) || "no answer")}`
+      }),
+    )
+    throw new Violation("ServesWhenSafe", `${namesOf(servers)} should serve within ${soonMs / 1000} s; ${states.join("; ")}`)
+  }
+
+  /** Waits until the servers lead or follow. Opens no session, so the ensemble gets no transaction. */
+  const expectUp = async (servers: readonly Server[], furtherMs = 0): Promise<void> => {
+    if ((await within(soonMs + furtherMs, async () => (await Promise.all(servers.map(isUp))).every(Boolean))) === undefined)
+      await unserved(servers)
+  }
+
+  /** Waits until a server answers, and returns its nodes. */
+  const servedBy = async (server: Server): Promise<ReadonlySet<string>> => (await within(soonMs, () => read(server))) ?? unserved([server])
+
+  const judge = ({ nodes }: Installation, { number }: Server, served: ReadonlySet<string>, expected: readonly string[]): void => {
+    const foreign = [...served].filter((node) => !nodes.requested.has(node))
+    if (foreign.length > 0) throw new Violation("NoForeignNodes", `server ${number} serves ${listOf(foreign)} of another history`)
+    const lost = expected.filter((node) => !served.has(node))
+    if (lost.length > 0) throw new Violation("WritesAreServed", `server ${number} serves a tree without ${listOf(lost)}`)
+  }
+
+  const expectRightDigests = async ({ number, clientPort }: Server): Promise<void> => {
+    if (((await statusOf(clientPort))?.differing ?? 0) > 0)
+      throw new Violation("EqualZxidEqualTree", `server ${number} has another tree than its leader`)
+  }
+
+  /** Checks that the servers soon serve all acknowledged nodes and no foreign one, and acknowledge `count` further writes. */
+  const expectServed = async (installation: Installation, servers: readonly Server[], count = 1): Promise<void> => {
+    await expectUp(servers)
+    for (const server of servers) {
+      const expected = [...installation.nodes.acknowledged]
+      judge(installation, server, await servedBy(server), expected)
+      await expectRightDigests(server)
+    }
+    if ((await within(soonMs, () => write(installation, servers[0]!, count))) === undefined) await unserved(servers)
+  }
+
+  return {
+    totals,
+    expectUp,
+    expectServed,
+
+    /** Checks that the servers that serve one epoch have the same nodes, of whichever history. No client may write meanwhile. */
+    expectOneTree: async (servers: readonly Server[]): Promise<void> => {
+      const firsts = new Map<number, { readonly number: number; readonly nodes: ReadonlySet<string> }>()
+      for (const server of servers) {
+        const epoch = await servedEpoch(server)
+        const nodes = epoch === undefined ? undefined : await read(server)
+        if (epoch === undefined || nodes === undefined || (await servedEpoch(server)) !== epoch) continue
+        const first = firsts.get(epoch) ?? { number: server.number, nodes }
+        firsts.set(epoch, first)
+        const differing = [...nodes, ...first.nodes].filter((node) => nodes.has(node) !== first.nodes.has(node))
+        if (differing.length > 0)
+          throw new Violation(
+            "EqualZxidEqualTree",
+            `servers ${first.number} and ${server.number} serve epoch ${epoch}, and only one has ${listOf(differing)}`,
+          )
+        await expectRightDigests(server)
+      }
+    },
+
+    /** Runs steps while a client writes and reads on these servers. Any answer must come from the ensemble's own history. */
+    underLoad: async (
+      installation: Installation,
+      servers: readonly Server[],
+      random: Random,
+      steps: () => Promise<void>,
+    ): Promise<void> => {
+      const pauseMaxMs = pick(random, [500, 2000, 8000])
+      let isOver = false
+      const load = async (): Promise<void> => {
+        for (;;) {
+          await sleep(random.between(0, pauseMaxMs))
+          if (isOver) return
+          const server = pick(random, servers)
+          const expected = [...installation.nodes.acknowledged]
+          if (random.chance(0.7)) await write(installation, server, random.between(1, 3))
+          else {
+            const served = await read(server)
+            if (served !== undefined) judge(installation, server, served, expected)
+          }
+        }
+      }
+      await Promise.all([load(), steps().then(() => (isOver = true))])
+    },
+
+    /** Runs steps during which these servers must keep their roles. */
+    withoutElection: async (servers: readonly Server[], steps: () => Promise<void>): Promise<void> => {
+      const lengths = servers.map(({ events }) => events.length)
+      await steps()
+      const disturbed = servers.filter(({ events }, at) => events.slice(lengths[at]).some((event) => becomes(event, "LOOKING")))
+      if (disturbed.length > 0) throw new Violation("LeaderStays", `a mistake on other servers causes an election on ${namesOf(disturbed)}`)
+    },
+
+    /**
+     * Notes the acknowledged writes in the logs and snapshots of these servers, when the operator has finished with their files. The returned
+     * function checks that each of these writes is served, or is in a file that a warning names. A server that stays outside the ensemble and
+     * warns need not name files that are still in their places. `level` selects the lines that count as warnings.
+     */
+    noteFiles: (servers: readonly Server[], level = warning): (() => Promise<void>) => {
+      const held = servers.map((server) => ({ server, from: server.log.length, nodes: nodesIn(filesOf(site, server).filter(isHistory)) }))
+      return async () => {
+        const traceable = new Set<string>()
+        for (const { server, from } of held) {
+          const warnings = server.log.slice(from).filter((line) => level.test(line))
+          const serves = await isUp(server)
+          if (serves) for (const node of await servedBy(server)) traceable.add(node)
+          const staysOutside = !serves && warnings.some((line) => !line.includes("zoo.cfg"))
+          const named = filesOf(site, server).filter((file) =>
+            isHistory(file) ? staysOutside : warnings.some((line) => names(line, `${server.home}/${file.path}`)),
+          )
+          for (const node of nodesIn(named)) traceable.add(node)
+        }
+        for (const { server, nodes } of held) {
+          const lost = [...nodes].filter((node) => acknowledged.has(node) && !traceable.has(node))
+          if (lost.length > 0)
+            throw new Violation(
+              "WritesAreTraceable",
+              `the files of server ${server.number} had ${listOf(lost)}, which the ensemble does not serve, and no file in a warning has`,
+            )
+        }
+      }
+    },
+  }
+}

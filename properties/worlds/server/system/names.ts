@@ -1,0 +1,67 @@
+/** A simulated name service, and servers whose addresses change, as those of pods do in Kubernetes. */
+import type { LookupFunction, TcpNetConnectOpts } from "node:net"
+import type { System } from "../../../../src/server/system/system.ts"
+import { noFaults } from "../../rounds/ensemble.ts"
+import { hostOf } from "../addresses.ts"
+import type { Simulation } from "../ensemble.ts"
+import { idOf } from "./network.ts"
+import { timersOf } from "./timers.ts"
+
+/** The host name of a server. */
+export const nameOf = (id: number): string => `zoo${id}.simulated`
+
+/** The time after which the resolver gives up a silent name server, in ms. */
+const resolverTimeoutMs = 10_000
+
+/** The machines behind an address that no server has any more. */
+const formerHosts = { refuses: "10.255.0.1", silent: "10.255.0.2" }
+
+/** Creates the name service of a run. Faults change `state`. */
+export const simulatedNames = ({ world, network }: Simulation) => {
+  const { setTimeout } = timersOf(world)
+  const state = {
+    service: "answers" as "answers" | "refuses" | "silent",
+    /** The time for an answer, in ms. */
+    delayMs: 1,
+    formerHost: "silent" as keyof typeof formerHosts,
+  }
+  /** The number of moves of each server, and the number that the name service knows of. */
+  const moves = new Map<number, number>()
+  const published = new Map<number, number>()
+  const addressOf = (id: number, count = 0): string => `10.${count + 1}.0.${id}`
+  const idIn = (name: string): number => Number(/^zoo(\d+)/.exec(name)?.[1])
+
+  const lookup: LookupFunction = (name, _, found) => {
+    const { service, delayMs } = state
+    const answer = (): void => {
+      if (service !== "answers") return found(new Error(`getaddrinfo EAI_AGAIN ${name}`), [])
+      found(null, [{ address: addressOf(idIn(name), published.get(idIn(name))), family: 4 }])
+    }
+    setTimeout(answer, service === "silent" ? resolverTimeoutMs : delayMs)
+  }
+
+  /** The machine behind a name or an address. A machine keeps its own address, by which the checks know it. */
+  const machineBehind = (host: string): string => {
+    if (host === nameOf(idIn(host))) return hostOf(idIn(host))
+    if (host === addressOf(idOf(host), moves.get(idOf(host)))) return hostOf(idOf(host))
+    network.setLink(`${world.current()?.machine.host}-${formerHosts.silent}`, { ...noFaults, forward: false })
+    return formerHosts[state.formerHost]
+  }
+
+  return {
+    state,
+    /** Gives a server a new address. The name service returns the old one until the returned function is called. */
+    move: (id: number): (() => void) => {
+      const count = (moves.get(id) ?? 0) + 1
+      moves.set(id, count)
+      return () => void published.set(id, count)
+    },
+    /** Lets the servers use this name service. */
+    within: (system: System): System => {
+      const connect = (options: TcpNetConnectOpts) => system.network.connect({ ...options, host: machineBehind(options.host ?? "") })
+      return { ...system, network: { ...system.network, lookup, connect } }
+    },
+  }
+}
+
+export type SimulatedNames = ReturnType<typeof simulatedNames>

@@ -1,0 +1,132 @@
+/** The modules that judge single decisions. For PartitionsContract, this file translates the state of a server into a view. It has no rule. */
+import type { PlainData } from "../../../packages/tla/src/index.ts"
+import { assert } from "../../../src/base/assert.ts"
+import { type Ensemble, nobody } from "../../../src/base/ensemble.ts"
+import type { Zxid } from "../../../src/base/zxid.ts"
+import { isBroken, linkOf, statusOf } from "../../../src/protocol/extensions/heartbeats/links.ts"
+import type { SentStatus } from "../../../src/protocol/extensions/messages.ts"
+import type { State } from "../../../src/protocol/server/state.ts"
+import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import { setOf } from "../elections/checks/specification.ts"
+import { once } from "../../engine/plain.ts"
+import { loadRules, type Objection, quorumsOf, votersOf } from "./formulas.ts"
+
+/** The judged formulas. `v` is the view, `own` the server's last heartbeat, `ballot` its election, and `other` a server. */
+const formulas = {
+  Reports: "MaySend(v, own)",
+  Leaves: "MayLeave(v)",
+  Stays: "~MustLeave(v, own)",
+  Joins: "MayChoose(v, ballot.vote, other)",
+  Leads: "MayLead(v, ballot.voters)",
+  JoinsNobody: "~MustJoin(v, own, ballot.vote)",
+  AwaitsVotes: "~MustLead(v, own, ballot.vote, ballot.voters)",
+  Supports: "Accepts(v, other)",
+  SetsAside: "~Accepts(v, other)",
+  Abstains: "MayAbstain(v)",
+  Names: "MayName(v, other)",
+}
+
+export type Decision = keyof typeof formulas
+
+const partitions = { module: "PartitionsContract", variables: ["Voter", "Quorums", "v", "own", "ballot", "other"], formulas }
+
+const bootstrap = {
+  module: "Bootstrap",
+  variables: ["Voter", "own", "other"],
+  unused: ["Old", "MaxWrites", "mode", "history", "view", "leader", "first"],
+  formulas: { TakesRole: "MayTakeRole(own, other)" },
+}
+
+const startingAnew = {
+  module: "StartingAnew",
+  variables: ["Voter", "Quorums", "view"],
+  unused: ["files", "reports", "removed", "isReplaced"],
+  formulas: { StartsAnew: "MayStartAnew(view)" },
+}
+
+const weightlessOf = once(({ members }: Ensemble) => setOf(members.filter(({ weight }) => weight === 0).map(({ id }) => id)))
+
+/** A zxid must fit into the 32 bits of a number in TLA+. */
+const counterLimit = 2 ** 14
+
+const historyOf = (epoch: number, zxid: Zxid): PlainData => {
+  assert(zxid.counter < counterLimit, "the epochs of runs with a clock are short")
+  return { epoch, zxid: zxid.epoch * counterLimit + zxid.counter }
+}
+
+const heartbeatOf = once((sent: SentStatus) => ({
+  state: sent.state,
+  epoch: sent.epoch,
+  history: historyOf(sent.peerEpoch, sent.zxid),
+  intact: sent.isIntact,
+  free: sent.isFree,
+  ready: sent.isReady,
+  fit: sent.isFit,
+  appointed: sent.isAppointed,
+  failures: sent.failedTerms ?? 0,
+  aside: sent.isAside === true,
+}))
+
+const viewOf = (state: State): PlainData => {
+  const { zab, election, heartbeats } = state
+  const { ensemble, self } = election.settings
+  const ids = ensemble.members.map(({ id }) => id)
+  const hasRole = zab.role !== "LOOKING" && !hasEnded(state)
+  const heard = ids.filter((id) => statusOf(state, id) !== undefined)
+  return {
+    self,
+    leader: !hasRole ? 0 : zab.role === "LEADING" ? self : zab.leader,
+    epoch: hasRole && zab.phase === "BROADCAST" ? zab.epoch : 0,
+    history: historyOf(zab.currentEpoch, zab.processed),
+    silent: setOf(ids.filter((id) => isBroken(state, id))),
+    learners: setOf(zab.settings.ensemble.members.filter((_, at) => zab.learners[at] !== undefined).map(({ id }) => id)),
+    peers: { "#fn": heard.map((id) => [id, heartbeatOf(linkOf(heartbeats, id).last!)]) },
+    weightless: weightlessOf(ensemble),
+    looked: heartbeats?.told?.state === "LOOKING" ? heartbeats.beats - heartbeats.stateSince : 0,
+  }
+}
+
+const ballotOf = ({ election: { vote, received, settings } }: State): PlainData => ({
+  vote: vote.leader === nobody ? 0 : vote.leader,
+  voters: setOf(settings.ensemble.members.filter((_, at) => received[at]?.leader === settings.self).map(({ id }) => id)),
+})
+
+export class Contract {
+  readonly #partitions: Objection<Decision>
+  readonly bootstrap: Objection<"TakesRole">
+  readonly startingAnew: Objection<"StartsAnew">
+  /** Several rules judge the same state. The evaluator decodes a frozen value only once. */
+  #last: { readonly state: State; readonly view: PlainData } | undefined
+
+  constructor(rules: readonly [Objection<Decision>, Objection<"TakesRole">, Objection<"StartsAnew">]) {
+    ;[this.#partitions, this.bootstrap, this.startingAnew] = rules
+  }
+
+  #value(variable: string, state: State, other: number): PlainData {
+    switch (variable) {
+      case "Voter":
+        return votersOf(state.election.settings.ensemble)
+      case "Quorums":
+        return quorumsOf(state.election.settings.ensemble)
+      case "v":
+        if (this.#last?.state !== state) this.#last = { state, view: Object.freeze(viewOf(state)) }
+        return this.#last.view
+      case "own":
+        return heartbeatOf(state.heartbeats!.told!)
+      case "ballot":
+        return ballotOf(state)
+      default:
+        return other
+    }
+  }
+
+  /** The false part of the formula, as text; undefined if the module allows the decision. The server must have heartbeats. */
+  objection(decision: Decision, state: State, other: number): string | undefined {
+    return this.#partitions(decision, state.zab.settings.self, (variable) => this.#value(variable, state, other))
+  }
+}
+
+let loaded: Promise<Contract> | undefined
+
+export const loadContract = (): Promise<Contract> =>
+  (loaded ??= Promise.all([loadRules(partitions), loadRules(bootstrap), loadRules(startingAnew)]).then((rules) => new Contract(rules)))

@@ -1,0 +1,58 @@
+/** Evaluates rules of the specification for single decisions of a server. */
+import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
+import { type Ensemble, isQuorumOf } from "../../../src/base/ensemble.ts"
+import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
+import { loadWith, setOf } from "../elections/checks/specification.ts"
+import { once } from "../../engine/plain.ts"
+
+const voterIds = ({ members }: Ensemble): readonly number[] => members.filter(({ role }) => role === "participant").map(({ id }) => id)
+
+export const votersOf = once((ensemble: Ensemble) => setOf(voterIds(ensemble)))
+
+export const quorumsOf = once((ensemble: Ensemble) => {
+  const subsets = voterIds(ensemble).reduce<readonly number[][]>((all, id) => all.flatMap((some) => [some, [...some, id]]), [[]])
+  return setOf(subsets.filter((some) => isQuorumOf(ensemble, (id) => some.includes(id))).map(setOf))
+})
+
+export type Rules<Name extends string> = {
+  readonly module: string
+  /** The arguments of the formulas. The members are among them, so that one compilation serves all ensembles. */
+  readonly variables: readonly string[]
+  /** The constants and variables of the module that the formulas do not read. */
+  readonly unused?: readonly string[]
+  readonly formulas: Readonly<Record<Name, string>>
+}
+
+/** Returns the false part of a formula, as text; undefined if the module allows the decision. */
+export type Objection<Name extends string> = (name: Name, server: number, valueOf: (variable: string) => PlainData) => string | undefined
+
+/** A compiled specification keeps each value that it has seen, so it is replaced after this number of decisions. */
+const decisionsMax = 200_000
+
+export const loadRules = async <Name extends string>({
+  module,
+  variables: given,
+  unused = [],
+  formulas,
+}: Rules<Name>): Promise<Objection<Name>> => {
+  const text = [
+    "---- MODULE Stage ----",
+    `VARIABLES ${given.join(", ")}`,
+    ...unused.map((name) => `${name} == {}`),
+    `INSTANCE ${module}`,
+    "Stopped == FALSE",
+    ...Object.entries<string>(formulas).map(([name, formula]) => `${name} == ${formula}`),
+    "====",
+  ].join("\n")
+  const checks = { invariants: Object.keys(formulas), properties: [] }
+  let spec: Spec = await loadWith({ root: { file: "Stage.tla", text }, config: "INIT Stopped\nNEXT Stopped", checks }, {})
+  let decisions = 0
+  return (name, server, valueOf) => {
+    if (++decisions % decisionsMax === 0) spec = spec.withConstants({})
+    const { inspector, variables } = spec
+    const fetch = (variable: number): PlainData => valueOf(variables[variable]!)
+    if (inspector.inspections.every((part) => part.check !== name || inspector.inspect(part, fetch).holds)) return undefined
+    const cause = causeText(causeIn(spec, name, [Object.fromEntries(variables.map((variable) => [variable, valueOf(variable)]))]))
+    return [`server ${server} violates ${formulas[name]} of module ${module}`, ...cause].join("\n")
+  }
+}

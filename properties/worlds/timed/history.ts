@@ -1,0 +1,45 @@
+/** The end of an ensemble's history when data is given up, and the beginning of the next one. Only properties read these facts. */
+import type { ExemptionName } from "../../engine/exemptions.ts"
+import { limitOfRepair } from "../machine/loss.ts"
+import { readerOf } from "../machine/running.ts"
+import type { Ghosts } from "../machine/world.ts"
+import { isSettled, learnersOf, workingLeader } from "./situation.ts"
+import { backup } from "./replacements.ts"
+import { ghostsOf, type Moment, positionsOf, serverAt, surroundingsOf, surroundingsPlace, type World } from "./world.ts"
+
+/** The known limit by which a step ends the history. */
+const lossIn = ({ event, after, taken }: Moment): ExemptionName | undefined => {
+  const { stage, parts } = after
+  if (event._tag === "Replace" && event.other === backup) return "BackupRestored"
+  if (event._tag === "Continue" && taken.some(({ outputs }) => outputs.length > 0)) return "DataGivenUp"
+  if (ghostsOf(after).committed.length === 0 && taken.some(({ outputs }) => outputs.some(({ _tag }) => _tag === "StartAnew")))
+    return "FirstWritesSeemBackup"
+  return stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage)
+}
+
+/** The history with which an ensemble begins again; undefined until all servers are intact, and serve with one leader. */
+const nextHistory = (world: World): Ghosts | undefined => {
+  if (!isSettled(world) || positionsOf(world.stage).some((at) => serverAt(world, at).loss !== undefined)) return undefined
+  const leader = workingLeader(world)!
+  if (learnersOf(world, leader).length < world.stage.count - 1) return undefined
+  const { tree, disk } = serverAt(world, leader)
+  const history = tree.filter(({ zxid }) => zxid.epoch < disk.current)
+  return { initial: [{ epoch: disk.current, leader: leader + 1, history }], committed: tree }
+}
+
+/** Notes in the state after a step that the history has ended, or that the next one begins. */
+export const withHistory = (moment: Moment): Moment => {
+  const { event, after } = moment
+  const { stage } = after
+  const surroundings = surroundingsOf(after)
+  const noted = (givenUp: ExemptionName | undefined, parts = after.parts): Moment => ({
+    ...moment,
+    after: { stage, parts: parts.with(surroundingsPlace(stage), { ...surroundings, givenUp }) },
+  })
+  if (surroundings.givenUp === undefined) {
+    const loss = lossIn(moment)
+    return loss === undefined ? moment : noted(loss)
+  }
+  const next = event._tag === "Tick" && !event.isLate ? nextHistory(after) : undefined
+  return next === undefined ? moment : noted(undefined, after.parts.with(stage.layout.ghosts, next))
+}

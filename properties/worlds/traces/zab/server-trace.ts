@@ -1,0 +1,233 @@
+/** Reads the trace in which one server has recorded its steps of Zab. (Spec: module ServerTrace.) */
+import * as Zxid from "../../../../src/base/zxid.ts"
+import type { PlainData } from "../../../../packages/tla/src/index.ts"
+import * as Read from "../fields.ts"
+import { linesOf, readBytes } from "../lines.ts"
+import {
+  type EventReader,
+  type EventRecord,
+  type Header,
+  headerFields,
+  membersIn,
+  type Recorded,
+  traceFrom,
+  type TraceFile,
+} from "../reading.ts"
+import { learnerReceipts, leaderReceipts, ownSteps } from "./event.ts"
+import { packetReading } from "./packets.ts"
+import { serverExplainer } from "./spec-state.ts"
+
+/** Transaction counters and epochs must be below these limits, because the specification encodes both in one number of 31 bits. */
+const counterLimit = 2 ** 20
+const epochLimit = 2 ** 11 - 1
+
+const epoch: Read.Reading = (key, value) => Read.wholeIn(key, value, epochLimit - 1)
+
+const zxid = (key: string, value: unknown): number => {
+  const read = Read.zxidIn(key, value)
+  if (read.epoch >= epochLimit || read.counter >= counterLimit)
+    Read.wrong(key, `epochs below ${epochLimit} and counters below ${counterLimit} can be checked`, value)
+  return counterLimit * read.epoch + read.counter
+}
+
+const zxidOf = (number: number): Zxid.Zxid => ({ epoch: Math.floor(number / counterLimit), counter: number % counterLimit })
+
+const packetIn = packetReading({ epoch, zxid }, counterLimit, true)
+
+/** A received packet. The environment sends snapshots that contain only the last transaction. */
+const receivedIn: Read.Reading = (key, value) => {
+  // A server that refuses a synchronization for another reason than its snapshot records a TRUNC below all zxids.
+  const { type, zxid: given } = (value ?? {}) as EventRecord
+  if (type === "TRUNC" && given === Zxid.format(Zxid.uninitialized))
+    return { ...(packetIn(key, { type, zxid: "0x0" }) as EventRecord), zxid: -1 }
+  const packet = packetIn(key, value) as EventRecord
+  if (packet["type"] !== "SNAP") return packet
+  return { ...packet, history: packet["zxid"] === 0 ? [] : [{ zxid: packet["zxid"]! }] }
+}
+
+const after = Read.recordOf({
+  acceptedEpoch: ["accepted", epoch],
+  currentEpoch: ["current", epoch],
+  logged: zxid,
+  role: Read.among("LOOKING", "LEADING", "FOLLOWING"),
+  phase: Read.among("NONE", "DISCOVERY", "SYNCHRONIZATION", "BROADCAST"),
+  epoch,
+  mode: Read.among("NONE", "DIFF", "TRUNC", "SNAP", "LOG"),
+  processed: zxid,
+  pending: Read.wholeIn,
+  queue: Read.wholeIn,
+})
+
+/** The fields of an event that describe its cause, in addition to `sent` and `after`. All of them are required. */
+const causes: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
+  ...[...learnerReceipts, ...leaderReceipts, "EarlyAck"].map((action) => [action, ["from", "packet"]] as const),
+  ...ownSteps.filter((action) => action !== "AppendTxn" && action !== "Apply").map((action) => [action, []] as const),
+  ["Flush", ["txns"]],
+  ["Follow", ["leader"]],
+  ["Connect", ["learner"]],
+  ["LoseLearner", ["learner"]],
+  ["LeaveLeader", []],
+  ["LeaveOffice", []],
+])
+
+/** The fields that only the comparison with the proved modules reads. */
+const forCore: Readonly<Record<string, readonly string[]>> = { Propose: ["change"], HearLeaderInfo: ["established"] }
+
+const base = ["n", "at", "action", "server"]
+const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map<string, ReadonlySet<string>>([
+  ["Start", new Set([...base, "members", "disk", "loss"])],
+  ["BeginRepair", new Set(base)],
+  ["StopWaiting", new Set(base)],
+  ["SkipEpochs", new Set([...base, "epoch"])],
+  ["Return", new Set([...base, "sent"])],
+  ["Configure", new Set([...base, "members"])],
+  ...[...causes].map(
+    ([action, keys]) =>
+      [action, new Set([...base, ...keys, ...(forCore[action] ?? []), "window", "late", "wantTxns", "sent", "after"])] as const,
+  ),
+])
+
+/** Checks the change in a proposal. Only the comparison with the proved modules reads it. */
+const checkChange = Read.recordOf({ zxid, members: (_, value) => membersIn(value).servers }, { isComplete: true })
+
+const disk = Read.recordOf(
+  { acceptedEpoch: ["accepted", epoch], currentEpoch: ["current", epoch], logged: zxid, base: zxid },
+  { isComplete: true },
+)
+
+const eventReader = (servers: readonly number[], self: number): EventReader => {
+  const server = Read.serverOf(servers)
+  const readings: Readonly<Record<string, Read.Reading>> = {
+    from: server,
+    leader: server,
+    learner: server,
+    txns: Read.wholeIn,
+    packet: receivedIn,
+    window: Read.listOf((key, value) => ({ zxid: zxid(key, value) })),
+    late: Read.listOf(server),
+    wantTxns: Read.listOf(server),
+    sent: Read.tableOf(servers, Read.listOf(packetIn)),
+    after,
+  }
+  return (value) => {
+    const { action, fields } = Read.actionIn(value, fieldsOf)
+    if (fields["server"] !== self) Read.wrong("server", `the server ${self}, which has recorded the trace, is expected`, fields["server"])
+    if (action === "Start") return { action, server: self, ...Read.convertedIn(fields, { disk, loss: Read.lossIn }, ["disk"]) }
+    if (action === "SkipEpochs") return { action, server: self, epoch: epoch("epoch", fields["epoch"]) }
+    if (action === "Return") {
+      // The acknowledgements belong to earlier steps of the specification.
+      Read.convertedIn(fields, readings)
+      return { action, server: self }
+    }
+    if (fields["established"] !== undefined) epoch("established", fields["established"])
+    if (fields["change"] !== undefined) checkChange("change", fields["change"])
+    return { action, server: self, ...Read.convertedIn(fields, readings, causes.get(action)) }
+  }
+}
+
+/** The constants for the members in an event. `servers` has all servers of the trace. */
+const constantsOf = (given: unknown, servers: readonly number[]): Header["constants"] => {
+  const { members, constants } = membersIn(given)
+  const each = (name: "weight" | "group"): PlainData => ({
+    "#fn": servers.map((id) => [id, members.find((member) => member.id === id)?.[name] ?? 0]),
+  })
+  return {
+    ...constants,
+    Server: { "#set": servers },
+    Power: each("weight"),
+    Bloc: each("group"),
+  }
+}
+
+/** The members in a line of the trace; undefined if it has none. */
+const membersOf = (text: string): unknown => (text.includes('"members"') ? (JSON.parse(text) as Read.Fields)["members"] : undefined)
+
+const headerIn = (value: unknown, servers: readonly number[], members: unknown): Header => {
+  const [self, ...others] = Read.listIn("observed", headerFields(value, "zab", ["observed"])["observed"])
+  if (others.length > 0) Read.wrong("observed", "a list with one server is expected", [self, ...others])
+  return {
+    protocol: "zab",
+    specification: ["ServerTrace", "server-trace", 5_000],
+    servers,
+    observed: Read.serverOf(servers)("observed", self),
+    constants: {
+      ...constantsOf(members, servers),
+      Self: Number(self),
+      InitialHistory: [],
+      InitialEpoch: 0,
+      WindowSize: 0,
+      MaxEpoch: epochLimit - 1,
+      MaxTxns: Read.largest,
+      Budget: { crash: Read.largest, power: Read.largest, cut: Read.largest, leave: Read.largest },
+      SplitFlush: true,
+      CommitThread: false,
+      Eager: { "#set": [] },
+    },
+    explainer: serverExplainer(servers, zxidOf),
+  }
+}
+
+/**
+ * Replaces the rest of each role in which a filler takes part by a start with the files at its end. Module Synchronization has no fillers, so
+ * only the comparison with module RepairCore judges these steps.
+ */
+function* withoutFilledRoles(events: Iterable<Recorded>): Generator<Recorded> {
+  let isFilled = false
+  let isUnderRepair = false
+  let snapshot: PlainData = 0
+  /** The epoch in which the server reports no history until it has a snapshot. A start would forget that. */
+  let barred: PlainData | undefined
+  for (const event of events) {
+    const { action, server, loss, disk: atStart, after: now } = event.record as EventRecord & Partial<Record<"disk" | "after", EventRecord>>
+    if (action === "Start") [isUnderRepair, snapshot] = [loss === "certain", atStart!["base"]!]
+    else if (action === "BeginRepair" || action === "StopWaiting" || action === "Return") isUnderRepair = action === "BeginRepair"
+    else if (action === "InstallSnapshot") snapshot = now?.["logged"] ?? snapshot
+    const fills = event.text.includes('"fills"')
+    if (action === "RefuseTrunc" || (action === "HearLeaderInfo" && fills)) barred = now?.["epoch"]
+    else if (action === "Start" || action === "InstallSnapshot") barred = undefined
+    const awaitsSnapshot = barred !== undefined && barred === now?.["accepted"]
+    isFilled ||= fills
+    if (!isFilled) yield event
+    else if (action === "Start" || (action === "LeaveLeader" && !awaitsSnapshot) || action === "LeaveOffice") {
+      isFilled = false
+      const files = atStart ?? {
+        accepted: now?.["accepted"] ?? 0,
+        current: now?.["current"] ?? 0,
+        logged: now?.["logged"] ?? 0,
+        base: snapshot,
+      }
+      yield { ...event, record: { action: "Start", server: server!, disk: files, loss: isUnderRepair ? "certain" : "possible" } }
+    }
+  }
+}
+
+/** Opens the trace of one server. @throws TraceError if the file or its header is invalid */
+export const openServerTrace = (file: string, bytes: Uint8Array = readBytes(file)): TraceFile => {
+  const all: unknown[] = []
+  for (const { text } of linesOf(bytes))
+    try {
+      const members = membersOf(text)
+      if (Array.isArray(members)) all.push(members)
+    } catch {
+      // The line is reported when it is read as an event.
+    }
+  const ids = all.flatMap((members) => (members as readonly { id?: unknown }[]).map((member) => member?.id))
+  const servers = [...new Set(ids)].filter((id): id is number => Number.isInteger(id)).toSorted((a, b) => a - b)
+  const trace = traceFrom(
+    file,
+    bytes,
+    (value) => headerIn(value, servers, all[0]),
+    (header) => eventReader(servers, Number(header.observed)),
+  )
+  return {
+    ...trace,
+    *events(): Generator<Recorded> {
+      let { constants } = trace
+      for (const event of withoutFilledRoles(trace.events())) {
+        const members = membersOf(event.text)
+        if (members !== undefined) constants = constantsOf(members, servers)
+        yield { ...event, constants }
+      }
+    },
+  }
+}
