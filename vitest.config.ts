@@ -2,16 +2,14 @@
  * The projects of the tests. `npm test` runs the quick ones, `npm run test:slow` the slow ones, and `npm run test:nightly`
  * the rest. Without `--project`, vitest looks for a file in all of them.
  *
- * The name of a file has its speed: `x.test.ts` is quick, and the others are `x.slow.test.ts` and `x.nightly.test.ts`. A file with rows of two
- * speeds names both, as in `x.slow.nightly.test.ts`; see test/deep.ts.
+ * The name of a file has its tier: `x.test.ts` is quick, and the others are `x.slow.test.ts` and `x.nightly.test.ts`.
  */
-import { existsSync, readdirSync } from "node:fs"
+import { readdirSync } from "node:fs"
 import { availableParallelism, tmpdir } from "node:os"
 import { join, matchesGlob } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { apacheFolder } from "./src/cli/setup-apache/releases.ts"
-import { isDeep } from "./test/deep.ts"
 
 // Many tests start commands and servers. Without a cache, half of their start-up time is compilation of the same sources.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "zoocheck-compile-cache")
@@ -69,33 +67,27 @@ const testFiles = ["test", "packages/tla/test"]
 
 const isIn = (patterns: readonly string[], file: string): boolean => patterns.some((pattern) => matchesGlob(file, pattern))
 
-const speedsOf = (file: string): readonly string[] => {
-  const speeds: readonly string[] = file.match(/(?<=\.)(?:quick|slow|nightly)(?=\.)/g) ?? ["quick"]
-  // The nightly rows include the slow ones, so the deep suite needs only one run.
-  return isDeep && speeds.includes("nightly") ? ["nightly"] : speeds
-}
+const tierOf = (file: string): string => /\.(slow|nightly)\.test\.ts$/.exec(file)?.[1] ?? "quick"
 
 const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolated, file)
 
-/** Two projects for the files of one speed: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
+/** Two projects for the files of one tier: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
 const projects = (name: string): TestProjectInlineConfiguration[] => {
-  const files = testFiles.filter((file) => speedsOf(file).includes(name))
-  const env = { ZOOCHECK_SPEED: name }
+  const files = testFiles.filter((file) => tierOf(file) === name)
   return [
-    { test: { ...settings, ...(name === "quick" && withMocks), env, name, include: files.filter((file) => !isShared(file)) } },
-    { test: { ...settings, env, name: `${name}-shared`, include: files.filter(isShared), isolate: false } },
+    { test: { ...settings, ...(name === "quick" && withMocks), name, include: files.filter((file) => !isShared(file)) } },
+    { test: { ...settings, name: `${name}-shared`, include: files.filter(isShared), isolate: false } },
   ]
 }
 
-/** Repeats some tests with a later release of Apache ZooKeeper, if `npm run setup:apache` has installed it. `starts` takes several minutes. */
-const laterApache = apacheFolder(process.env)
-const repeated = ["mixed", "secured", "data-directory", "data-tools", "answers", ...(isDeep ? ["starts"] : [])]
+/** The nightly tier repeats these tests with the later release of Apache ZooKeeper that `npm run setup:apache` installs. */
+const repeated = ["mixed", "secured", "data-directory", "data-tools", "answers", "starts"]
 const withLaterApache = {
   test: {
     ...settings,
-    name: "later-apache",
+    name: "nightly-later-apache",
     include: repeated.map((name) => `test/apache/${name}.*.test.ts`),
-    env: { ZOOCHECK_APACHE_CLASSPATH: join(laterApache, "*"), ZOOCHECK_REPETITION: "yes" },
+    env: { ZOOCHECK_APACHE_CLASSPATH: join(apacheFolder(process.env), "*") },
   },
 }
 
@@ -104,6 +96,6 @@ export default defineConfig({
     // Shows only failed tests, with their output.
     reporters: ["minimal"],
     sequence: { sequencer: LongestFirst },
-    projects: [...["quick", "slow", "nightly"].flatMap(projects), ...(existsSync(laterApache) ? [withLaterApache] : [])],
+    projects: [...["quick", "slow", "nightly"].flatMap(projects), withLaterApache],
   },
 })

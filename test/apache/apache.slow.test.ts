@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { configurationText } from "../../src/server/config/membership.ts"
 import { parseZooCfg } from "../../src/server/config/zoo-cfg.ts"
-import { isDeep } from "../deep.ts"
 import { agreedLeader, type Running, until, untilAgreed } from "./agreement.ts"
 import { writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
 import { startApache } from "./server-process.ts"
@@ -18,8 +17,7 @@ const textFor = (places: readonly ServerFiles[]): string => {
 }
 
 describe("three servers of Apache ZooKeeper", () => {
-  // The other files in this folder use these helpers, too.
-  it.runIf(isDeep)(
+  it(
     "elect a leader, elect another one after it is killed, and keep that one when the first returns",
     { timeout: 300_000 },
     async (context) => {

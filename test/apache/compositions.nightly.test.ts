@@ -1,6 +1,5 @@
 /** Ensembles of zoocheck and two releases of Apache ZooKeeper, in all compositions of three servers and some of five. */
 import { describe, expect, it } from "vitest"
-import { deep } from "../deep.ts"
 import { type Ensemble, ensembleOf, type Kind, ledByLast } from "./ensemble.ts"
 import { handOver } from "./histories.ts"
 import { endAll } from "./remains.ts"
@@ -15,12 +14,10 @@ import { type WriteHistory, writeHistoryOf } from "./writes.ts"
  */
 const three: readonly { readonly kinds: readonly [Kind, Kind, Kind]; readonly next: readonly number[] }[] = [
   { kinds: ["Apache", "zoocheck", "later Apache"], next: [2, 1] },
-  ...deep(
-    { kinds: ["zoocheck", "zoocheck", "later Apache"], next: [2, 1] } as const,
-    { kinds: ["zoocheck", "later Apache", "later Apache"], next: [2, 1] } as const,
-    { kinds: ["Apache", "later Apache", "later Apache"], next: [2, 1] } as const,
-    { kinds: ["Apache", "Apache", "later Apache"], next: [2] } as const,
-  ),
+  { kinds: ["zoocheck", "zoocheck", "later Apache"], next: [2, 1] } as const,
+  { kinds: ["zoocheck", "later Apache", "later Apache"], next: [2, 1] } as const,
+  { kinds: ["Apache", "later Apache", "later Apache"], next: [2, 1] } as const,
+  { kinds: ["Apache", "Apache", "later Apache"], next: [2] } as const,
 ]
 
 /** The kinds of the servers 1 to 5. The last three lead one after the other. */
@@ -54,7 +51,7 @@ const writeBoth = async (ensemble: Ensemble, history: WriteHistory, leader: numb
   await history.write(ensemble.running()[0] ?? leader, 5)
 }
 
-describe.runIf(deep(true).length > 0)("an ensemble of five servers", () => {
+describe("an ensemble of five servers", () => {
   for (const kinds of five)
     it(`loses no write when two leaders are killed (${nameOf(kinds)})`, { timeout: 1_200_000 }, async (context) => {
       const numbered = Object.fromEntries(kinds.map((kind, index) => [index + 1, kind]))

@@ -14,13 +14,12 @@ import { type ConfigurationRefused, loadServerConfig, type ServerConfig, type St
 import { configurationText } from "../../src/server/config/membership.ts"
 import type { Address } from "../../src/server/config/server-line.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
-import { isDeep } from "../deep.ts"
 import { apacheFor, newFolder } from "./servers.ts"
 
 const count = 3000
 
-/** Fixed in the normal run, so that it fails when something was changed and not by luck. */
-const seed = isDeep ? Date.now() % 2 ** 31 : 20_261_220
+/** The seed of test/setup.ts, unless `npm run test:deep` asks for a new one. */
+const seed = fc.readConfigureGlobal().seed ?? Date.now() % 2 ** 31
 
 const numbers = ["", "-1", "0", "1", "2", "3000", "+5", "007", "0x10", "5s", "1.5", "10 # ten", "2147483647", "2147483648", "-2147483648"]
 const flags = ["", "true", "false", "TRUE", "False", "yes", "no", "1", "on"]

@@ -5,7 +5,6 @@ import { basename, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { beforeEach, describe, expect, it, type TestContext, vi } from "vitest"
 import { runWith } from "../cli/apache-tools/running.ts"
-import { deep } from "../deep.ts"
 import { apacheFor, newFolder } from "./servers.ts"
 
 const golden = fileURLToPath(new URL("../golden", import.meta.url))
@@ -89,7 +88,8 @@ const flip =
 describe("zkTxnLogToolkit.sh", () => {
   const logs = [
     join(standalone, "log.1"),
-    ...deep(join(standalone, "log.26"), join(standalone, "log.49")),
+    join(standalone, "log.26"),
+    join(standalone, "log.49"),
     join(golden, "ensemble-data/reconfig-node2/version-2/log.100000001"),
     // A truncated log, which ends with its last entry.
     join(golden, "ensemble-data/stage-B/node3/version-2/log.100000001"),
@@ -119,7 +119,8 @@ describe("zkTxnLogToolkit.sh", () => {
   const repairs = [
     { flags: ["-rvy"], input: [] },
     { flags: ["--recover"], input: ["maybe", "Yes", "no"] },
-    ...deep({ flags: ["-r", "-y"], input: [] }, { flags: ["-r", "-v"], input: ["n n"] }),
+    { flags: ["-r", "-y"], input: [] },
+    { flags: ["-r", "-v"], input: ["n n"] },
   ]
   for (const { flags, input } of repairs)
     it(`repairs checksums with ${flags.join(" ")} and the answers ${JSON.stringify(input)}`, async (context) => {
@@ -139,7 +140,7 @@ describe("zkTxnLogToolkit.sh", () => {
       expect(readFileSync(`${other}.fixed`).equals(theirs)).toBe(true)
     })
 
-  for (const zxid of ["0x10", "0x99", ...deep("16", "1", "0x25")])
+  for (const zxid of ["0x10", "0x99", "16", "1", "0x25"])
     it(`chops a log at ${zxid}`, async (context) => {
       const log = changed(join(standalone, "log.1"), () => undefined)
       const args = ["-c", "-z", zxid, log]
@@ -156,9 +157,9 @@ describe("zkTxnLogToolkit.sh", () => {
 })
 
 const snapshots = [
-  ...deep(join(standalone, "snapshot.0")),
+  join(standalone, "snapshot.0"),
   join(standalone, "snapshot.66"),
-  ...deep(join(compressed, "snapshot.83.gz")),
+  join(compressed, "snapshot.83.gz"),
   join(compressed, "snapshot.83.snappy"),
   join(golden, "fuzzy-data/version-2/snapshot.2728.gz"),
 ]
@@ -238,7 +239,7 @@ describe("zkCleanup.sh", () => {
     return folder
   }
 
-  for (const count of [3, ...deep(4, 5)])
+  for (const count of [3, 4, 5])
     it(`keeps ${count} snapshots and the logs after them`, async (context) => {
       const [theirs, own] = [directory(), directory()]
       const apache = runApache(context, "zkCleanup.sh", [theirs, "-n", String(count)])

@@ -2,13 +2,12 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { isDeep } from "../deep.ts"
 import type { Client } from "./client.ts"
 import { ensembleOf, type Kind } from "./ensemble.ts"
 import { endAll } from "./remains.ts"
 import { writeHistoryOf, clientOf } from "./writes.ts"
 
-const rounds = isDeep ? 4 : 1
+const rounds = 2
 
 describe("an observer", () => {
   const observer = 3
@@ -52,7 +51,7 @@ describe("a snapshot that Apache's leader sends during writes", () => {
     for (let number = 0; number < 4; number += 1) clients.push(await clientOf(ensemble, leader))
     await clients[0]?.ask("create", { path: "/many" })
     await clients[0]?.ask("fill", { prefix: "/many/", count: 15_000 })
-    for (let round = 1; round <= Math.max(1, rounds - 1); round += 1) {
+    for (let round = 1; round <= rounds; round += 1) {
       await ensemble.kill(joining)
       rmSync(join(ensemble.place(joining).dataDir, "version-2"), { recursive: true })
       for (const [index, client] of clients.entries()) await client.ask("begin", { prefix: `/many/w${round}-${index}-` })

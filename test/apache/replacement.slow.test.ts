@@ -1,9 +1,6 @@
 /** One implementation replaces the other, server by server, with the existing files, while the ensemble runs. */
 import { describe, expect, it } from "vitest"
-import { isDeep } from "../deep.ts"
-import { recovered } from "./data-directory.ts"
-import { ensembleOf, type Kind, ledByLast } from "./ensemble.ts"
-import { makeTail, tail } from "./histories.ts"
+import { ensembleOf } from "./ensemble.ts"
 import { endAll } from "./remains.ts"
 import { replaceAll } from "./replacing.ts"
 import { apacheFor } from "./servers.ts"
@@ -31,33 +28,4 @@ describe("an ensemble of Apache's servers", () => {
     expect(now).toEqual(seen)
     await endAll(ensemble)
   })
-})
-
-// In the normal run, catch-up.slow.test.ts truncates a log with a leader of the other implementation.
-describe.runIf(isDeep)("a log with an uncommitted transaction", () => {
-  for (const [writer, cutter] of [
-    ["zoocheck", "Apache"],
-    ["Apache", "zoocheck"],
-  ] as const satisfies readonly (readonly [Kind, Kind])[])
-    it(`of ${writer} is truncated by ${cutter}, and can then be used by ${writer} again`, { timeout: 900_000 }, async (context) => {
-      const away = 3
-      const ensemble = await ledByLast(context, { 1: cutter, 2: cutter, [away]: writer })
-      const history = writeHistoryOf(ensemble)
-      await history.write(away, 10)
-      await makeTail(ensemble, history, away)
-      const { dataDir } = ensemble.place(away)
-      const { last } = recovered(dataDir)
-      expect(recovered(dataDir).nodes.some(({ path }) => path === tail)).toBe(true)
-      ensemble.convert(away, cutter)
-      ensemble.start(away)
-      await ensemble.untilServing("it is back")
-      expect(ensemble.process(away).output()).toMatch(/TRUNC|Truncating log/)
-      await ensemble.kill(away)
-      expect(recovered(dataDir).last < last).toBe(true)
-      ensemble.convert(away, writer)
-      ensemble.start(away)
-      await history.write(await ensemble.untilServing("it is back as what it was"), 5)
-      await history.check("in the end")
-      await endAll(ensemble)
-    })
 })

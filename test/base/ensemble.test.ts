@@ -2,7 +2,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { type Ensemble, ensembleOf, isQuorum, isVoter, majority, nobody, positionOf, weightOf } from "../../src/base/ensemble.ts"
-import { runs } from "../deep.ts"
 import { ensembles, members } from "./arbitrary-ensembles.ts"
 import { ask, elementsOf, quorumConstants } from "./spec-text.ts"
 
@@ -34,7 +33,7 @@ describe("a quorum", () => {
         expect(ours.toSorted()).toEqual((await quorumsOfSpec(ensemble)).toSorted())
         expect(ours.length).toBeGreaterThan(0)
       }),
-      { numRuns: runs(40) },
+      { numRuns: 10 },
     )
   })
 
@@ -46,7 +45,7 @@ describe("a quorum", () => {
           for (const other of quorums)
             expect(one.some((position) => other.includes(position) && ensemble.voters.includes(position))).toBe(true)
       }),
-      { numRuns: runs(60) },
+      { numRuns: 15 },
     )
   })
 
@@ -59,7 +58,7 @@ describe("a quorum", () => {
           if (decides(ensemble, set)) expect(decides(ensemble, [...set, 0])).toBe(true)
         }
       }),
-      { numRuns: runs(40) },
+      { numRuns: 10 },
     )
   })
 

@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import type { Client } from "../../src/client/client.ts"
 import { BadArguments } from "../../src/client/error.ts"
 import { counter, queue } from "../../src/client/recipes/index.ts"
-import { runs } from "../deep.ts"
 import { faults, shortTime, workOn } from "./faults.ts"
 import { connected, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
@@ -78,7 +77,7 @@ describe("parallel changes", () => {
       }
       expect(await world.until(counter(client, "/visits").value())).toBe(60n)
     })
-    await fc.assert(property, { numRuns: runs(10) })
+    await fc.assert(property, { numRuns: 3 })
   })
 
   it("do not include a call that was aborted while there was no connection", async () => {

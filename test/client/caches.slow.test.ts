@@ -5,7 +5,6 @@ import type { Client } from "../../src/client/client.ts"
 import { SessionClosed } from "../../src/client/error.ts"
 import { childOf, parentOf } from "../../src/client/protocol/path.ts"
 import { type Cache, type CacheChange, childrenCache, retry, treeCache, valueCache } from "../../src/client/recipes/index.ts"
-import { runs } from "../deep.ts"
 import { anyTime, faults } from "./faults.ts"
 import { type World, worldOf } from "./world.ts"
 
@@ -81,7 +80,7 @@ describe("a cache", () => {
       }
       await world.until(following())
     })
-    await fc.assert(property, { numRuns: runs(40) })
+    await fc.assert(property, { numRuns: 10 })
   })
 
   it("of a missing node reports its creation", async () => {

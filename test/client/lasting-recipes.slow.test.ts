@@ -18,11 +18,10 @@ import {
   semaphore,
   tryLock,
 } from "../../src/client/recipes/index.ts"
-import { runs } from "../deep.ts"
 import { anyTime, faults, shortTime, workers, workOn } from "./faults.ts"
 import { lasting, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
-const run = { numRuns: runs(25) }
+const run = { numRuns: 7 }
 const outage = 3 * sessionTimeoutMs
 
 /** Waits for a time, or until the lease is lost. */

@@ -1,7 +1,6 @@
 /** Watches at one node begin and end while earlier requests have no reply yet. None misses a change, and no persistent registration remains. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { runs } from "../deep.ts"
 import { lasting, sessionTimeoutMs, worldOf } from "./world.ts"
 
 const path = "/a"
@@ -122,5 +121,5 @@ it.each<[string, ...[Step[], Step[], Step[]]]>([
 ])("%s", (_, ...parts) => play(1, ...parts))
 
 it("overlapping watches miss no change", async () => {
-  await fc.assert(fc.asyncProperty(fc.nat(), steps, steps, steps, play), { numRuns: runs(1000) })
+  await fc.assert(fc.asyncProperty(fc.nat(), steps, steps, steps, play), { numRuns: 250 })
 })

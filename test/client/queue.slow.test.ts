@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import type { Client } from "../../src/client/client.ts"
 import { SessionExpired } from "../../src/client/error.ts"
 import { queue } from "../../src/client/recipes/index.ts"
-import { runs } from "../deep.ts"
 import { faults, shortTime, workOn } from "./faults.ts"
 import { sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
@@ -240,7 +239,7 @@ describe("a returned task", () => {
       expect(await world.until(setUp.size())).toBe(0)
     })
     const silent = { atMs: 296, worker: 2, forMs: 0, isSilent: true, isFrozen: false }
-    await fc.assert(property, { numRuns: runs(25), examples: [[661355909, [silent]]] })
+    await fc.assert(property, { numRuns: 7, examples: [[661355909, [silent]]] })
   })
 })
 

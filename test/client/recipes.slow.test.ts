@@ -20,11 +20,10 @@ import {
   tryLock,
   writeLock,
 } from "../../src/client/recipes/index.ts"
-import { isDeep } from "../deep.ts"
 import { anyTime, type Fault, faults, shortTime, work, workers, workOn } from "./faults.ts"
 import { sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
-const run = { numRuns: isDeep ? 25 : 8 }
+const run = { numRuns: 8 }
 
 /** Waits for a time, or until the signal is aborted. */
 const during = async (world: World, hold: Hold, ms: number): Promise<void> => {

@@ -3,7 +3,6 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { AuthFailed, BadArguments, ConnectionLoss, NoNode, SessionClosed, SessionExpired } from "../../src/client/error.ts"
 import { type Acl, openAcl } from "../../src/store/tree/acl.ts"
-import { runs } from "../deep.ts"
 import { connected, sessionTimeoutMs, worldOf } from "./world.ts"
 
 const failure = (asked: Promise<unknown>): Promise<unknown> =>
@@ -47,7 +46,7 @@ describe("a request", () => {
         }
       }
     })
-    await fc.assert(property, { numRuns: runs(60) })
+    await fc.assert(property, { numRuns: 15 })
   })
 
   it("is answered in the order of the calls, also if reads are repeated", async () => {
@@ -75,7 +74,7 @@ describe("a request", () => {
       }
       await world.until(asking())
     })
-    await fc.assert(property, { numRuns: runs(40) })
+    await fc.assert(property, { numRuns: 10 })
   })
 
   it("rejects at once when its signal is aborted", async () => {

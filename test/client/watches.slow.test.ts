@@ -7,7 +7,6 @@ import { parentOf } from "../../src/client/protocol/path.ts"
 import type { WatchEvent } from "../../src/client/protocol/watches.ts"
 import { unless } from "../../src/client/recipes/retry.ts"
 import type { Watch } from "../../src/client/persistent-watches.ts"
-import { runs } from "../deep.ts"
 import { connected, sessionTimeoutMs, type World, worldOf } from "./world.ts"
 
 const paths = ["/a", "/a/b", "/a/b/c"] as const
@@ -133,7 +132,7 @@ describe("watches", () => {
         watchers.map(({ kind, path, due }) => ({ kind, path, told: due })),
       )
     })
-    await fc.assert(property, { numRuns: runs(150) })
+    await fc.assert(property, { numRuns: 38 })
   })
 })
 

@@ -4,7 +4,6 @@ import { join } from "node:path"
 import { afterEach, describe, expect, it } from "vitest"
 import { NewConfigNoQuorum } from "../../src/client/index.ts"
 import { retryOnLoss } from "../../src/client/repeat.ts"
-import { isDeep } from "../deep.ts"
 import { growing, type Growing } from "./growing.ts"
 
 let servers: Growing | undefined
@@ -17,13 +16,10 @@ afterEach(async () => {
 type Joining = (all: Growing, id: number, change: (request: { add?: string; remove?: string }) => Promise<string>) => Promise<void>
 
 const procedures: Readonly<Record<string, Joining>> = {
-  // The servers in many.slow.test.ts also join in this way.
-  ...(isDeep && {
-    "names itself as a participant": async (all, id) => {
-      await all.start(id, [1, 2, 3].slice(0, id))
-      await all.serves(id, "follower")
-    },
-  }),
+  "names itself as a participant": async (all, id) => {
+    await all.start(id, [1, 2, 3].slice(0, id))
+    await all.serves(id, "follower")
+  },
   "names itself as an observer, although the ensemble does not know it": async (all, id) => {
     await all.start(id, [...[1, 2, 3].slice(0, id - 1), all.line(id, "observer")])
     await all.serves(id, "follower")
@@ -139,8 +135,7 @@ describe("an ensemble that shrank to one server", () => {
 })
 
 describe("new servers that are a majority", () => {
-  // The next test and the one above contain these steps, each with another end.
-  it.runIf(isDeep)("wait for a standalone server with newer data", async () => {
+  it("wait for a standalone server with newer data", async () => {
     const all = (servers = await growing(3, ["reconfigEnabled=false"]))
     await all.start(1, [1])
     await all.serves(1, "standalone")

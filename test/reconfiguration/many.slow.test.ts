@@ -2,7 +2,6 @@
 import { afterEach, describe, expect, it } from "vitest"
 import { type Client, NewConfigNoQuorum, ReconfigInProgress } from "../../src/client/index.ts"
 import { retryOnLoss } from "../../src/client/repeat.ts"
-import { isDeep } from "../deep.ts"
 import { type Change, growing, type Growing } from "./growing.ts"
 
 let servers: Growing | undefined
@@ -45,7 +44,7 @@ describe("one reconfig request", () => {
     await createLater(await all.client(4, 5), "/after")
   })
 
-  it.runIf(isDeep)("turns one server into an ensemble of three", async () => {
+  it("turns one server into an ensemble of three", async () => {
     const all = await ensembleOf([1], [2, 3], ["standaloneEnabled=false"])
     const client = await all.client(1)
     const members = await all.change(client, { members: [1, 2, 3].map((id) => all.line(id)).join(",") })

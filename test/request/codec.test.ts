@@ -14,7 +14,6 @@ import { readReply, type Reply, writeReply } from "../../src/request/reply.ts"
 import { opOf, writeRequest } from "../../src/request/writing.ts"
 import * as Jute from "../../src/wire/jute.ts"
 import * as Write from "../../src/wire/jute-writer.ts"
-import { runs } from "../deep.ts"
 import { arbitraryReply, arbitraryRequest } from "./arbitrary-requests.ts"
 
 const bytesBy = (write: (writer: Write.Writer) => void): Uint8Array => {
@@ -49,7 +48,7 @@ describe("a request", () => {
         expect(readRequest(reader, opOf(request))).toEqual(request)
         expect(reader.at).toBe(bytes.length)
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -63,7 +62,7 @@ describe("a request", () => {
         if (read === undefined || !Jute.isMalformed(read)) throw new Error("it was read")
         expect(read.offset).toBeLessThanOrEqual(end)
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -131,7 +130,7 @@ describe("a reply", () => {
           ),
         ).toEqual(reply)
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -152,7 +151,7 @@ describe("a reply", () => {
           ),
         ).toEqual(read)
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 })

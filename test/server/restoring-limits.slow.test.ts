@@ -11,7 +11,6 @@ import { differencesOf } from "../../src/store/tree/difference.ts"
 import { findText } from "../../src/store/tree/reading.ts"
 import * as Row from "../../src/store/tree/row.ts"
 import { freeze } from "../../src/store/tree/snapshot.ts"
-import { runs } from "../deep.ts"
 import { alone, settings } from "../service/alone.ts"
 import { answered, asking, begun, connecting } from "../service/talking.ts"
 
@@ -91,7 +90,7 @@ it("a tree replaces another one, whatever the lengths of paths, data and lists",
       fill(to, maxBuffer, others)
       await expectRestored(from, to)
     }),
-    { numRuns: runs(60) },
+    { numRuns: 15 },
   )
 })
 

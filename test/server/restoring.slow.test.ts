@@ -10,7 +10,6 @@ import { applyBytes } from "../../src/store/tree/apply.ts"
 import { differencesOf } from "../../src/store/tree/difference.ts"
 import { freeze } from "../../src/store/tree/snapshot.ts"
 import { emptyTree, type Tree } from "../../src/store/tree/tree.ts"
-import { runs } from "../deep.ts"
 import { type Servers, serversOf } from "../traces/sessions/servers.ts"
 import { arbitraryChoices, historyOf } from "../store/tree/histories.ts"
 
@@ -88,5 +87,5 @@ it("a backup is restored through each server, or refused if others interfere", a
   const kinds = [...results].map((result) => /^restored$|still differs|has lost its leader/.exec(result)?.[0] ?? result)
   expect(new Set(kinds)).toEqual(new Set(["restored", "still differs", "has lost its leader"]))
   for (const result of results) expect(result).toMatch(/^restored$|repeat the command$/)
-  await fc.assert(property, { numRuns: runs(200) })
+  await fc.assert(property, { numRuns: 50 })
 })

@@ -7,7 +7,6 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { commitAll, scratch } from "../cli/fake-program.ts"
-import { isDeep } from "../deep.ts"
 
 const root = join(import.meta.dirname, "../..")
 const story = /^## Change the protocol\n[^]*?\n## /m.exec(readFileSync(join(root, "docs/contributing.md"), "utf8"))?.[0] ?? ""
@@ -36,10 +35,8 @@ it("the manual leads from a wrong idea to a changed protocol", { timeout: 3_600_
     writeFileSync(join(cwd, file), parts.join(`\n${after}\n`))
   }
   const run = (step: string, exitCode: number, [prompt = "", ...shown] = sessions.shift() ?? []): void => {
-    const restriction =
-      isDeep || prompt.includes("--model") ? "" : prompt.includes("drift") ? "--bound sync-snap" : "--model sync-snap --engine embedded"
     const since = performance.now()
-    const script = `${prompt.slice(2)} ${restriction} 2>&1; code=$?; times >&2; exit $code`
+    const script = `${prompt.slice(2)} 2>&1; code=$?; times >&2; exit $code`
     const { status, stdout, stderr } = spawnSync("sh", ["-c", script], { cwd, encoding: "utf8" })
     const processor = [...stderr.matchAll(/(\d+)m([\d.]+)s/g)].reduce(
       (sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds),

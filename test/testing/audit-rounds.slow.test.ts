@@ -1,10 +1,9 @@
 /** The audit finds nothing in the files of servers that run, are killed, and change their members. */
 import { expect, it } from "vitest"
 import { playAuditRounds } from "../../properties/campaigns/audit/real.ts"
-import { isDeep } from "../deep.ts"
 
 it("an ensemble that grows from one server to three has no findings", async () => {
-  const seconds = isDeep ? 120 : 4
+  const seconds = 4
   const lines: string[] = []
   const { directories, wrong } = await playAuditRounds({
     others: new Map(),

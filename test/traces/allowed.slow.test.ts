@@ -6,7 +6,6 @@ import { mutants } from "../../properties/worlds/mutants/registry.ts"
 import { protocol } from "../../properties/worlds/elections/world/world.ts"
 import { ensembleOf, majority } from "../../src/base/ensemble.ts"
 import type { ServerStep } from "../../src/protocol/trace/event.ts"
-import { isDeep, sampled } from "../deep.ts"
 import { check, type Loose, newcomer, runOf, stageFor, textOf, traceOf } from "./traces.ts"
 
 const choices = fc.array(fc.nat(65_535), { minLength: 100, maxLength: 400 })
@@ -45,7 +44,7 @@ describe("traces of random runs", () => {
         const events = runOf(stage, chosen)
         expect(await check(traceOf(stage, events))).toEqual({ _tag: "Allowed", events: events.length })
       }),
-      { numRuns: isDeep ? 10 : 4 },
+      { numRuns: 4 },
     )
   })
 
@@ -58,7 +57,7 @@ describe("traces of random runs", () => {
           const events = runOf(stage, chosen)
           expect(await check(traceOf(stage, events))).toEqual({ _tag: "Allowed", events: events.length })
         }),
-        { numRuns: isDeep ? 10 : 4 },
+        { numRuns: 4 },
       )
     },
   )
@@ -90,7 +89,7 @@ describe("traces of mutants", () => {
 
   it.each(controls)("are allowed if the header names the control: %s", async (name, { decorate }) => {
     for (const stage of stages(decorate)) {
-      for (const chosen of sample.slice(0, isDeep ? 2 : 1)) {
+      for (const chosen of sample.slice(0, 1)) {
         const events = runOf(stage, chosen)
         const lines = [{ ...headerOfRun(stage), controls: [name] }, ...events]
         expect(await check(textOf(lines))).toEqual({ _tag: "Allowed", events: events.length })
@@ -135,10 +134,7 @@ describe("a trace with missing fields", () => {
 
 describe("a trace with missing events", () => {
   const [header, ...events] = newcomer()
-  const interior = sampled(
-    events.slice(0, 14).map((event, index) => [`${String(event["action"])} (${index + 1})`, index] as const),
-    3,
-  )
+  const interior = events.slice(0, 14).map((event, index) => [`${String(event["action"])} (${index + 1})`, index] as const)
 
   it.each(interior)("is allowed without %s if one event may be missing", async (_, index) => {
     expect(await check(textOf([header, ...events.toSpliced(index, 1)]), 1)).toEqual({ _tag: "Allowed", events: 18 })
@@ -185,7 +181,7 @@ describe("an open trace", () => {
           expect(await check(textOf(lines))).toEqual({ _tag: "Allowed", events: lines.length - 1 })
         }
       }),
-      { numRuns: isDeep ? 10 : 4, seed: 7 },
+      { numRuns: 4, seed: 7 },
     )
     expect(restarts).toBeGreaterThan(0)
   })

@@ -9,7 +9,6 @@ import type { Verdict } from "../../properties/worlds/traces/verdict.ts"
 import { majority } from "../../src/base/ensemble.ts"
 import { protocol } from "../../properties/worlds/elections/world/world.ts"
 import { findJar, findJava } from "../../packages/tla/tlc/installation.ts"
-import { isDeep } from "../deep.ts"
 import { type Loose, newcomer, newcomerFile, runOf, stageFor, textOf, traceOf } from "./traces.ts"
 
 type Ran = { readonly code: number; readonly out: readonly string[]; readonly errors: readonly string[] }
@@ -160,7 +159,7 @@ describe.skipIf(missing !== null)("check:trace with TLC", () => {
   })
 
   // TLC searches for missing events for more than a minute.
-  it.runIf(isDeep)("allows a missing event, and rejects a trace with too many of them", async () => {
+  it("allows a missing event, and rejects a trace with too many of them", async () => {
     const gap = file("gap.ndjson", textOf(newcomer().toSpliced(4, 1)))
     expect(summary(await both(gap, "--missing", "1"))).toEqual(agreed("allowed", 18, null))
     const lines = newcomer()

@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../src/base/assert.ts"
 import { formatAddress, isWildcard, parseAddress } from "../../src/wire/address.ts"
 import { encodeHandshake, handshakeBytesMax, takeHandshake } from "../../src/wire/handshake.ts"
-import { runs } from "../deep.ts"
 import { arbitraryAddress, arbitraryHandshake, arbitraryMutation, joined } from "./arbitrary-messages.ts"
 import { bytesOf } from "./golden-streams.ts"
 
@@ -22,7 +21,7 @@ describe("a handshake", () => {
         const bytes = encodeHandshake(handshake)
         expect(takeHandshake(joined([bytes, rest]))).toEqual({ _tag: "Decoded", value: handshake, taken: bytes.length })
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -37,7 +36,7 @@ describe("a handshake", () => {
           expect(taking.needed).toBeLessThanOrEqual(bytes.length)
         }
       }),
-      { numRuns: runs(100) },
+      { numRuns: 25 },
     )
   })
 
@@ -50,8 +49,8 @@ describe("a handshake", () => {
       } else if (taking._tag === "Refused") expect(taking.detail).not.toBe("")
       else expect(takeHandshake(encodeHandshake(taking.value))).toMatchObject({ _tag: "Decoded", value: taking.value })
     }
-    fc.assert(fc.property(arbitraryMutation, total), { numRuns: runs(3000) })
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), total), { numRuns: runs(2000) })
+    fc.assert(fc.property(arbitraryMutation, total), { numRuns: 750 })
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), total), { numRuns: 500 })
   })
 
   it("of an old server has only its id", () => {

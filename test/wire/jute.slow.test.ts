@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest"
 import { InvariantViolation } from "../../src/base/assert.ts"
 import * as Jute from "../../src/wire/jute.ts"
 import * as Write from "../../src/wire/jute-writer.ts"
-import { runs } from "../deep.ts"
 
 /** A field of a record, with the functions that write and read it. */
 type Field = {
@@ -57,7 +56,7 @@ describe("a record", () => {
         expect(fields.map(({ read }) => read(reader))).toEqual(fields.map(({ value }) => value))
         expect(Jute.finished(reader, "record", {})).toEqual({})
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -75,7 +74,7 @@ describe("a record", () => {
         expect(reader.failure?.offset).toBeGreaterThanOrEqual(begin)
         expect(reader.failure?.offset).toBeLessThan(Math.max(ends[broken] ?? 0, begin + 1))
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 
@@ -90,7 +89,7 @@ describe("a record", () => {
         const outcome = Jute.finished(reader, "record", {})
         if (Jute.isMalformed(outcome)) expect(outcome.offset).toBeLessThanOrEqual(bytes.length)
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 

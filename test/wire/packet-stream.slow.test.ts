@@ -6,7 +6,6 @@ import { snapshotScanner } from "../../src/wire/packet-stream-snapshot.ts"
 import { packetStream } from "../../src/wire/packet-stream.ts"
 import { defaultLimits, isSentBy, packetViolations } from "../../src/wire/quorum-packet.ts"
 import { encodePacket, type WirePacket } from "../../src/wire/quorum-packet-contents.ts"
-import { isDeep } from "../deep.ts"
 import { arbitraryLengths, cut } from "./arbitrary-messages.ts"
 import { arbitraryPacket, arbitraryQuorumMutation } from "./quorum-arbitrary.ts"
 import { arrivals } from "./quorum-arrivals.ts"
@@ -91,7 +90,7 @@ describe("a stream", () => {
         expect(whole.violated.offset).toBeLessThanOrEqual(stream.length)
         expect(whole.violated.detail).toMatch(/\w+ .*\w/)
       }),
-      { numRuns: isDeep ? 3000 : 1000 },
+      { numRuns: 1000 },
     )
     expect(seen.size).toBeGreaterThan(3)
   })

@@ -1,6 +1,5 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { runs } from "../deep.ts"
 import { decodeUtf8, encodeUtf8 } from "../../src/wire/utf8.ts"
 
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
@@ -31,7 +30,7 @@ describe("UTF-8", () => {
         expect(Buffer.compare(bytes, new TextEncoder().encode(text))).toBe(0)
         expect(decodeUtf8(bytes)).toBe(text)
       }),
-      { numRuns: runs(1000) },
+      { numRuns: 250 },
     )
   })
 

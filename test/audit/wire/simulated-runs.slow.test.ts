@@ -6,7 +6,6 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { refusalOf } from "../../../src/audit/wire/observed-run.ts"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
-import { runs } from "../../deep.ts"
 import { zabRun } from "../../properties/protocol/zab/runs.ts"
 import { type PlayedRun, simulatedRun } from "./simulated-run.ts"
 
@@ -20,7 +19,7 @@ const verdictOn = (played: PlayedRun): string => {
 }
 
 it("allows the specified protocol under faults", async () => {
-  for (let seed = 1; seed <= runs(40); seed += 1)
+  for (let seed = 1; seed <= 10; seed += 1)
     expect(verdictOn(await zabRun(seed, { only: "packets" })), `seed ${seed}`).toMatch(/^allowed$|is a quorum by itself/)
 })
 

@@ -4,7 +4,6 @@ import { fileURLToPath } from "node:url"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { translatePattern, translateReplacement } from "../../../src/platform/kerberos/java-pattern.ts"
-import { runs } from "../../deep.ts"
 
 type Case = readonly [pattern: string, replacement: string, text: string]
 
@@ -46,7 +45,7 @@ it.skipIf(spawnSync("javac", ["-version"]).status !== 0)("patterns and replaceme
     ...written.map((pattern): Case => [pattern, "<$0>", sample]),
     ...replacements.map((replacement): Case => ["a++(?<n>b)", replacement, sample]),
   ]
-  const cases = [...exact, ...fc.sample(generated, runs(20_000)).map((pattern): Case => [pattern, "<$0>", sample])]
+  const cases = [...exact, ...fc.sample(generated, 5000).map((pattern): Case => [pattern, "<$0>", sample])]
   const expected = inJava(cases)
   const differing = cases
     .map((one, at) => ({ at, one, here: here(one), java: expected[at] }))

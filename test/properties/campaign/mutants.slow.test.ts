@@ -5,7 +5,6 @@ import { mutantsCommand, readRecords } from "../../../properties/campaigns/elect
 import { readOptions } from "../../../properties/campaigns/elections/main.ts"
 import { electionWalk, liveness } from "../../../properties/campaigns/elections/walk.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../../properties/worlds/mutants/registry.ts"
-import { deep } from "../../deep.ts"
 import { electionRun, findings, repeatElections } from "../protocol/elections/runs.ts"
 
 const records = readRecords()
@@ -30,17 +29,14 @@ describe("the mutants of the election", () => {
     }
   })
 
-  it.each<MutantName>(["MarkerEarly", ...deep<MutantName>("VoteOrderNotTotal")])(
-    "show %s again from the seed that was recorded",
-    async (mutant) => {
-      const record = records[mutant]
-      if (record === undefined || "survives" in record) throw new Error(`${mutant} has no record`)
-      const { property, replay: seed, path, length } = record
-      const finding = await repeatElections({ seed, path }, { mutant, only: property })
-      expect(finding).toMatchObject({ property, seed, path })
-      expect(finding?.events).toHaveLength(length)
-    },
-  )
+  it.each<MutantName>(["MarkerEarly", "VoteOrderNotTotal"])("show %s again from the seed that was recorded", async (mutant) => {
+    const record = records[mutant]
+    if (record === undefined || "survives" in record) throw new Error(`${mutant} has no record`)
+    const { property, replay: seed, path, length } = record
+    const finding = await repeatElections({ seed, path }, { mutant, only: property })
+    expect(finding).toMatchObject({ property, seed, path })
+    expect(finding?.events).toHaveLength(length)
+  })
 
   it("leave traces that the specification does not allow, except for one control", async () => {
     for (const mutant of mutantNames) {

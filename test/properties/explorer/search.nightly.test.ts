@@ -15,7 +15,6 @@ import {
 } from "../../../properties/engine/explorer/visited.ts"
 import { search } from "../../../properties/engine/explorer/search.ts"
 import type { Team } from "../../../properties/engine/explorer/team.ts"
-import { deep, isDeep } from "../../deep.ts"
 import { quietly, silence } from "./quietly.ts"
 
 const crash: TaskName = { bound: "crash", mutant: undefined, properties: undefined }
@@ -24,8 +23,8 @@ const crash: TaskName = { bound: "crash", mutant: undefined, properties: undefin
 const marker: TaskName = { bound: "mutant-marker-early", mutant: "MarkerEarly", properties: undefined }
 
 describe("a search with several threads", () => {
-  it.each([2, ...deep(3)])("has the same counts with %s threads", async (threads) => {
-    const task = isDeep ? crash : { ...crash, bound: "send-queues" as const }
+  it.each([2, 3])("has the same counts with %s threads", async (threads) => {
+    const task = crash
     const { seconds: _seconds, ...alone } = await quietly(task)
     const { seconds: _other, ...together } = await quietly(task, threads)
     expect(alone.outcome).toEqual({ _tag: "Holds" })

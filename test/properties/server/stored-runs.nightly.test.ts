@@ -7,60 +7,23 @@ import { replayOf } from "../../../properties/campaigns/server/finding.ts"
 import { families, familyNames, readKills } from "../../../properties/campaigns/server/mutant-families.ts"
 import { plansFor, violationsIn } from "../../../properties/campaigns/server/mutant-search.ts"
 import { playerOf } from "../../../properties/worlds/server/player.ts"
-import { isDeep } from "../../deep.ts"
 
 /** More than ten times the runs that the rarest mutant has needed. Most need fewer than five. */
 const runsMax = 1500
 
-/** Beside those of `members`, the mutants of all suites but the deep one. A list keeps the sample, and its time, when a mutant is added. */
-const sample: readonly string[] = [
-  "EpochsUnsynced",
-  "WriterKeptAfterSnapshot",
-  "LastAnswerLost",
-  "EpochNeverEnds",
-  "LoginStaysOnConnection",
-  "StandaloneForgotten",
-  "RestoreOutlivesRole",
-  "StaysWithoutCommits",
-  "CutOffKeepsClients",
-  "OkToStopIsStale",
-  "LoadForgetsSessions",
-  "ReadAnsweredFirst",
-  "VersionIgnored",
-  "VersionSkipped",
-  "SignedWatchZxid",
-  "ReadOnlySyncs",
-  "SyncNotConfirmed",
-  "LateLoginLosesEvents",
-  "RepeatsWithLaterIdentities",
-  "TailAppliedAtOnce",
-  "WatchesForgotten",
-  "AbortEndsAll",
-  "LostOnlyByTimer",
-  "ConnectIgnoresLastZxid",
-  "LocalSessionKeepsWrites",
-]
 const stored = familyNames.flatMap((family) => Object.entries(readKills(family)).map(([name, kill]) => ({ family, name, kill })))
 
 const correct = playerOf(undefined)
 afterAll(() => correct.close())
 
-it("the sample has only mutants with a stored run", () => {
-  expect(stored.map(({ name }) => name)).toEqual(expect.arrayContaining([...sample]))
+it.each(stored)("$name is found by its stored run, or by the search after it", { timeout: 3_600_000 }, async ({ family, name, kill }) => {
+  const player = playerOf(name)
+  onTestFinished(() => player.close())
+  const found = await violationsIn(player, plansFor(families[family], name, 1, kill), (run) => run <= runsMax).next()
+  if (found.done === true) return expect.fail(`${name} survives ${runsMax} runs`)
+  const { plan } = found.value
+  expect((await correct.play(plan)).wrong, `npm run campaign -- ${plan.subject} --replay ${replayOf(plan)}`).toEqual([])
 })
-
-it.each(stored.filter(({ family, name }) => isDeep || family === "members" || sample.includes(name)))(
-  "$name is found by its stored run, or by the search after it",
-  { timeout: 3_600_000 },
-  async ({ family, name, kill }) => {
-    const player = playerOf(name)
-    onTestFinished(() => player.close())
-    const found = await violationsIn(player, plansFor(families[family], name, 1, kill), (run) => run <= runsMax).next()
-    if (found.done === true) return expect.fail(`${name} survives ${runsMax} runs`)
-    const { plan } = found.value
-    expect((await correct.play(plan)).wrong, `npm run campaign -- ${plan.subject} --replay ${replayOf(plan)}`).toEqual([])
-  },
-)
 
 // The rule refuses about every tenth run with a clock, but another property can fail before it.
 it.each(Object.entries(families.server.mutants).filter(([, { refusedBy }]) => refusedBy !== undefined))(

@@ -4,9 +4,8 @@ import { expect, it } from "vitest"
 import { acknowledgementsOf } from "../../../src/protocol/flow/acknowledgements.ts"
 import { backPressureOf } from "../../../src/protocol/flow/back-pressure.ts"
 import { continued, diffBytesMax } from "../../../src/protocol/flow/catching-up.ts"
-import { isDeep, runs } from "../../deep.ts"
 
-const parameters = { numRuns: runs(1200), ...(!isDeep && { seed: 1 }) }
+const parameters = { numRuns: 300 }
 const limit = 10
 const listOf = <Item>(item: fc.Arbitrary<Item>) => fc.array(item, { maxLength: 40, size: "max" })
 

@@ -7,7 +7,6 @@ import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { runs } from "../../deep.ts"
 import { creating, leaderWith } from "./leader.ts"
 import { settings, steps, type Step } from "./requests.ts"
 
@@ -60,7 +59,7 @@ describe("a leader with outstanding transactions", () => {
         expect(many.txns.map((txn) => decodeTxn(txn))).toEqual(one.txns.map((txn) => decodeTxn(txn)))
         expect(contentOf(many.end.tree)).toEqual(contentOf(one.end.tree))
       }),
-      { numRuns: runs(400) },
+      { numRuns: 100 },
     )
   })
 

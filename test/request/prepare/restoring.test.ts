@@ -10,7 +10,6 @@ import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { findText } from "../../../src/store/tree/reading.ts"
 import * as Row from "../../../src/store/tree/row.ts"
 import * as Jute from "../../../src/wire/jute.ts"
-import { runs } from "../../deep.ts"
 import { alone } from "../../service/alone.ts"
 import { answered, asking, begun, connecting } from "../../service/talking.ts"
 import { arbitraryChoices, type Choice, historyOf } from "../../store/tree/histories.ts"
@@ -75,7 +74,7 @@ it("gives any tree the nodes of any backup, and then finds nothing more to do", 
       expect([...restoringRequests(tree, backup)]).toEqual([])
     }),
     // In the example, a node is replaced, and its new children must continue to count.
-    { numRuns: runs(200), examples: [replaced] },
+    { numRuns: 50, examples: [replaced] },
   )
 })
 
@@ -88,7 +87,7 @@ it("gives no parent a lower counter than the backup has, also if the tree is an 
       const changed = [...differencesOf(tree, backup)].filter(({ path, kind }) => kind === "changed" && !isEphemeral(backup, path))
       expect(changed.filter(({ path }) => !path.startsWith("/zookeeper") && counterAt(tree, path) < counterAt(backup, path))).toEqual([])
     }),
-    { numRuns: runs(200) },
+    { numRuns: 50 },
   )
 })
 

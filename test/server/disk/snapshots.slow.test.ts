@@ -9,7 +9,6 @@ import { describe, expect, it, vi } from "vitest"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { runs } from "../../deep.ts"
 import { journal } from "../election-port/journal.ts"
 import { lastLogged, newFolder, type Opened, openIn, txn } from "./folder.ts"
 
@@ -130,7 +129,7 @@ describe("a snapshot", () => {
         // Only the temporary file of a cancelled snapshot may be left, and all digests match.
         expect(again.notes.filter((note) => !note.includes(".tmp"))).toEqual([])
       }),
-      { numRuns: runs(30), endOnFailure: true },
+      { numRuns: 8, endOnFailure: true },
     )
   })
 

@@ -7,7 +7,6 @@ import { encodeHandshake } from "../../../src/wire/handshake.ts"
 import { frame } from "../../../src/wire/notification.ts"
 import { arbitraryLengths, arbitraryMutation, cut, joined } from "../../wire/arbitrary-messages.ts"
 import { goldenMessages } from "../../wire/golden-streams.ts"
-import { isDeep } from "../../deep.ts"
 import { introducedCaller } from "./raw-peer.ts"
 import { member, note, openPort } from "./harness.ts"
 
@@ -55,7 +54,7 @@ const play = (port: number, { pieces, ends }: Script, others: Promise<unknown>):
   })
 
 /** One of them is `silent`. */
-const batches = isDeep ? 101 : 26
+const batches = 26
 const perBatch = 100
 
 /** Few random batches have enough incomplete handshakes at the same time. */

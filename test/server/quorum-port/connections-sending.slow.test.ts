@@ -23,7 +23,6 @@ import {
   zxid,
 } from "./connections-harness.ts"
 import { stopClock, withoutTimeouts } from "../clock.ts"
-import { runs } from "../../deep.ts"
 
 /** A leader and a learner over their ports, connected. */
 const pair = async (
@@ -82,7 +81,7 @@ describe("two quorum ports", () => {
         toLearner += down.length
         toLeader += up.length
       }),
-      { numRuns: runs(40) },
+      { numRuns: 10 },
     )
     expect(leader.counters.bytesSent).toBe(learner.counters.bytesReceived)
     expect(learner.counters.bytesSent).toBe(leader.counters.bytesReceived)

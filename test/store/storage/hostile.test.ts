@@ -7,7 +7,6 @@ import { endMark, entryHeadBytes, headerBytes, logHeader } from "../../../src/st
 import { scanLog } from "../../../src/store/storage/log-scan.ts"
 import { purge } from "../../../src/store/storage/purge.ts"
 import { truncate } from "../../../src/store/storage/truncation.ts"
-import { runs } from "../../deep.ts"
 import { filesIn, gunzip, recoverFrom, withFiles } from "./recorded-directories.ts"
 
 const standalone = filesIn("standalone-data")
@@ -63,7 +62,7 @@ describe("a data directory with arbitrary files", () => {
         if (found._tag === "Refused") expect(refusalText(found)).toMatch(/^[\w.-]+(, offset \d+)?(, record \d+)?: .{10,}; .{5,}$/s)
         else expect([...found.steps].length).toBeGreaterThan(0)
       }),
-      { numRuns: runs(400) },
+      { numRuns: 100 },
     )
   })
 
@@ -78,7 +77,7 @@ describe("a data directory with arbitrary files", () => {
         )
         expect(removed.every((name) => /^(?:log|snapshot)\./.test(name))).toBe(true)
       }),
-      { numRuns: runs(200) },
+      { numRuns: 50 },
     )
   })
 })

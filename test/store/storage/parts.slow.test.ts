@@ -7,7 +7,6 @@ import { recoveryRules } from "../../../src/store/storage/recovery-rules.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { planTruncation } from "../../../src/store/storage/truncation.ts"
 import { contentText } from "../tree/content-text.ts"
-import { runs } from "../../deep.ts"
 import { type Files, filesIn, gunzip, recoverFrom, recordings, withFiles } from "./recorded-directories.ts"
 
 /** Runs a reading. Each request returns a part with the next of these lengths, which are used cyclically. */
@@ -50,7 +49,7 @@ describe("a data directory that is read in parts", () => {
         expect(resultOf(readInParts(files, parts, reading))).toEqual(resultOf(recoverFrom(files)))
       }),
       // This example has a count that would exceed the longest allowed record.
-      { numRuns: runs(150), examples: [["standalone-data", [1], 1574014633, 16, 6]] },
+      { numRuns: 38, examples: [["standalone-data", [1], 1574014633, 16, 6]] },
     )
   })
 
@@ -63,7 +62,7 @@ describe("a data directory that is read in parts", () => {
       fc.property(lengths, (parts) => {
         expect(cut(parts)).toEqual(whole)
       }),
-      { numRuns: runs(50) },
+      { numRuns: 13 },
     )
   })
 

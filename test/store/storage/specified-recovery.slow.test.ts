@@ -15,7 +15,6 @@ import { contentOf, znodeAt } from "../../../src/store/tree/content.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
-import { runs } from "../../deep.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 
 const constants = { Operations: [], Terms: [] }
@@ -157,7 +156,7 @@ const recoversAsSpecified = (rules: RecoveryRules, reasons = new Set<string>()) 
 
 it("recovers the state that the specification demands, or refuses the same files", () => {
   const reasons = new Set<string>()
-  fc.assert(recoversAsSpecified(recoveryRules, reasons), { numRuns: runs(800) })
+  fc.assert(recoversAsSpecified(recoveryRules, reasons), { numRuns: 200 })
   expect([...reasons].toSorted()).toEqual(["", "GAP", "NO_SNAPSHOT", "SNAPSHOT_LOST"])
 })
 

@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { freeze } from "../../../src/store/tree/snapshot.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
-import { runs } from "../../deep.ts"
 import { contentText } from "./content-text.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"
 import { treeIn } from "./tree-in.ts"
@@ -39,7 +38,7 @@ describe("a frozen snapshot", () => {
         expect(contentText(found.tree)).toBe(before)
         expect(tree.frozen.size).toBe(0)
       }),
-      { numRuns: runs(400) },
+      { numRuns: 100 },
     )
   })
 

@@ -7,7 +7,6 @@ import { reclaimMemory, packRows } from "../../../src/store/tree/packing.ts"
 import { ephemeralPaths, ephemeralPathsOf, pathTextAt } from "../../../src/store/tree/reading.ts"
 import { beginSnapshot, freeze } from "../../../src/store/tree/snapshot.ts"
 import { addNode, emptyTree, removeNode, type Tree } from "../../../src/store/tree/tree.ts"
-import { runs } from "../../deep.ts"
 import { poolWith } from "../pools.ts"
 import { contentText } from "./content-text.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"
@@ -36,7 +35,7 @@ it("packing changes neither the tree, nor a snapshot or a list in progress", () 
       }
       expect(seenWith(packRows)).toEqual(seenWith(() => undefined))
     }),
-    { numRuns: runs(300) },
+    { numRuns: 75 },
   )
 })
 

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type TreeMutantName, treeMutants, treeRules, type TreeRules } from "../../../properties/worlds/mutants/tree.ts"
+import { type TreeMutantName, treeMutants, treeRules } from "../../../properties/worlds/mutants/tree.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes, digestOf } from "../../../src/store/tree/apply.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
@@ -9,19 +9,8 @@ import type { Txn } from "../../../src/store/tree/txn.ts"
 import { contentText } from "./content-text.ts"
 import { livedAndRecovered, type Schedule } from "./fuzzy-replay.ts"
 import { arbitraryChoices, historyOf, told } from "./histories.ts"
-import { isDeep } from "../../deep.ts"
 import { naiveContent } from "./naive-tree.ts"
-
-const arbitrarySchedule = fc.record({ begin: fc.nat(63), paces: fc.array(fc.nat(4), { minLength: 1, maxLength: 8 }) })
-
-/** The expected result of a recovery: the state of the whole history, with the leader's digests. */
-const recoveryIsExact = (rules: TreeRules, transactions: number) =>
-  fc.property(arbitraryChoices(transactions), arbitrarySchedule, (choices, schedule) => {
-    const { straight, tree, outcomes } = livedAndRecovered(rules, historyOf(choices), schedule)
-    expect(tree).toBeDefined()
-    if (tree !== undefined) expect(contentText(tree)).toBe(contentText(straight))
-    expect(outcomes.filter(({ digest }) => digest === "differs")).toEqual([])
-  })
+import { arbitrarySchedule, mutants, recoveryIsExact } from "./exact-recovery.ts"
 
 describe("a history of a correct leader", () => {
   it("leads to the same tree as the simple implementation, with matching digests", () => {
@@ -37,12 +26,12 @@ describe("a history of a correct leader", () => {
         }
         expect(contentOf(tree)).toEqual(naiveContent(end))
       }),
-      { numRuns: isDeep ? 300 : 100 },
+      { numRuns: 100 },
     )
   })
 
   it("is recovered from a snapshot that was written during the changes, and the log", () => {
-    fc.assert(recoveryIsExact(treeRules, 40), { numRuns: isDeep ? 1000 : 200 })
+    fc.assert(recoveryIsExact(treeRules, 40), { numRuns: 200 })
   })
 
   it("reaches all situations that the rules of replay handle", () => {
@@ -72,15 +61,9 @@ describe("a history of a correct leader", () => {
 })
 
 describe("a mutant of the tree", () => {
-  const mutants = Object.entries(treeMutants) as [TreeMutantName, (typeof treeMutants)[TreeMutantName]][]
-
   it.each(mutants)("%s is found by random histories", (_, { decorate }) => {
-    const { failed, counterexample } = fc.check(recoveryIsExact(decorate(treeRules), 40), { numRuns: 2000, seed: 1, endOnFailure: !isDeep })
-    expect(failed).toBe(true)
-    // The shrunk history is short. Shrinking takes most of the time.
-    if (isDeep) expect(historyOf(counterexample?.[0] ?? []).entries.length).toBeLessThan(12)
+    expect(fc.check(recoveryIsExact(decorate(treeRules), 40), { numRuns: 2000, seed: 1, endOnFailure: true }).failed).toBe(true)
   })
-
   const made = { data: null, acl: openAcl }
   const created = (path: string, parentCVersion: number, ephemeral = false) =>
     ({ _tag: "create", path, ...made, ephemeral, parentCVersion }) as const

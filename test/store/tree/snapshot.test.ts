@@ -13,7 +13,6 @@ import type { Txn } from "../../../src/store/tree/txn.ts"
 import { readBytes } from "../../../src/wire/input.ts"
 import type { Malformed } from "../../../src/wire/jute.ts"
 import * as Write from "../../../src/wire/jute-writer.ts"
-import { runs } from "../../deep.ts"
 import { contentText } from "./content-text.ts"
 import { unpacked } from "./golden-data.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"
@@ -74,7 +73,7 @@ describe("a snapshot", () => {
         expect(contentText(again)).toBe(contentText(tree))
         expect(bytesOf(again)).toHaveLength(bytesOf(tree).length)
       }),
-      { numRuns: runs(200) },
+      { numRuns: 50 },
     )
   })
 
@@ -101,7 +100,7 @@ describe("a snapshot", () => {
         // A smaller count or length can make a valid, shorter snapshot.
         else expect(bytesOf(found.tree).length).toBeLessThanOrEqual(bytes.length)
       }),
-      { numRuns: runs(500) },
+      { numRuns: 125 },
     )
   })
 

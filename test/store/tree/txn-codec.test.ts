@@ -9,7 +9,6 @@ import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { withoutDigest } from "../../../src/store/tree/txn-layout.ts"
 import type { Txn, TxnRecord } from "../../../src/store/tree/txn.ts"
 import { isMalformed } from "../../../src/wire/jute.ts"
-import { runs } from "../../deep.ts"
 import { arbitraryRecord } from "./arbitrary-txns.ts"
 import { contentText } from "./content-text.ts"
 
@@ -37,7 +36,7 @@ describe("a transaction", () => {
         expect(read).toEqual(record)
         if (!isMalformed(read)) expect(encodeTxn(read)).toEqual(bytes)
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -47,7 +46,7 @@ describe("a transaction", () => {
         const complete = { ...record, rest }
         expect(withoutDigest(encodeTxn(complete))).toEqual(encodeTxn({ ...complete, digest: null }))
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -60,7 +59,7 @@ describe("a transaction", () => {
         if (isMalformed(read)) expect(read.offset).toBeLessThanOrEqual(cut.length)
         else expect(encodeTxn(read)).toEqual(cut.slice())
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -81,7 +80,7 @@ describe("a transaction", () => {
           expect(read.what).toContain("the text is not valid UTF-8")
         }
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 

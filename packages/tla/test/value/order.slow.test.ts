@@ -2,7 +2,6 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { compare, elements, eq, makeSet, makeTuple, same } from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"
-import { runs } from "../../../../test/deep.ts"
 import { comparable, rebuilt } from "./arbitrary-values.ts"
 
 const valueTable = new ValueTable()
@@ -16,7 +15,7 @@ describe("the order of comparable values", () => {
         expect(eq(b!, a!)).toBe(eq(a!, b!))
         expect(same(a!, b!)).toBe(eq(a!, b!))
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -29,7 +28,7 @@ describe("the order of comparable values", () => {
         expect(compare(a!, c!)).toBeLessThanOrEqual(0)
         if (eq(a!, b!) && eq(b!, c!)) expect(eq(a!, c!)).toBe(true)
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 

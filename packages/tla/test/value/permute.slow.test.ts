@@ -3,7 +3,6 @@ import { expect, it } from "vitest"
 import { permute } from "../../src/value/permute.ts"
 import * as rt from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"
-import { runs } from "../../../../test/deep.ts"
 import { comparable } from "./arbitrary-values.ts"
 import { builders } from "./tlc-rows.ts"
 
@@ -24,7 +23,7 @@ it("repeated permutations lead back to the same value", () => {
       expect(rt.eq(permute(permute(image, cycle), cycle), a!)).toBe(true)
       expect(rt.eq(image, permute(b!, cycle))).toBe(rt.eq(a!, b!))
     }),
-    { numRuns: runs(1000) },
+    { numRuns: 250 },
   )
 })
 

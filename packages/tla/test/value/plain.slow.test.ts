@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest"
 import { fromPlain, PlainDataError, toPlain } from "../../src/value/plain.ts"
 import * as rt from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"
-import { runs } from "../../../../test/deep.ts"
 import { comparable } from "./arbitrary-values.ts"
 import { builders } from "./tlc-rows.ts"
 
@@ -20,7 +19,7 @@ describe("JavaScript data", () => {
         expect(valueTable.intern(read)).toBe(valueTable.intern(value!))
         expect(JSON.stringify(toPlain(read))).toBe(written)
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -62,7 +61,7 @@ describe("JavaScript data", () => {
           expect(error).toBeInstanceOf(PlainDataError)
         }
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 

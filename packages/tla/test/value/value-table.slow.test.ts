@@ -5,7 +5,6 @@ import { memoryFull } from "../../src/value/content-table.ts"
 import * as rt from "../../src/value/runtime.ts"
 import { ValueTable } from "../../src/value/value-table.ts"
 import type { Value } from "../../src/value/value.ts"
-import { runs } from "../../../../test/deep.ts"
 import { comparable, rebuilt, type Type, valuesOf } from "./arbitrary-values.ts"
 
 describe("a value table", () => {
@@ -17,7 +16,7 @@ describe("a value table", () => {
         expect(valueTable.encode(a!) === valueTable.encode(b!)).toBe(rt.eq(a!, b!))
         expect(valueTable.encode(rebuilt(a!))).toBe(valueTable.encode(a!))
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -31,7 +30,7 @@ describe("a value table", () => {
         expect(rt.toText(canonical)).toBe(text)
         expect(valueTable.intern(rebuilt(value!))).toBe(canonical)
       }),
-      { numRuns: runs(2000) },
+      { numRuns: 500 },
     )
   })
 
@@ -45,7 +44,7 @@ describe("a value table", () => {
         expect(valueTable.encode(valueTable.decode(number))).toBe(number)
         expect(rt.eq(valueTable.decode(number), other!)).toBe(rt.eq(value!, other!))
       }),
-      { numRuns: runs(500) },
+      { numRuns: 125 },
     )
   })
 

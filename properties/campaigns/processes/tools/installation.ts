@@ -32,7 +32,7 @@ const hasJava = (): boolean => (javaRuns ??= spawnSync("java", ["-version"], { s
 export const findApache = (): Installation | string => {
   const named = process.env["ZOOCHECK_APACHE_CLASSPATH"]
   const jars = named === undefined ? debianJars : named.split(":")
-  const absent = jars.filter((jar) => !jar.endsWith("*") && !existsSync(jar))
+  const absent = jars.filter((jar) => !existsSync(jar.replace(/\*$/, "") || "."))
   if (absent.length > 0) return `there is no ${absent.join(" and no ")}; Debian's package zookeeper installs Apache ZooKeeper`
   if (!hasJava()) return "there is no java; Debian's package zookeeper needs a Java runtime"
   return { java: "java", classPath: jars.join(":") }

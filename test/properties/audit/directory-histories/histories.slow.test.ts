@@ -2,14 +2,13 @@
 import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { history, historyThreads } from "../../../../properties/campaigns/audit/directory-histories/histories.ts"
-import { isDeep } from "../../../deep.ts"
 
 const threads = historyThreads(1)
 afterAll(threads.close)
 
 describe("a data directory with a random history", () => {
   it("has every acknowledged transaction, or the server refuses to start and names a missing one", async () => {
-    const numRuns = isDeep ? 250 : 80
+    const numRuns = 80
     const outcomes = { started: 0, refused: 0, acknowledged: 0 }
     const property = fc.asyncProperty(history, async (parts) => {
       const { refusal, acknowledged } = await threads.call("execute", parts)

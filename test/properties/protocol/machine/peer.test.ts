@@ -4,7 +4,6 @@ import { expect, it } from "vitest"
 import { runScenario } from "../../../../properties/engine/walk/walk.ts"
 import { machineWalk, untimedScenarios } from "../../../../properties/campaigns/machine/walk.ts"
 import { partOf } from "../../../../properties/worlds/machine/world.ts"
-import { isDeep } from "../../../deep.ts"
 
 const check = (numRuns: number, walk = machineWalk, mutant?: string) =>
   fc.assert(
@@ -21,7 +20,7 @@ it("the peer keeps all invariants, commits in several epochs, and serves again a
     epochsMax = Math.max(epochsMax, new Set(committed.map(({ zxid }) => zxid.epoch)).size)
     return machineWalk.step(world, event)
   }
-  await check(isDeep ? 3000 : 100, { ...machineWalk, step })
+  await check(100, { ...machineWalk, step })
   expect(epochsMax).toBeGreaterThan(2)
 })
 

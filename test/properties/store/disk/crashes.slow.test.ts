@@ -1,17 +1,13 @@
 import { afterAll, describe, expect, it } from "vitest"
-import { recoveries, type Tried } from "../../../../properties/worlds/disk/crashes.ts"
+import { recoveries } from "../../../../properties/worlds/disk/crashes.ts"
 import { judge, nothing } from "../../../../properties/worlds/disk/judging.ts"
-import { run, scriptNames, type Test, testers } from "../../../../properties/campaigns/disk/main.ts"
+import { scriptNames } from "../../../../properties/campaigns/disk/main.ts"
 import { type Machine, Stuck } from "../../../../properties/worlds/disk/machine.ts"
 import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
 import { fileTree } from "../../../../properties/worlds/server/system/file-tree.ts"
-import { isDeep } from "../../../deep.ts"
+import { crashed, expectRecoversTwice, threads } from "./crash-checks.ts"
 
-const threads = testers(isDeep ? 2 : 1)
 afterAll(threads.close)
-
-const crashed = async (script: Test["script"], kind: "one crash" | "two crashes", seed = 1): Promise<Tried> =>
-  (await run(threads, { kind, script, seed })) as Tried
 
 it.each([new Stuck("the server waits"), new TypeError("the server has a defect")])(
   "a start that ends with %s is a violation",
@@ -27,10 +23,6 @@ it.each([new Stuck("the server waits"), new TypeError("the server has a defect")
   },
 )
 
-it.runIf(isDeep)("a damaged outline of the freed tree hides no loss", async () => {
-  expect((await run(threads, { kind: "damage", script: "foreign", seed: 3 })).failure).toBeUndefined()
-})
-
 describe("a server recovers from a crash at every point", () => {
   it.each(scriptNames)("of the sequence %s", async (name) => {
     const { failure, points, images } = await crashed(name, "one crash")
@@ -39,15 +31,7 @@ describe("a server recovers from a crash at every point", () => {
     expect(images).toBeGreaterThan(2 * points)
   })
 
-  // `npm run campaign -- disk` plays all of them.
-  it.each(scriptNames.filter((name) => isDeep || name === "epochs"))(
-    "of the sequence %s, and from a second crash during the next start",
-    async (name) => {
-      const { failure, points } = await crashed(name, "two crashes")
-      expect(failure).toBeUndefined()
-      expect(points).toBeGreaterThan(2000)
-    },
-  )
+  it.each(["epochs"] as const)("of the sequence %s, and from a second crash during the next start", expectRecoversTwice)
 
   it("if a received snapshot goes to a file first", async () => {
     const [stored, parsed] = await Promise.all([crashed("installation", "one crash", 3), crashed("installation", "one crash", 1)])
@@ -66,7 +50,7 @@ describe("a server recovers from a crash at every point", () => {
   const kept = [467]
 
   it("of random sequences", async () => {
-    const seeds = [...Array.from({ length: isDeep ? 25 : 8 }, (_, index) => index + 1), ...kept]
+    const seeds = [...Array.from({ length: 8 }, (_, index) => index + 1), ...kept]
     const results = seeds.map(async (seed) => ({ seed, ...(await crashed("random", "one crash", seed)) }))
     for (const { seed, failure } of await Promise.all(results))
       expect({ seed, script: failure === undefined ? [] : randomScript(seed).map(operationText), failure }).toEqual({ seed, script: [] })

@@ -1,6 +1,5 @@
 /** The judge reports the same violations as the specification's invariants, evaluated in full for every state and step. */
 import { describe, expect, it } from "vitest"
-import { isDeep } from "../../../../deep.ts"
 import { majority } from "../../../../../src/base/ensemble.ts"
 import { abstraction } from "../../../../../properties/worlds/elections/abstraction/state.ts"
 import { Judge } from "../../../../../properties/worlds/elections/checks/judge.ts"
@@ -85,7 +84,7 @@ describe("the judge", () => {
       const judge = new Judge(spec.inspector)
       const { oracle } = spec
       const seen = new Set<string>()
-      for (const [before, after] of walk(stage, 20_241_123, isDeep ? 800 : 300)) {
+      for (const [before, after] of walk(stage, 20_241_123, 300)) {
         const [from, to] = [oracle.state(abstraction(before)), oracle.state(abstraction(after))]
         const state = judge.state(after)
         const step = judge.step(before, after)

@@ -9,7 +9,6 @@ import { abstraction } from "../../../../../properties/worlds/zab/world/abstract
 import { worldOf } from "../../../../../properties/worlds/zab/explorer/exploration.ts"
 import { stepsOf } from "../../../../../properties/worlds/zab/report/lines.ts"
 import { specificationOf } from "../../../../../properties/worlds/zab/checks/specification.ts"
-import { sampled } from "../../../../deep.ts"
 import { silence } from "../../../explorer/quietly.ts"
 
 const { exploration, models } = stored(zab)
@@ -101,7 +100,7 @@ describe("the mutants of Zab", () => {
     expect(await rejectionOf(steps)).toEqual(rejected)
   })
 
-  it.each(sampled(soon, 6))("%s has the stored result", async (name) => {
+  it.each(soon)("%s has the stored result", async (name) => {
     expect(withoutTime(await zab.resultOf(name, silence))).toEqual(withoutTime(exploration[name] ?? {}))
   })
 

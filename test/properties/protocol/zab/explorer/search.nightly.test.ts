@@ -10,7 +10,6 @@ import { graphOf } from "./graph.ts"
 import { Packing } from "../../../../../properties/worlds/zab/explorer/packing.ts"
 import { checksOf } from "../../../../../properties/worlds/zab/explorer/judging.ts"
 import { specificationOf } from "../../../../../properties/worlds/zab/checks/specification.ts"
-import { deep, isDeep, sampled } from "../../../../deep.ts"
 import { silence } from "../../../explorer/quietly.ts"
 
 const limits = { maxStates: 1_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }
@@ -19,7 +18,7 @@ describe("the search", () => {
   it.each<[BoundName, ZabMutantName | undefined]>([
     ["sync", undefined],
     ["observer-crash", undefined],
-    ...deep<[BoundName, undefined]>(["sync-crash", undefined]),
+    ["sync-crash", undefined],
     ["sync", "AckBeforeFlush"],
     ["observer-crash", "SoftRestartKeepsTree"],
   ])("with the bound %s and %s finds all states and steps", async (bound, mutant) => {
@@ -76,17 +75,14 @@ describe("the checks of rows", () => {
     ["observer-crash", "LoggerOutlivesRole"],
   ]
 
-  /** Compares one of this number of states. The deep suite compares all. */
-  const everySo = isDeep ? 1 : 25
-
-  it.each(sampled(muddles, 3))("agrees with the specification for the states of %s with %s", async (bound, mutant) => {
+  it.each(muddles)("agrees with the specification for the states of %s with %s", async (bound, mutant) => {
     const first = firstWorld(boundNamed(bound), mutant === undefined ? protocol : zabMutantNamed(mutant).decorate(protocol))
     const { oracle, inspector } = await specificationOf(first)
     const packing = new Packing(first.stage)
     const judge = checksOf(packing, inspector)
     const graph = graphOf(first)
     const counts = { right: 0, broken: 0 }
-    for (let state = 0; state < graph.size; state += everySo) {
+    for (let state = 0; state < graph.size; state++) {
       const world = graph.world(state)
       const said = [...judge.violated(packing.pack(world), 0)].sort()
       const wanted = [...oracle.violated(oracle.state(abstraction(world)))].sort()
@@ -94,7 +90,7 @@ describe("the checks of rows", () => {
       counts.right += 1
       if (wanted.length > 0) counts.broken += 1
     }
-    expect(counts.right).toBe(Math.ceil(graph.size / everySo))
+    expect(counts.right).toBe(graph.size)
     if (mutant === undefined) expect(counts.broken).toBe(0)
   })
 })

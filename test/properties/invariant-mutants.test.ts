@@ -1,0 +1,10 @@
+/** Each property of properties/invariants.ts fails for a mutant. */
+import { describe, it } from "vitest"
+import { expectBroken, type Row } from "./invariant-mutant-check.ts"
+
+describe("a mutant", () => {
+  it.each<Row>([["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* this part is false/]])(
+    "breaks the promise %s: %s",
+    expectBroken,
+  )
+})

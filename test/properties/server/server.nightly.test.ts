@@ -1,0 +1,180 @@
+/** The simulation of the complete server: it repeats itself, passes, and finds losses. */
+import { readFileSync } from "node:fs"
+import { afterAll, describe, expect, it, onTestFinished } from "vitest"
+import { edited } from "../../../properties/worlds/mutants/edit.ts"
+import { recipesMutants } from "../../../properties/worlds/mutants/recipes.ts"
+import { runtimeMutants } from "../../../properties/worlds/mutants/runtime.ts"
+import { serviceMutants } from "../../../properties/worlds/mutants/service.ts"
+import { planOf, replayOf } from "../../../properties/campaigns/server/finding.ts"
+import { families, familyNames, readKills } from "../../../properties/campaigns/server/mutant-families.ts"
+import { plansFor, violationsIn } from "../../../properties/campaigns/server/mutant-search.ts"
+import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { propertyNamed, violationsOf } from "../../../properties/worlds/server/checks/properties.ts"
+
+const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: false }
+
+describe("a simulated run", () => {
+  const players = [playerOf(undefined), playerOf(undefined)] as const
+  afterAll(() => {
+    for (const player of players) player.close()
+  })
+
+  /** The first run from this seed on that counts all these situations. A change of the server can change what a seed does. */
+  const firstWith = async (from: Plan, ...situations: readonly RegExp[]) => {
+    for (let run = from; run.seed < from.seed + 50; run = { ...run, seed: run.seed + 1 }) {
+      const outcome = await players[0].play(run)
+      expect(outcome.wrong, replayOf(run)).toEqual([])
+      const counted = Object.entries(outcome.counts).flatMap(([name, times]) => (times > 0 ? name : []))
+      if (situations.every((situation) => counted.some((name) => situation.test(name)))) return { run, outcome }
+    }
+    return expect.fail(`no run has ${situations.join(" and ")}`)
+  }
+
+  it("is determined by its seed, also after other runs", async () => {
+    const [one, other] = players
+    const first = await one.play(plan)
+    const second = await one.play({ ...plan, seed: 80 })
+    expect(first.steps).toBeGreaterThan(1000)
+    expect(first.acknowledged).toBeGreaterThan(0)
+    expect(second.fingerprint).not.toBe(first.fingerprint)
+    expect(await other.play({ ...plan, seed: 80 })).toEqual(second)
+    expect(await one.play(plan)).toEqual(first)
+  })
+
+  it("uses the tickTime of its plan", async () => {
+    const [usual, short] = [await players[0].play(plan), await players[0].play({ ...plan, tickTimeMs: 400 })]
+    expect(short.acknowledged).toBeGreaterThan(0)
+    expect(short.simulatedMs).toBeLessThan(usual.simulatedMs)
+  })
+
+  it.each([80, 133])("with the seed %i finds nothing wrong", async (seed) => {
+    const outcome = await players[0].play({ ...plan, seed })
+    expect(outcome.wrong).toEqual([])
+    expect(outcome.epochs).toBeGreaterThan(0)
+  })
+
+  it("with the clients of the campaign service finds nothing wrong, reaches rare situations, and repeats itself", async () => {
+    const { run, outcome } = await firstWith(
+      { ...plan, seed: 894229031, subject: "service" },
+      /^session moved$/,
+      /^write without its client$/,
+    )
+    expect((await players[1].play(run)).fingerprint).toBe(outcome.fingerprint)
+  })
+
+  it("lets servers change to TLS while clients write, finds nothing wrong, and repeats itself", async () => {
+    const { run, outcome } = await firstWith(
+      { ...plan, seed: 15, seconds: 8, subject: "service", conditions: ["tls"] },
+      /restarted for TLS/,
+    )
+    expect(await players[1].play(run)).toEqual(outcome)
+    expect(outcome.counts["servers restarted for TLS"]).toBeGreaterThan(1)
+  })
+
+  it.each(["sessions", "disturbances", "neighbours", "crowds"] as const)(
+    "with the clients of the condition %s finds nothing wrong",
+    async (condition) => {
+      const outcome = await players[0].play({ ...plan, seed: 1, seconds: 8, subject: "service", conditions: [condition] })
+      expect(outcome.wrong).toEqual([])
+      expect(Object.keys(outcome.counts)).toContainEqual(expect.stringMatching(`^${condition}: `))
+    },
+  )
+
+  const conditions = [
+    ["amounts", 301, "snapshots written"],
+    ["standalone", 214, "standalone servers awaited by new ones"],
+    ["credentials", 705, "starts"],
+    ["kerberos", 13, "faults of Kerberos"],
+    ["minority", 801, "starts"],
+  ] as const
+
+  it.each(conditions)("with the condition %s finds nothing wrong", async (condition, seed, counted) => {
+    await firstWith({ ...plan, seed, conditions: [condition] }, new RegExp(`^${counted}$`))
+  })
+
+  it.each(conditions)("with the condition %s repeats itself, and changes no later run", async (condition, seed, counted) => {
+    const [one, other] = players
+    const usual = await one.play({ ...plan, seed })
+    const { run, outcome } = await firstWith({ ...plan, seed, conditions: [condition] }, new RegExp(`^${counted}$`))
+    expect(outcome.fingerprint).not.toBe(usual.fingerprint)
+    expect((await other.play(run)).fingerprint).toBe(outcome.fingerprint)
+    expect((await one.play({ ...plan, seed })).fingerprint).toBe(usual.fingerprint)
+  })
+
+  it("with the condition aimed begins faults at events, and finds nothing wrong", async () => {
+    await firstWith({ ...plan, seed: 8, conditions: ["aimed"] }, /^faults aimed at /)
+  })
+
+  it("finds writes that are acknowledged before they are durable", async () => {
+    const { wrong } = await players[0].play({ ...plan, skipsSyncs: true })
+    expect(wrong[0]).toMatch(
+      /^AdvertisedIsDurable: server \d sends [A-Z]+ .*, but after a power loss its (?:accepted|current)Epoch can be 0$/,
+    )
+  })
+
+  it.each(["LongStepIsSilent", "ExpiryIsSilent"])("finds a long step that deposes a healthy leader: %s", async (name) => {
+    const player = playerOf(name)
+    onTestFinished(() => player.close())
+    const found = await violationsIn(player, plansFor(families.server, name, 1, readKills("server")[name]), (run) => run <= 30).next()
+    expect(found.done !== true && found.value.outcome.wrong).toContainEqual(expect.stringMatching(/^LeaderStays: /))
+  })
+
+  it.each(["NeverStepsAside", "NoBackoff", "NoOvertime"])("finds a fault that ends every term: %s", async (name) => {
+    const player = playerOf(name)
+    onTestFinished(() => player.close())
+    const found = await violationsIn(player, plansFor(families.server, name, 1, readKills("server")[name]), (run) => run <= 60).next()
+    if (found.done === true) return expect.fail(`${name} survives`)
+    expect(found.value.outcome.wrong).toContainEqual(expect.stringMatching(/^(?:EnsembleRecovers|QuorumCommits): /))
+    expect((await players[0].play(found.value.plan)).wrong).toEqual([])
+  })
+
+  it("finds a server that does not close a silent connection", async () => {
+    const player = playerOf("SilenceIgnored")
+    onTestFinished(() => player.close())
+    const plans = plansFor(families.server, "SilenceIgnored", 1, readKills("server")["SilenceIgnored"])
+    const found = await violationsIn(player, plans, (run) => run <= 100).next()
+    expect(found.done !== true && found.value.outcome.wrong[0]).toMatch(/^(?:Converges|EverybodyIsServed): /)
+  })
+})
+
+describe("the seeded faults of the server", () => {
+  it.each(Object.entries({ ...runtimeMutants, ...serviceMutants, ...recipesMutants }))(
+    "%s changes passages of the source",
+    (_, { edits }) => {
+      expect(edits.length).toBeGreaterThan(0)
+      for (const edit of edits) {
+        const source = readFileSync(new URL(`../../../src/${edit.file}`, import.meta.url), "utf8")
+        expect(edited(edit, source)).not.toBe(source)
+      }
+    },
+  )
+
+  it.each(familyNames)("of the campaign %s have stored results", (family) => {
+    const kills = readKills(family)
+    const names = Object.entries(families[family].mutants).flatMap(([name, { refusedBy }]) => (refusedBy === undefined ? name : []))
+    // An outdated mutant fails before it has shown its fault.
+    expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
+    expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
+  })
+})
+
+describe("the properties", () => {
+  it("keep their former names, and are printed with the given name", () => {
+    const lines = ["SessionsEndInTime: c1: too early", "ReadsInOrder: client 1 got nothing"]
+    expect(violationsOf(propertyNamed("service", "SessionsEndByOrder"), lines)).toEqual(["SessionsEndByOrder: c1: too early"])
+    expect(violationsOf(propertyNamed("service", "EventsInTime"), ["WatchesInOrder: c2: too late"])).toEqual(["EventsInTime: c2: too late"])
+    expect(() => propertyNamed("service", "Nothing")).toThrow(/unknown --property "Nothing"; choose from /)
+    expect(() => propertyNamed("members", "TransactionsAreRight")).toThrow(/unknown --property/)
+  })
+})
+
+describe("a run on the command line", () => {
+  it.each([plan, { ...plan, leftOut: [2, 5] }])("is written and read: %j", (one) => {
+    expect(planOf(replayOf(one), { ...plan, seconds: 30 })).toEqual(one)
+  })
+
+  it.each(["", "x", "1:", "1:2:", "1:2:3,", "-1"])("is refused if it is %j", (text) => {
+    expect(planOf(text, plan)).toBeUndefined()
+  })
+})

@@ -1,0 +1,43 @@
+/** Traces tie failure detection and hand-over to module PartitionsContract. */
+import { execFileSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
+
+const actionsIn = (text: string): readonly string[] => [...new Set(text.match(/(?<="action":")\w+/g))]
+
+/** The exit code of `check:trace` for the simulated run, the recorded actions, and the rejected ones. */
+const checked = async (...edits: readonly Edit[]) => {
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-fail-over-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  execFileSync(process.execPath, [join(import.meta.dirname, "fail-over-run.ts"), folder, ...edits.map((edit) => JSON.stringify(edit))])
+  const files = [1, 2, 3].map((id) => join(folder, `${id}.ndjson`))
+  const lines: string[] = []
+  const print = (line: string): void => void lines.push(line)
+  const code = await runCheckTrace(files, print, print)
+  return { code, recorded: actionsIn(files.map((file) => readFileSync(file, "utf8")).join("")), rejected: actionsIn(lines.join("")) }
+}
+
+it("the specification allows a run with a cut, a hand-over, a silent leader and a kill", async () => {
+  const { code, recorded, rejected } = await checked()
+  expect([code, rejected]).toEqual([0, []])
+  expect(recorded).toEqual(expect.arrayContaining(["Report", "LeaveRole", "HandOver", "HearHandOver", "Appoint", "Crash"]))
+})
+
+it.each([
+  [
+    "a follower leaves a silent leader without a quorum that agrees",
+    "LeaveRole",
+    "extensions/heartbeats/reach.ts",
+    "ownStatus(view).hasPreVoteQuorum",
+    "true",
+  ],
+  ["a link counts as broken after three beats", "Report", "extensions/heartbeats/times.ts", "silenceMinMs = 700", "silenceMinMs = 500"],
+  ["a leader names a successor that lacks its last write", "HandOver", "extensions/hand-over/successor.ts", "!behind.includes(id) && ", ""],
+  ["the servers follow another server than the successor", "Appoint", "zookeeper/peer/steps.ts", "leader: end.successor", "leader: 2"],
+] as const)("it rejects the run if %s", async (_, action, file, from, to) => {
+  expect(await checked({ file: `protocol/${file}`, from, to })).toMatchObject({ code: 1, rejected: [action] })
+})
