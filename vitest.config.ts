@@ -71,9 +71,11 @@ const tierOf = (file: string): string => /\.(slow|nightly)\.test\.ts$/.exec(file
 
 const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolated, file)
 
+const isEmulated = (file: string): boolean => file.startsWith("test/emulated/")
+
 /** Two projects for the files of one tier: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
 const projects = (name: string): TestProjectInlineConfiguration[] => {
-  const files = testFiles.filter((file) => tierOf(file) === name)
+  const files = testFiles.filter((file) => tierOf(file) === name && !isEmulated(file))
   return [
     { test: { ...settings, ...(name === "quick" && withMocks), name, include: files.filter((file) => !isShared(file)) } },
     { test: { ...settings, name: `${name}-shared`, include: files.filter(isShared), isolate: false } },
@@ -91,11 +93,16 @@ const withLaterApache = {
   },
 }
 
+/** An emulated machine needs a core and gigabytes of memory, so these files run one after another, and after all others. */
+const emulated = {
+  test: { ...settings, name: "nightly-emulated", include: testFiles.filter(isEmulated), maxWorkers: 1, sequence: { groupOrder: 1 } },
+}
+
 export default defineConfig({
   test: {
     // Shows only failed tests, with their output.
     reporters: ["minimal"],
     sequence: { sequencer: LongestFirst },
-    projects: [...["quick", "slow", "nightly"].flatMap(projects), withLaterApache],
+    projects: [...["quick", "slow", "nightly"].flatMap(projects), withLaterApache, emulated],
   },
 })
