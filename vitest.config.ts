@@ -7,7 +7,7 @@
 import { readdirSync } from "node:fs"
 import { availableParallelism, tmpdir } from "node:os"
 import { join, matchesGlob } from "node:path"
-import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
+import { defineConfig } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { apacheFolder } from "./src/cli/setup-apache/releases.ts"
 
@@ -74,35 +74,34 @@ const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolate
 const isEmulated = (file: string): boolean => file.startsWith("test/emulated/")
 
 /** Two projects for the files of one tier: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
-const projects = (name: string): TestProjectInlineConfiguration[] => {
+const projectsOf = (name: string) => {
   const files = testFiles.filter((file) => tierOf(file) === name && !isEmulated(file))
   return [
-    { test: { ...settings, ...(name === "quick" && withMocks), name, include: files.filter((file) => !isShared(file)) } },
-    { test: { ...settings, name: `${name}-shared`, include: files.filter(isShared), isolate: false } },
+    { ...settings, ...(name === "quick" && withMocks), name, include: files.filter((file) => !isShared(file)) },
+    { ...settings, name: `${name}-shared`, include: files.filter(isShared), isolate: false },
   ]
 }
 
 /** The nightly tier repeats these tests with the later release of Apache ZooKeeper that `npm run setup:apache` installs. */
-const repeated = ["mixed", "secured", "data-directory", "data-tools", "answers", "starts"]
-const withLaterApache = {
-  test: {
+const repeated = "test/apache/{mixed,secured,data-directory,data-tools,answers,starts}.*.test.ts"
+
+export const projects = [
+  ...["quick", "slow", "nightly"].flatMap(projectsOf),
+  {
     ...settings,
     name: "nightly-later-apache",
-    include: repeated.map((name) => `test/apache/${name}.*.test.ts`),
+    include: testFiles.filter((file) => matchesGlob(file, repeated)),
     env: { ZOOCHECK_APACHE_CLASSPATH: join(apacheFolder(process.env), "*") },
   },
-}
-
-/** An emulated machine needs a core and gigabytes of memory, so these files run one after another, and after all others. */
-const emulated = {
-  test: { ...settings, name: "nightly-emulated", include: testFiles.filter(isEmulated), maxWorkers: 1, sequence: { groupOrder: 1 } },
-}
+  // An emulated machine needs a core and gigabytes of memory, so these files run one after another, and after all others.
+  { ...settings, name: "nightly-emulated", include: testFiles.filter(isEmulated), maxWorkers: 1, sequence: { groupOrder: 1 } },
+]
 
 export default defineConfig({
   test: {
     // Shows only failed tests, with their output.
     reporters: ["minimal"],
     sequence: { sequencer: LongestFirst },
-    projects: [...["quick", "slow", "nightly"].flatMap(projects), withLaterApache, emulated],
+    projects: projects.map((test) => ({ test })),
   },
 })

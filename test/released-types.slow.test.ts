@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from "vitest"
 import { release, root } from "../bench/release/released.ts"
 import { Declarations } from "../tools/api-reference/declarations.ts"
 import { entryPoints } from "../tools/api-reference/page.ts"
+import { needs } from "./needs.ts"
 
 /** The comparisons that fail on purpose, each with a step in docs/upgrading.md. Empty this list with each release. */
 const accepted: readonly string[] = []
@@ -54,7 +55,7 @@ const comparisonsIn = (folder: string): readonly string[] =>
 
 const hasRelease = spawnSync("git", ["cat-file", "-e", release], { cwd: root }).status === 0
 
-it.runIf(hasRelease)("the exports are compatible with the types of the last release", { timeout: 600_000 }, () => {
+it("the exports are compatible with the types of the last release", { timeout: 600_000, ...needs("history", hasRelease) }, () => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-types-"))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const input = execFileSync("git", ["archive", release, ":!test", ":!spec"], { cwd: root, maxBuffer: 2 ** 30 })

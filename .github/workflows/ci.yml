@@ -53,69 +53,60 @@ jobs:
       - run: npm ci
       - run: npm run check:model -- --engine docker
 
-  # Explorations, and the tests that .ci/run leaves out. The solver cvc5 confirms the proofs; Debian's version is too weak for them.
+  # The nightly tier, with all programs that its tests need. tools/nightly/shards.ts has the number of shards.
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    runs-on: ubuntu-latest
+    # For the emulated machine, mmdebstrap needs Debian's keys, and mounts file systems. QEMU uses /dev/kvm.
+    container:
+      image: node:24-bookworm
+      options: --init --privileged
+    timeout-minutes: 90
+    env:
+      ZOOCHECK_APACHE: required
+      ZOOCHECK_CVC5: required
+      ZOOCHECK_EMULATION: required
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install Debian's packages
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends default-jdk-headless maven zookeeper libslf4j-java \
+            python3-kazoo python3-pip python3-pytest python3-pytest-timeout python3-mock python3-objgraph python3-eventlet python3-gevent \
+            qemu-system-x86 qemu-user mmdebstrap fakeroot e2fsprogs
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: examples/etcd-raft/go.mod
+      # The solver cvc5 confirms the proofs. Debian's version is too weak for them.
+      - run: "python3 -m pip install --break-system-packages --only-binary :all: cvc5==1.4.2"
+      - run: npm ci
+      - run: for release in 3.9.4 3.6.4 3.5.10 3.4.14; do npm run setup:apache -- $release; done
+      - run: npm run test:nightly -- --shard ${{ matrix.shard }}
+
+  # Explorations, and the models that .ci/run leaves out.
   searches:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 180
-    env:
-      ZOOCHECK_CVC5: required
     steps:
       - uses: actions/checkout@v7
-        with:
-          # A test compares the types with those of the last release.
-          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - uses: actions/setup-python@v7
-        with:
-          python-version: "3.12"
-      - run: "python3 -m pip install --only-binary :all: cvc5==1.4.2"
       - run: npm ci
-      - run: npm run test:nightly
       - run: npm run check:model -- --engine embedded
       - run: npm run explore -- elections
       - run: npm run explore -- zab --bound sync-crash
       - run: npm run setup:tlc
       - name: A model of each kind on TLC without Docker, and liveness
         run: npm run check:model -- --engine tlc --model vote-order,crash,live,mutant-stale-vote-epoch,zab-cut,sync-crash,recovery-sync,session-moves
-
-  # The job above skips the nightly tests that need Apache ZooKeeper.
-  apache:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
-    container:
-      image: node:24-bookworm
-      options: --init
-    timeout-minutes: 45
-    env:
-      ZOOCHECK_APACHE: required
-    steps:
-      - uses: actions/checkout@v7
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven zookeeper libslf4j-java python3-kazoo
-      - run: npm ci
-      - run: npm run setup:apache
-      - run: npm run test:nightly -- test/apache test/audit/wire test/reconfiguration
-
-  # systemd, Docker, memory limits and power cuts on a real kernel, and Node.js for ARM64. The job `searches` lacks QEMU, and skips these tests.
-  emulated:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
-    # mmdebstrap needs Debian's keys, and mounts file systems. QEMU uses /dev/kvm.
-    container:
-      image: node:24-bookworm
-      options: --init --privileged
-    timeout-minutes: 90
-    env:
-      ZOOCHECK_EMULATION: required
-    steps:
-      - uses: actions/checkout@v7
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update && apt-get install --yes --no-install-recommends qemu-system-x86 qemu-user mmdebstrap fakeroot e2fsprogs maven
-      - run: npm ci
-      - run: npm run test:emulated
 
   # The tests check the content of the package. This job also lets npm build and install it, from a fresh clone.
   installations:

@@ -4,6 +4,7 @@ import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
 import { afterEach, expect, type TestContext } from "vitest"
 import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
+import { skipWithout } from "../needs.ts"
 
 const script = fileURLToPath(new URL("client.py", import.meta.url))
 
@@ -46,7 +47,7 @@ export const clientsFor = (context: TestContext): (() => Client) => {
   const reason = "kazoo is missing; Debian's package python3-kazoo installs it"
   if (apacheIsRequired()) expect.fail(reason)
   process.stderr.write(`skipped: ${reason}\n`)
-  return context.skip(reason)
+  return skipWithout(context, "clients", reason)
 }
 
 const clientWith = (program: string): Client => {

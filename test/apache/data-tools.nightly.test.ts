@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { beforeEach, describe, expect, it, type TestContext, vi } from "vitest"
 import { runWith } from "../cli/apache-tools/running.ts"
 import { apacheFor, newFolder } from "./servers.ts"
+import { skipWithout } from "../needs.ts"
 
 const golden = fileURLToPath(new URL("../golden", import.meta.url))
 const standalone = join(golden, "standalone-data/version-2")
@@ -43,7 +44,7 @@ const runApache = (context: TestContext, tool: keyof typeof classes, args: reado
       encoding: "utf8",
     },
   )
-  if (stderr.includes("ClassNotFoundException")) return context.skip("this version of Apache ZooKeeper does not have the tool")
+  if (stderr.includes("ClassNotFoundException")) return skipWithout(context, "apacheTool")
   // Version 3.8 writes the name of this type in another way.
   return { code: status, out: stdout.replaceAll("createTtl", "createTTL") }
 }

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from "vitest"
 import { closeSubject, openSubject } from "../../properties/engine/subject/subject.ts"
 import { emptyTally, firstFinding } from "../properties/protocol/elections/runs.ts"
 import { apacheIsRequired, findApache, findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
+import { skipWithout } from "../needs.ts"
 
 const subject = fileURLToPath(new URL("../../examples/ApacheElection.java", import.meta.url))
 
@@ -18,8 +19,8 @@ it.for([
 ] as const)(
   "FastLeaderElection of %s takes only steps of the specification",
   { timeout: 300_000 },
-  async ([, apache, isRequired], { skip }) => {
-    if (typeof apache === "string") return isRequired ? expect.fail(apache) : skip(apache)
+  async ([, apache, isRequired], context) => {
+    if (typeof apache === "string") return isRequired ? expect.fail(apache) : skipWithout(context, "apache", apache)
     vi.stubEnv("CLASSPATH", apache.classPath)
     await openSubject(subject)
     const tally = emptyTally()

@@ -9,6 +9,7 @@ import { type ServerFiles, writeEnsembleFiles } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
 import { startApache, startZoocheck } from "./server-process.ts"
 import { kept, laterApacheFor, newFolder } from "./servers.ts"
+import { skipWithout } from "../needs.ts"
 
 const source = fileURLToPath(new URL("../clients/java/Requests39.java", import.meta.url))
 const pollMs = 50
@@ -22,7 +23,7 @@ const run = async (program: string, args: readonly string[]): Promise<string> =>
 
 it("watches, transactions and access control lists have the same results", { timeout: 300_000 }, async (context) => {
   const installation = laterApacheFor(context)
-  if (spawnSync("javac", ["--version"]).error !== undefined) context.skip("there is no javac")
+  if (spawnSync("javac", ["--version"]).error !== undefined) skipWithout(context, "javac")
   const root = newFolder()
   const classes = join(root, "classes")
   await run("javac", [

@@ -12,6 +12,7 @@ import {
   type Installation,
 } from "../../properties/campaigns/processes/tools/installation.ts"
 import type { ServerProcess } from "./server-process.ts"
+import { skipWithout } from "../needs.ts"
 
 const started: ServerProcess[] = []
 const folders: string[] = []
@@ -43,11 +44,11 @@ export const apacheFor = (context: TestContext): Installation => {
   if (typeof found !== "string") return found
   if (apacheIsRequired()) expect.fail(found)
   process.stderr.write(`skipped: ${found}\n`)
-  return context.skip(found)
+  return skipWithout(context, "apache", found)
 }
 
 /** The installation of the later release. Without one, skips the test. */
 export const laterApacheFor = (context: TestContext): Installation => {
   const found = findLaterApache()
-  return typeof found === "string" ? context.skip(found) : found
+  return typeof found === "string" ? skipWithout(context, "apache", found) : found
 }

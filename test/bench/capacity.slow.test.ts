@@ -5,6 +5,7 @@ import { tableOf } from "../../bench/capacity/table.ts"
 import { UsageError } from "../../properties/engine/options.ts"
 import { runTrial, type Trial, type TrialResult } from "../../properties/campaigns/processes/memory/trial.ts"
 import { ownProgram, type Program } from "../../src/testing/spawn.ts"
+import { skipWithout } from "../needs.ts"
 
 const ceilings = [
   { amount: 5000, reason: "high" },
@@ -46,16 +47,18 @@ const serverWith = (line: string): Program => ({
 })
 
 describe("a trial", () => {
-  it("reports the last amount before a client fails", async ({ skip }) => {
+  it("reports the last amount before a client fails", async (context) => {
     const trial: Trial = { load: "batches", program: serverWith("maxClientCnxns=20"), size: 1, memoryMib: 1024, amounts: [2, 4, 40, 80] }
-    const result = await runTrial(trial).catch((error: unknown) => (error instanceof UsageError ? skip(error.message) : error))
+    const result = await runTrial(trial).catch((error: unknown) =>
+      error instanceof UsageError ? skipWithout(context, "namespaces", error.message) : error,
+    )
     expect(result).toMatchObject({ served: 4, failure: { amount: 40, reason: "a connection is refused" } })
   })
 
-  it("notices a server that exceeds its memory", async ({ skip }) => {
+  it("notices a server that exceeds its memory", async (context) => {
     const program = { command: process.execPath, arguments: ["-e", "const kept = Buffer.alloc(2 ** 27, 1); setInterval(() => kept, 1000)"] }
     const error = await runTrial({ load: "tree", program, size: 1, memoryMib: 100, amounts: [1] }).catch((thrown: unknown) => thrown)
-    if (error instanceof UsageError) skip(error.message)
+    if (error instanceof UsageError) skipWithout(context, "namespaces", error.message)
     expect(String(error)).toContain("the memory is exceeded")
   })
 })

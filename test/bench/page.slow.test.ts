@@ -6,6 +6,7 @@ import { barChart } from "../../bench/chart.ts"
 import { tableIn, withTable } from "../../bench/page.ts"
 import { chartsOf, pageFile } from "../../bench/publishing.ts"
 import { nameOf, pageTableOf, publishedRows, rowsOf, serviceParts } from "../../bench/service/rows.ts"
+import { skipWithout } from "../needs.ts"
 
 const page = `# Page
 <!-- figures one -->
@@ -39,9 +40,9 @@ it("keeps no row under another head, such as that of another version", () => {
   expect(withTable(page, "one", table, "machine", () => true)).not.toContain("kept")
 })
 
-it("names the version of Apache ZooKeeper that it compares with", ({ skip }) => {
+it("names the version of Apache ZooKeeper that it compares with", (context) => {
   const found = findComparedApache()
-  if (typeof found === "string") skip(found)
+  if (typeof found === "string") skipWithout(context, "apache", found)
   else expect(found.name).toMatch(/^Apache 3\.\d+\.\d+$/)
 })
 

@@ -17,6 +17,7 @@ import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { executable } from "./zk-server/process.ts"
+import { skipWithout } from "../needs.ts"
 
 let root = ""
 const bundle = "dist/zoocheck.js"
@@ -55,8 +56,8 @@ describe("bin/zoocheck", () => {
     "--max-heap-size=1024 --max-old-space-size=900",
     "--max-old-space-size=900 --max-heap-size=1024",
     "--max-old-space-size=900",
-  ])("starts a server within the heap of NODE_OPTIONS=%s", (options, { skip }) => {
-    skip(!process.allowedNodeEnvironmentFlags.has("--max-heap-size"), "this Node.js does not allow the option")
+  ])("starts a server within the heap of NODE_OPTIONS=%s", (options, context) => {
+    if (!process.allowedNodeEnvironmentFlags.has("--max-heap-size")) skipWithout(context, "heapOption")
     put(bundle, 0)
     writeFileSync(join(root, bundle), `console.log(require("node:v8").getHeapStatistics().heap_size_limit < 1.1 * 2 ** 30)`)
     const env = { PATH: `${dirname(process.execPath)}:${process.env["PATH"]}`, NODE_OPTIONS: options }

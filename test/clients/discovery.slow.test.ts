@@ -8,13 +8,15 @@ import { expect, it } from "vitest"
 import { connect, discovery } from "../../src/client/index.ts"
 import { standalone } from "../../src/testing/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
+import { skipWithout } from "../needs.ts"
 
 const jars = ["curator-x-discovery", "curator-recipes", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`)
 const source = fileURLToPath(new URL("curator/Discovery.java", import.meta.url))
 
 it("service discovery shares services with Curator in both directions", async (context) => {
   const absent = jars.filter((jar) => !existsSync(jar))
-  if (absent.length > 0) context.skip(`there is no ${absent.join(", no ")}; Debian's package libcurator-discovery-java installs Curator's`)
+  if (absent.length > 0)
+    skipWithout(context, "clients", `there is no ${absent.join(", no ")}; Debian's package libcurator-discovery-java installs Curator's`)
   const classes = mkdtempSync(join(tmpdir(), "zoocheck-discovery-"))
   const server = await standalone()
   try {

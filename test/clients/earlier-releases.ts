@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, type TestContext } from "vitest"
 import type * as present from "../../src/client/index.ts"
+import { skipWithout } from "../needs.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-earlier-"))
@@ -15,6 +16,6 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 export const clientOf = async (release: string, context: TestContext): Promise<typeof present> => {
   spawnSync("sh", ["-c", 'git archive --prefix="$0/" "$0" src | tar -x -C "$1"', release, folder], { cwd: root })
   const index = join(folder, release, "src/client/index.ts")
-  if (!existsSync(index)) context.skip(`this copy of the repository has no commit ${release}`)
+  if (!existsSync(index)) skipWithout(context, "history", `this copy of the repository has no commit ${release}`)
   return (await import(/* @vite-ignore */ pathToFileURL(index).href)) as typeof present
 }

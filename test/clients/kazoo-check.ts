@@ -3,6 +3,7 @@ import { expect, type TestContext } from "vitest"
 import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
 import { freePortsInRow } from "../../properties/campaigns/processes/real/ports.ts"
 import { findPython, modules, portsPerRun, runSuite } from "./kazoo-suite/suite.ts"
+import { skipWithout } from "../needs.ts"
 
 const excludedTests = [
   // It also fails with Apache ZooKeeper 3.8.0.
@@ -26,7 +27,7 @@ export const expectPassing = async (
   if (python === undefined) {
     const reason = `there is no Python with ${modules.join(", ")}; Debian's packages python3-kazoo, python3-pytest and so on install them`
     if (apacheIsRequired()) expect.fail(reason)
-    return context.skip(reason)
+    return skipWithout(context, "clients", reason)
   }
   const expression = excludedTests.map((name) => `not ${name}`).join(" and ")
   const port = await freePortsInRow(parts.length * portsPerRun)

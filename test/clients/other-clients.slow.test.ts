@@ -9,6 +9,7 @@ import { startCommand } from "../cli/zk-server/process.ts"
 import { type Ensemble, writeEnsemble } from "./ensemble.ts"
 import { promised, connect, portOf, checkRequests } from "./node-client.ts"
 import { pythonFor } from "./python.ts"
+import { skipWithout } from "../needs.ts"
 
 let ensemble: Ensemble
 beforeAll(async () => {
@@ -27,7 +28,7 @@ const requireAll = (context: TestContext, { files, programs }: Requirements): vo
     ...files.filter((file) => !existsSync(file)),
     ...programs.filter((program) => spawnSync(program, ["--version"], { stdio: "ignore" }).error !== undefined),
   ]
-  if (absent.length > 0) context.skip(`there is no ${absent.join(", no ")}`)
+  if (absent.length > 0) skipWithout(context, "clients", `there is no ${absent.join(", no ")}`)
 }
 
 /** Runs a program until it ends with exit code 0, and returns its output. */

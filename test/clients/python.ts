@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process"
 import { expect, type TestContext } from "vitest"
 import { apacheIsRequired } from "../../properties/campaigns/processes/tools/installation.ts"
+import { skipWithout } from "../needs.ts"
 
 /** Debian's Python comes first, because another python3 in the path does not have the packages that Debian installs. */
 const pythons = ["/usr/bin/python3", "python3"]
@@ -13,5 +14,5 @@ export const pythonFor = (context: TestContext, ...modules: readonly string[]): 
   const reason = `there is no Python with ${modules.join(", ")}; Debian's packages python3-… install them`
   if (apacheIsRequired()) expect.fail(reason)
   process.stderr.write(`skipped: ${reason}\n`)
-  return context.skip(reason)
+  return skipWithout(context, "clients", reason)
 }

@@ -16,6 +16,7 @@ import { pythonFor } from "./python.ts"
 import type { Check } from "./shared-recipes/checks.ts"
 import { checksOf } from "./shared-recipes/pairs.ts"
 import { type Program, startProgram } from "./shared-recipes/program.ts"
+import { skipWithout } from "../needs.ts"
 
 const fileOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 const page = readFileSync(fileOf("../../docs/recipes.md"), "utf8")
@@ -89,7 +90,7 @@ const markOf = async (name: string, checks: readonly Check[], expected: Mark = "
 const startCurator = async (context: TestContext): Promise<Program> => {
   const absent = jars.filter((jar) => !existsSync(jar))
   if (spawnSync("javac", ["-version"]).error !== undefined) absent.push("javac")
-  if (absent.length > 0) context.skip(`there is no ${absent.join(", no ")}`)
+  if (absent.length > 0) skipWithout(context, "clients", `there is no ${absent.join(", no ")}`)
   const further = isWithoutDiscovery ? [] : ["CuratorDiscovery"]
   const classPath = [classes, ...jars, discoveryJar].join(":")
   const files = ["CuratorRecipes", ...further].map((name) => fileOf(`shared-recipes/${name}.java`))

@@ -11,6 +11,7 @@ import { fourLetters } from "../apache/four-letter-words.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 import { untilServing } from "../server/accepted-connections.ts"
 import { type Container, containerWith, entrypoint, root } from "./entrypoint.ts"
+import { needs, skipWithout } from "../needs.ts"
 
 const configurationOf = ({ run, folder }: Container): Promise<string> => run("cat", join(folder, "conf/zoo.cfg"))
 const myidOf = async ({ run, folder }: Container): Promise<string> => (await run("cat", join(folder, "data/myid"))).trim()
@@ -171,8 +172,12 @@ describe("the server", () => {
     expect(await healthOf(containerWith({ ZOO_PORT: String((server.address() as AddressInfo).port) }))).toBe(code)
   })
 
-  it.runIf(Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1")))(
+  it(
     "with the address 0.0.0.0 accepts other servers by IPv6",
+    needs(
+      "ipv6",
+      Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1")),
+    ),
     async () => {
       const [client, ...ports] = await freePorts(5)
       const line = (id: number, host: string): string => `server.${id}=${host}:${ports[2 * id - 2]}:${ports[2 * id - 1]}`
@@ -203,8 +208,9 @@ describe("the server", () => {
 })
 
 /** Only root can start processes of other users. */
-it.runIf(process.getuid?.() === 0)(
+it(
   "the server runs as the owner of the data if root cannot change it, and /conf can be read-only",
+  needs("root", process.getuid?.() === 0),
   async () => {
     const { folder, environment } = containerWith()
     copyFileSync(entrypoint, join(folder, "docker-entrypoint.sh"))
@@ -222,7 +228,7 @@ it.runIf(process.getuid?.() === 0)(
 )
 
 it("Git checks out the scripts without carriage returns, also on Windows", (context) => {
-  if (!existsSync(join(root, ".git"))) context.skip("this is no clone")
+  if (!existsSync(join(root, ".git"))) skipWithout(context, "history")
   for (const file of ["docker-entrypoint.sh", "bin/zoocheck", "bin/zkEnv.sh", "examples/findings/servers.sh"]) {
     const checkedOut = execFileSync("git", ["-c", "core.autocrlf=true", "cat-file", "--filters", `HEAD:${file}`], {
       cwd: root,

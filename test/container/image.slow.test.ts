@@ -7,6 +7,7 @@ import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { containerProgram } from "../../src/cli/engines/docker.ts"
 import { connect } from "../../src/client/index.ts"
 import { root } from "./entrypoint.ts"
+import { needs } from "../needs.ts"
 
 const succeeds = (command: string, ...args: readonly string[]): boolean => spawnSync(command, args).status === 0
 
@@ -41,7 +42,7 @@ const plannedEnsemble = async () => {
   }
 }
 
-describe.runIf(engine !== undefined && hasBaseImage())("the container image", () => {
+describe("the container image", needs("containers", engine !== undefined && hasBaseImage()), () => {
   const image = "zoocheck-test"
   beforeAll(() => void run("build", "--quiet", "--tag", image, root), 1_200_000)
 

@@ -12,7 +12,7 @@ import { cached, debianArchive } from "./debian.ts"
 import { installPackage } from "./package.ts"
 import { timeout, until } from "./service.ts"
 import { temporaryFolder } from "./temporary.ts"
-import { onHost, skipsEmulation } from "./tools.ts"
+import { onHost, needsEmulation } from "./tools.ts"
 
 /** Returns a folder with the Node.js that bin/prepare downloads on ARM64, and with Debian's libraries for it. */
 const armFolder = async (): Promise<string> => {
@@ -59,7 +59,7 @@ const clientOf = (servers: string): Promise<Client> => connect(servers, { connec
 const writesAt = async (client: Client): Promise<number> =>
   (await retry(client, () => client.sync("/").then(() => client.exists("/count")), forever))?.version ?? 0
 
-describe.skipIf(skipsEmulation("qemu-aarch64"))("Node.js for ARM64", { timeout }, () => {
+describe("Node.js for ARM64", { timeout, ...needsEmulation("qemu-aarch64") }, () => {
   let prefix: string
   const installed = (path: string): string => join(prefix, "lib/node_modules", path)
   beforeAll(async () => {

@@ -9,13 +9,13 @@ import { root } from "../container/entrypoint.ts"
 import { createMachine, type Machine } from "./machine.ts"
 import { timeout, until } from "./service.ts"
 import { serverStandIns, type StandIns, tlcStandIns } from "./stand-ins.ts"
-import { skipsEmulation } from "./tools.ts"
+import { needsEmulation } from "./tools.ts"
 
 const compose = "docker compose --file examples/compose.yaml"
 const ids = [1, 2, 3]
 const containerOf = (id: number): string => `examples-zoo${id}-1`
 
-describe.skipIf(skipsEmulation("mvn"))("Docker", { timeout: 2 * timeout }, () => {
+describe("Docker", { timeout: 2 * timeout, ...needsEmulation("mvn") }, () => {
   let machine: Machine
   let standIns: Readonly<Record<"server" | "tlc", StandIns>>
   beforeAll(async () => {

@@ -5,7 +5,7 @@ import { type Client, NodeExists, NoNode, retry } from "../../src/client/index.t
 import { forever } from "../../src/client/recipes/retry.ts"
 import { createEnsemble, type Ensemble, type Member } from "./ensemble.ts"
 import { timeout, until } from "./service.ts"
-import { skipsEmulation } from "./tools.ts"
+import { needsEmulation } from "./tools.ts"
 
 /** A value of several sectors, which differs for each node. */
 const valueOf = (path: string): Buffer => createHash("shake128", { outputLength: 3000 }).update(path).digest()
@@ -36,7 +36,7 @@ until [[ $line == ${event.replace(" ", "\\ ")} ]]; do read -r line; done
 echo 1 >/sys/fs/cgroup/system.slice/system-server.slice/${unit}.service/cgroup.freeze
 ls ${folder}`
 
-describe.skipIf(skipsEmulation())("a power cut", { timeout }, () => {
+describe("a power cut", { timeout, ...needsEmulation() }, () => {
   let ensemble: Ensemble
   const acknowledged: string[] = []
 

@@ -3,9 +3,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { type Client, MarshallingError } from "../../src/client/index.ts"
 import { createMachine, type Machine } from "./machine.ts"
 import { commonSettings, type Service, serviceOf, timeout, until } from "./service.ts"
-import { skipsEmulation } from "./tools.ts"
+import { needsEmulation } from "./tools.ts"
 
-describe.skipIf(skipsEmulation())("zookeeper.service", { timeout }, () => {
+describe("zookeeper.service", { timeout, ...needsEmulation() }, () => {
   let machine: Machine
   let service: Service
 

@@ -3,6 +3,8 @@ import { execFile } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
+import type { TestOptions } from "vitest"
+import { needs } from "../needs.ts"
 
 /** Only root has mkfs.ext4 on its PATH. */
 const PATH = `${process.env["PATH"]}:/usr/sbin:/sbin`
@@ -11,16 +13,16 @@ const programs = ["qemu-system-x86_64", "mmdebstrap", "fakeroot", "mkfs.ext4", "
 
 const isInstalled = (program: string): boolean => PATH.split(":").some((folder) => existsSync(join(folder, program)))
 
-/** True if something is missing, which is then printed. @throws instead, if ZOOCHECK_EMULATION is "required" */
-export const skipsEmulation = (...morePrograms: readonly string[]): boolean => {
+/** Options that skip the tests if something is missing. @throws instead, if ZOOCHECK_EMULATION is "required" */
+export const needsEmulation = (...morePrograms: readonly string[]): TestOptions => {
   // The guest runs the host's Node.js.
   const isSuitable = process.platform === "linux" && process.arch === "x64"
   const missing = isSuitable ? [...programs, ...morePrograms].filter((program) => !isInstalled(program)) : ["Linux on x86-64"]
-  if (missing.length === 0) return false
-  const reason = `the emulation needs ${missing.join(", ")}; see docs/checking.md#tests-in-an-emulated-machine`
+  if (missing.length === 0) return {}
+  const reason = `there is no ${missing.join(", no ")}; see docs/checking.md#tests-in-an-emulated-machine`
   if (process.env["ZOOCHECK_EMULATION"] === "required") throw new Error(reason)
   process.stderr.write(`skipped: ${reason}\n`)
-  return true
+  return needs("emulation", false, reason)
 }
 
 /** Runs a program, which ends with this process at the latest, and returns its output. @throws its error output if it fails */

@@ -9,6 +9,7 @@ import { executable, startCommand } from "../cli/zk-server/process.ts"
 import { pythonFor } from "../clients/python.ts"
 import { type Kdc, otherRealm, realm, section, skipsKerberos, startKdc } from "../../properties/campaigns/processes/tools/kdc.ts"
 import { idsOf, loginOf, startServer, untilLogged } from "./servers.ts"
+import { needs } from "../needs.ts"
 
 const principals = [`alice@${realm}`, `hbase/a@${realm}`, `nn/a@${realm}`, `root@${realm}`, `alice@${otherRealm}`]
 
@@ -40,7 +41,7 @@ const idsIn = (output: string): readonly (readonly (string | undefined)[])[] =>
     .split("\n")
     .map((line) => (line === "" ? [] : line.split(",").map((node) => listed[Number(node)])))
 
-describe.skipIf(skipsKerberos())("clients with Kerberos", () => {
+describe("clients with Kerberos", needs("kerberos", !skipsKerberos()), () => {
   let kdc: Kdc
   beforeAll(async () => {
     kdc = await startKdc()

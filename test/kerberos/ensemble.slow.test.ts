@@ -19,8 +19,9 @@ import {
   startKdc,
 } from "../../properties/campaigns/processes/tools/kdc.ts"
 import { loginOf, untilLogged } from "./servers.ts"
+import { needs } from "../needs.ts"
 
-describe.skipIf(skipsKerberos())("an ensemble with Kerberos", () => {
+describe("an ensemble with Kerberos", needs("kerberos", !skipsKerberos()), () => {
   let kdc: Kdc
   let options: { readonly more: readonly string[]; readonly properties: readonly string[] }
   beforeAll(async () => {

@@ -11,6 +11,7 @@ import { newFolder } from "../apache/servers.ts"
 import { executable, startCommand } from "../cli/zk-server/process.ts"
 import { type Kdc, realm, section, skipsKerberos, startKdc } from "../../properties/campaigns/processes/tools/kdc.ts"
 import { idsOf, launch, loginOf, startServer, untilLogged, waiting } from "./servers.ts"
+import { needs } from "../needs.ts"
 
 const service = `zookeeper/localhost@${realm}`
 const alice = `alice@${realm}`
@@ -34,7 +35,7 @@ const expectRefused = async (address: string, token: Uint8Array): Promise<void> 
 const childrenOf = (pid: number | undefined): readonly number[] =>
   readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number)
 
-describe.skipIf(skipsKerberos())("Kerberos", () => {
+describe("Kerberos", needs("kerberos", !skipsKerberos()), () => {
   let kdc: Kdc
   let gss: Gss
   beforeAll(async () => {

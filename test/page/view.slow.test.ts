@@ -10,6 +10,7 @@ import { view } from "../../rolldown.plugins.ts"
 import { pageOf, type PageParts } from "../../packages/viewer/page.ts"
 import type { Run } from "../../packages/viewer/run.ts"
 import { longRun } from "./long-run.ts"
+import { needs } from "../needs.ts"
 
 const browserPath = (process.env["PATH"] ?? "")
   .split(delimiter)
@@ -59,7 +60,7 @@ const heading = (page: Page): Promise<string | null> => page.locator(".details h
 /** Waits until the browser shows the expected value. */
 const soon = <Value>(read: () => Value) => expect.poll(read, { timeout: 10_000 })
 
-describe.skipIf(browserPath === undefined && process.env["CI"] === undefined)("the page of a run", () => {
+describe("the page of a run", needs("chromium", browserPath !== undefined || process.env["CI"] !== undefined), () => {
   it("begins with the violation, and steps with the keys", async () => {
     const { page, problems } = await open(longRun(30))
     expect(await page.locator("header").textContent()).toContain("Agreement is violated: Both servers have the same number.")

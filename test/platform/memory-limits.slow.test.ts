@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { groupLimitBytes, oldGenerationBytesOf, socketRoomOf } from "../../src/platform/memory-limits.ts"
+import { needs } from "../needs.ts"
 
 it.each<readonly [string, string, Readonly<Record<string, number | string>>, reported: number, expected: number]>([
   ["no groups", "", {}, 0, Infinity],
@@ -45,7 +46,7 @@ it.each(["--max-semi-space-size=16", "--max-semi-space-size=2 --max_semi_space_s
   },
 )
 
-it.runIf(process.platform === "linux" && existsSync("/etc/ld.so.cache"))("notices with glibc that koffi is not installed", () => {
+it("notices with glibc that koffi is not installed", needs("glibc", process.platform === "linux" && existsSync("/etc/ld.so.cache")), () => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-koffi-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const copy = join(folder, "process-memory.mts")

@@ -5,6 +5,7 @@ import { apacheFor } from "../apache/servers.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 import { growing, type Growing } from "./growing.ts"
 import { expectChanges, type Placement } from "./mixed-changes.ts"
+import { skipWithout } from "../needs.ts"
 
 describe("reconfiguration of an ensemble with servers of zoocheck and Apache ZooKeeper", () => {
   it.for<Placement>([["Apache", "zoocheck"]])("with leader %s: adds and removes servers of both programs, the leader last", expectChanges)
@@ -18,7 +19,7 @@ describe("Apache's zkCli.sh with servers of zoocheck", () => {
 
   it("adds a member, removes it, and prints the members", async (context) => {
     apacheFor(context)
-    if (!existsSync(zkCli)) context.skip(`there is no ${zkCli}`)
+    if (!existsSync(zkCli)) skipWithout(context, "apache", `there is no ${zkCli}`)
     const { line, start, serves } = (servers = await growing(3))
     await Promise.all([1, 2].map((id) => start(id, [1, 2])))
     await Promise.all([1, 2].map((id) => serves(id, /leader|follower/)))

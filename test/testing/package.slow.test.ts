@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { rolldown } from "rolldown"
 import { freePort } from "../../properties/campaigns/processes/real/ports.ts"
+import { skipWithout } from "../needs.ts"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const tsc = join(root, "node_modules", "typescript", "bin", "tsc")
@@ -156,11 +157,12 @@ describe("the published package", () => {
     expect([status, output]).toEqual([0, expect.stringContaining("All properties hold in every reachable state")])
   })
 
-  it.each([
+  it.for([
     ["election.py", 1, "OfficesInOwnRound is broken after 21 steps"],
     ["lowest-id.mjs", 0, "All properties hold in every reachable state"],
     ["follower.go", 0, "All properties hold in every reachable state"],
-  ] as const)("gives the documented verdict for the example %s", (name, expected, text) => {
+  ] as const)("gives the documented verdict for the example %s", ([name, expected, text], context) => {
+    if (name.endsWith(".go") && run("go", ["version"]).status !== 0) skipWithout(context, "go")
     const { status, output } = run(join(packageFolder, "bin", "zoocheck"), [
       "explore",
       "--subject",

@@ -10,6 +10,7 @@ import { majority } from "../../src/base/ensemble.ts"
 import { protocol } from "../../properties/worlds/elections/world/world.ts"
 import { findJar, findJava } from "../../packages/tla/tlc/installation.ts"
 import { type Loose, newcomer, newcomerFile, runOf, stageFor, textOf, traceOf } from "./traces.ts"
+import { needs } from "../needs.ts"
 
 type Ran = { readonly code: number; readonly out: readonly string[]; readonly errors: readonly string[] }
 
@@ -119,7 +120,7 @@ const jar = findJar(process.env)
 const missing = "missing" in jar ? jar.missing : findJava(process.env) === null ? "no Java" : null
 if (missing !== null) console.log(`check:trace is not compared with TLC: ${missing}`)
 
-describe.skipIf(missing !== null)("check:trace with TLC", () => {
+describe("check:trace with TLC", needs("tlc", missing === null), () => {
   const both = async (path: string, ...more: readonly string[]): Promise<readonly Verdict[]> => {
     const { out, errors } = await run("--json", "--engine", "embedded,tlc", ...more, path)
     expect(errors).toEqual([])

@@ -33,7 +33,7 @@ export const forgetResult = (folder: string, name: string): void => rmSync(pathO
 /** The reason that test/needs.ts has given for a skipped test. */
 const skipReason = (test: TestCase): string | undefined => {
   const result = test.result()
-  return result.state === "skipped" ? (result.note ?? (test.meta() as { readonly missing?: string }).missing) : undefined
+  return result.state === "skipped" ? (result.note ?? test.meta().missing) : undefined
 }
 
 /** Counts the tests of a file. A test that has not run counts as failed, unless it has a reason. */

@@ -8,6 +8,7 @@ import type { Recorded } from "../../../src/audit/live/judging/evidence.ts"
 import { judgeFile } from "../../../src/audit/live/saved-history.ts"
 import { canFindOpenFiles, isOpen } from "../open-files.ts"
 import { answered, change, created, creation, histories, last, lost, node, opened, read, set, told } from "./judging/made.ts"
+import { needs } from "../../needs.ts"
 
 let folder = ""
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), "zoocheck-history-"))))
@@ -109,7 +110,7 @@ describe("a history file", () => {
     await expect(judgeFile(inFolder("none"))).rejects.toThrow(/^cannot read .*none: ENOENT/)
   })
 
-  it.runIf(canFindOpenFiles)("is closed if its first lines are refused", async () => {
+  it("is closed if its first lines are refused", needs("procfs", canFindOpenFiles), async () => {
     expect(await refusal("zipped", () => Uint8Array.of(0x1f, 0x8b, 8))).toMatch(/compressed/)
     expect(await refusal("later", (text) => text.replace('"version":1}', '"version":2}'))).toMatch(/version 2/)
     await expect.poll(() => ["zipped", "later"].filter((name) => isOpen(inFolder(name)))).toEqual([])

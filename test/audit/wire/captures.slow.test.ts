@@ -11,6 +11,7 @@ import { segmentIn } from "../../../src/audit/wire/capture/segments.ts"
 import { canFindOpenFiles, isOpen } from "../open-files.ts"
 import { captureOf, type Format, type Sent, segmentsOf } from "./captures.ts"
 import { between, joining, type Line } from "./conversation.ts"
+import { needs } from "../../needs.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-capture-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -187,7 +188,7 @@ describe("the checks of a capture", () => {
     await expect(auditCapture(join(folder, "absent"), { onEvent: () => undefined })).rejects.toThrow("no such file")
   })
 
-  it.runIf(canFindOpenFiles)("close a compressed file that they refuse", async () => {
+  it("close a compressed file that they refuse", needs("procfs", canFindOpenFiles), async () => {
     const file = join(folder, "text.gz")
     writeFileSync(file, gzipSync("This is a text, not a capture."))
     await expect(auditCapture(file, { onEvent: () => undefined })).rejects.toThrow("neither a pcap nor a pcapng file")

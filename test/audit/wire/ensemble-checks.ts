@@ -4,10 +4,11 @@ import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts
 import { resultLines, wireExitCode } from "../../../src/audit/wire/text.ts"
 import { auditedEnsemble, type Kind } from "./audited-ensemble.ts"
 import { findApache, findLaterApache, type Installation } from "../../../properties/campaigns/processes/tools/installation.ts"
+import { skipWithout } from "../../needs.ts"
 
 /** Skips the test unless Apache ZooKeeper is installed. */
 const installedOrSkip = (found: Installation | string, context: TestContext): Installation =>
-  typeof found === "string" ? context.skip(found) : found
+  typeof found === "string" ? skipWithout(context, "apache", found) : found
 
 export type Composition = { readonly kinds: readonly Kind[]; readonly failOvers: number; readonly observers?: readonly number[] }
 

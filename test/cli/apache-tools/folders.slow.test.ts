@@ -20,6 +20,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { takeFolder } from "../../../src/server/disk/folder-owner.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { runWith } from "./running.ts"
+import { needs } from "../../needs.ts"
 
 const golden = fileURLToPath(new URL("../../golden/standalone-data/version-2", import.meta.url))
 
@@ -142,7 +143,7 @@ describe("zkServer-initialize.sh", () => {
   })
 
   // Apache's servers have no lock, but an open log.
-  it.runIf(existsSync("/proc/self/fd"))("deletes nothing while a process has a log open", async () => {
+  it("deletes nothing while a process has a log open", needs("procfs", existsSync("/proc/self/fd")), async () => {
     const names = copyData()
     const log = openSync(join(folder, "data/version-2/log.68"), "a")
     const child = spawn("sleep", ["60"], { stdio: ["ignore", log, "ignore"] })

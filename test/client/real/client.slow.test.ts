@@ -20,11 +20,12 @@ import {
 } from "../../../src/client/index.ts"
 import { apacheIsRequired } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { kinds, type RealServer } from "./servers.ts"
+import { skipWithout } from "../../needs.ts"
 
 describe.each(kinds)("with a server of $name", ({ name, start }) => {
   const started = start()
   if (typeof started === "string" && !apacheIsRequired()) {
-    it.skip(started, () => undefined)
+    it("has the server", (context) => skipWithout(context, "apache", started))
     return
   }
   let server: RealServer

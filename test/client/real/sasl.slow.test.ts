@@ -13,6 +13,7 @@ import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { apacheWith, findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { type ServerProcess, startProcess } from "../../apache/server-process.ts"
+import { needs } from "../../needs.ts"
 
 const zkCli = fileURLToPath(new URL("../../../bin/zkCli.sh", import.meta.url))
 const bob = { username: "bob", password: 'a "secret" with \\ and ü' }
@@ -77,7 +78,7 @@ describe.each([
   })
   afterAll(() => server?.stop())
 
-  it.skipIf(isMissing)("gives the client its identity, also after a lost connection, before all other requests", async () => {
+  it("gives the client its identity, also after a lost connection, before all other requests", needs("apache", !isMissing), async () => {
     const client: Client = await connect(server.connectString, { sasl: bob })
     expect(await identities(client)).toContain("sasl:bob")
     const acl = [{ perms: permission.read | permission.write, scheme: "sasl", id: "bob" }]
@@ -95,7 +96,7 @@ describe.each([
     await client.close()
   })
 
-  it.skipIf(isMissing)("is repeated in a renewed session", async () => {
+  it("is repeated in a renewed session", needs("apache", !isMissing), async () => {
     const client = await connect(server.connectString, { sasl: bob, renewSession: true, sessionTimeoutMs: 1000, connectTimeoutMs: 60_000 })
     const { id } = client.session
     const isAnswered = (): Promise<boolean> =>
@@ -112,14 +113,14 @@ describe.each([
     await client.close()
   })
 
-  it.skipIf(isMissing)("ends with one error if the password is wrong", async () => {
+  it("ends with one error if the password is wrong", needs("apache", !isMissing), async () => {
     const wrong = { ...bob, password: "guessed" }
     const error: unknown = await connect(server.connectString, { sasl: wrong, renewSession: true }).catch((caught: unknown) => caught)
     expect(error).toBeInstanceOf(AuthFailed)
     expect(String(error)).toMatch(/the server refused the login of "bob": the name or the password is wrong \(AuthFailed, -115\)/)
   })
 
-  it.skipIf(isMissing)("gives the shell its identity", () => {
+  it("gives the shell its identity", needs("apache", !isMissing), () => {
     const file = join(folder, "client.conf")
     const shell = (password: string) => {
       writeFileSync(file, `Client { ${module} username="eve" password="${password}"; };\n`)
@@ -133,7 +134,7 @@ describe.each([
     })
   })
 
-  it.skipIf(isMissing)("is required", async () => {
+  it("is required", needs("apache", !isMissing), async () => {
     const client = await connect(server.connectString)
     await expect(client.exists("/")).rejects.toBeInstanceOf(SessionClosedRequireSaslAuth)
     await client.close({ timeoutMs: 0 })

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { translatePattern, translateReplacement } from "../../../src/platform/kerberos/java-pattern.ts"
+import { needs } from "../../needs.ts"
 
 type Case = readonly [pattern: string, replacement: string, text: string]
 
@@ -40,7 +41,7 @@ const replacements = ["$1", "$11", "$2", "${n}", "${m}", "$", "\\", "\\$0\\a", "
 const parts = words(String.raw`a b A . - ] [ [^ ^ $ | (?i) (?-i) \w \W \d \. \Q \E a-c [ab] (a|B) (?:ab) + * ? +? *+ {2} &`)
 const generated = fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 7 }).map((chosen) => chosen.join(""))
 
-it.skipIf(spawnSync("javac", ["-version"]).status !== 0)("patterns and replacements have the same effect as in Java", () => {
+it("patterns and replacements have the same effect as in Java", needs("javac", spawnSync("javac", ["-version"]).status === 0), () => {
   const exact = [
     ...written.map((pattern): Case => [pattern, "<$0>", sample]),
     ...replacements.map((replacement): Case => ["a++(?<n>b)", replacement, sample]),

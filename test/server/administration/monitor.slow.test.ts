@@ -10,6 +10,7 @@ import type { Mode } from "../../../src/service/role.ts"
 import { sample } from "./samples.ts"
 import { creating, leaderWith } from "../../request/prepare/leader.ts"
 import { commandText, newFolder, type StandIn, standIn, wordText } from "./stand-in.ts"
+import { skipWithout } from "../../needs.ts"
 
 /** A server that has a value for every metric. */
 const server = (id: number, mode: Mode): StandIn => {
@@ -199,7 +200,7 @@ describe("examples/alerts.yaml", () => {
     ["no target", [], ["NoTargets"]],
     ["a wrong digest since the start", [target({}, wrongDigest)], ["WrongDigest"]],
     ["damage before the first scrape", [target({}, damage)], ["DamagedFiles"]],
-  ] as const)("has the right alerts for %s", ([, targets, alerts], { skip }) => {
+  ] as const)("has the right alerts for %s", ([, targets, alerts], context) => {
     const series = targets.flatMap((status, at) =>
       [...`up 1\n${prometheusText(status, false)}`.matchAll(/^(\w+) (\S+)$/gm)].map(([, name, value]) => ({
         series: `${name}{job="zookeeper",instance="zk${at}"}`,
@@ -214,13 +215,13 @@ describe("examples/alerts.yaml", () => {
       JSON.stringify({ rule_files: [file], tests: [{ interval: "1m", input_series: series, promql_expr_test: [query] }] }),
     )
     const { error, status, stdout, stderr } = spawnSync("promtool", ["test", "rules", test], { encoding: "utf8" })
-    skip(error !== undefined, "promtool is in Debian's package prometheus")
+    if (error !== undefined) skipWithout(context, "promtool")
     expect(status, stdout + stderr).toBe(0)
   })
 
-  it("is accepted by promtool", ({ skip }) => {
+  it("is accepted by promtool", (context) => {
     const { error, status, stderr } = spawnSync("promtool", ["check", "rules", file], { encoding: "utf8" })
-    skip(error !== undefined, "promtool is in Debian's package prometheus")
+    if (error !== undefined) skipWithout(context, "promtool")
     expect(status, stderr).toBe(0)
   })
 })

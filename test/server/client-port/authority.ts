@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, type TestContext } from "vitest"
+import { skipWithout } from "../../needs.ts"
 
 const configuration = `
 [ca]
@@ -44,7 +45,7 @@ afterAll(() => {
 
 /** Creates an authority. Skips the test without openssl. */
 export const newAuthority = (context: TestContext, key: "rsa" | "ec" = "rsa"): Authority => {
-  if (spawnSync("openssl", ["version"]).error !== undefined) context.skip("there is no openssl")
+  if (spawnSync("openssl", ["version"]).error !== undefined) skipWithout(context, "openssl")
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-authority-"))
   folders.push(folder)
   const openssl = (...args: readonly string[]): void =>

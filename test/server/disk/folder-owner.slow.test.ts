@@ -10,6 +10,7 @@ import { lockFile } from "../../../src/server/disk/file-locks.ts"
 import { type Owned, type OwnerEvents, takeFolder, takeFolders, type Taken } from "../../../src/server/disk/folder-owner.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { newFolder } from "./folder.ts"
+import { needs } from "../../needs.ts"
 
 const silent: OwnerEvents = { renewed: () => undefined, lost: () => undefined }
 
@@ -187,8 +188,9 @@ describe("a folder that cannot be locked", () => {
   })
 
   const compiler = spawnSync("cc", ["--version"]).status === 0
-  it.skipIf(!compiler || process.platform !== "linux")(
+  it(
     "is not mistaken for one with another owner if the file system does not support locks",
+    needs("cc", compiler && process.platform === "linux"),
     async () => {
       const folder = newFolder()
       const library = join(folder, "no-locks.so")

@@ -8,6 +8,7 @@ import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { withOrigin } from "../../../src/wire/origin.ts"
 import { heartbeatPair, member, note, openPort, openRawServer } from "./harness.ts"
 import { freePort, introducedCaller, rawCaller } from "./raw-peer.ts"
+import { skipWithout } from "../../needs.ts"
 
 describe("the connection to a larger id", () => {
   it("is opened by the larger id, after the smaller one has connected and introduced itself", async () => {
@@ -110,8 +111,8 @@ describe("the connection to a larger id", () => {
   it.for([
     ["127.0.0.1", /^INFO .*: ended: /],
     ["127.0.0.2", /^WARN .* 127\.0\.0\.2:\d+: duplicate-id: .* 127\.0\.0\.1:\d+$/],
-  ] as const)("logs a silent second one from %s as %s, if it is replaced or its caller stops", async ([host, line], { skip }) => {
-    skip(host !== "127.0.0.1" && process.platform === "darwin", "macOS has only one loopback address")
+  ] as const)("logs a silent second one from %s as %s, if it is replaced or its caller stops", async ([host, line], context) => {
+    if (host !== "127.0.0.1" && process.platform === "darwin") skipWithout(context, "loopbackAddresses")
     const port = await openPort({ self: 1, members: [member(1), member(2, 1)] })
     await introducedCaller(port.address.port, 2)
     await port.untilEvent("Connected")

@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest"
 import { openObligations } from "../../src/prove/prove.ts"
 import type { Solver } from "../../src/prove/solver.ts"
 import { solverForTests, textOfModule, theoryOf } from "./proving.ts"
+import { needs } from "../../../../test/needs.ts"
 
 const isInstalled = spawnSync("python3", ["-c", "import cvc5"]).status === 0
 
@@ -57,7 +58,7 @@ const cvc5WithFewFacts: Solver = async (question) => {
   return cvc5({ ...question, text })
 }
 
-describe.skipIf(!isInstalled && process.env["ZOOCHECK_CVC5"] !== "required")("cvc5", { timeout: 1_200_000 }, () => {
+describe("cvc5", { timeout: 1_200_000, ...needs("cvc5", isInstalled || process.env["ZOOCHECK_CVC5"] === "required") }, () => {
   it.each(["ZabCoreProof", "ReconfigurationProof", "RepairProof"])("confirms all formulas of %s", async (name) => {
     const { all, open } = await openObligations(await theoryOf(textOfModule(name)), cvc5WithFewFacts)
     expect(all.length).toBeGreaterThan(100)

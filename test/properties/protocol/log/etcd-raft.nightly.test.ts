@@ -9,8 +9,9 @@ import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { searchRuns } from "../../../../properties/engine/walk/play.ts"
 import { closeSubject, openSubject } from "../../../../properties/engine/subject/subject.ts"
 import { logWalk, usualProgressMs } from "../../../../properties/campaigns/log/walk.ts"
+import { needs } from "../../../needs.ts"
 
-describe.skipIf(spawnSync("go", ["version"]).status !== 0)("etcd's raft", () => {
+describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), () => {
   let subject = ""
   beforeAll(() => {
     subject = join(mkdtempSync(join(tmpdir(), "zoocheck-go-")), "etcd-raft")

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { zoocheck } from "../../host/programs.ts"
+import { needs } from "../../../needs.ts"
 
 const source = /```python\n(.*?)```/s.exec(readFileSync(new URL("../../../../docs/replicated-logs.md", import.meta.url), "utf8"))![1]!
 
@@ -14,7 +15,7 @@ const campaignWith = (text: string, ...options: readonly string[]) => {
   return zoocheck("campaign", "--subject", file, "--threads", "1", "--seed", "1", ...options)
 }
 
-describe.skipIf(spawnSync("python3", ["--version"]).status !== 0)("the adapter of the manual", () => {
+describe("the adapter of the manual", needs("python", spawnSync("python3", ["--version"]).status === 0), () => {
   it("violates nothing with one server, but passes only after 1,000 runs", async () => {
     const { code, out } = await campaignWith(source, "--servers", "1", "--seconds", "1", "--json")
     const { runs, verdict } = JSON.parse(out) as { runs: number; verdict: string }

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { executable } from "../../../cli/zk-server/process.ts"
+import { needs } from "../../../needs.ts"
 
 const source = readFileSync(new URL("../../../../examples/follower.go", import.meta.url), "utf8")
 
@@ -22,7 +23,7 @@ const campaignWith = (text: string, ...options: string[]): { readonly code: numb
   return { code: status, out: stdout }
 }
 
-describe.skipIf(!hasGo)("the follower in Go", () => {
+describe("the follower in Go", needs("go", hasGo), () => {
   it("violates no property", () => {
     const { code, out } = campaignWith(source, "--seconds", "10")
     expect(out).toContain("no property is violated by follower")
