@@ -1,6 +1,7 @@
 /** The random walk of the campaign `log`. */
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
-import { type CheckedPart, declaredIn } from "../../engine/subject/checked-part.ts"
+import type { CheckedPart } from "../../engine/subject/checked-part.ts"
+import { declaredIn } from "../../engine/subject/declared.ts"
 import { partOf } from "../../engine/subject/subject.ts"
 import { count } from "../../engine/report/table.ts"
 import { log } from "../../worlds/log/peer.ts"

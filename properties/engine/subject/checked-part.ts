@@ -4,10 +4,12 @@
  */
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
+import { isObject } from "effect/Predicate"
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
+import { createCheck, type Mismatch } from "../../../src/platform/mismatch.ts"
 import type { Answer, Declared, PartName } from "../../../src/protocol/subject.ts"
 import { ProgramFailure } from "./conversation.ts"
-import { isRecord, shapes, unlike } from "./shapes.ts"
+import { shapes } from "./shapes.ts"
 import { SubjectError } from "./subject-error.ts"
 
 /** The settings that every part has. */
@@ -46,21 +48,36 @@ const errorText = (file: string, error: unknown): string => {
   return last === -1 ? `${error.name}: ${error.message}` : lines.slice(0, last + 1).join("\n")
 }
 
-const problemIn = (part: PartName, answer: unknown, { positions }: Ensemble): string | undefined => {
-  if (!isRecord(answer)) return unlike(answer, "the answer", "an object with state and outputs")
-  const { state, outputs } = answer
-  const { state: stateShape, output: outputShape } = shapes[part]
-  if (!Array.isArray(outputs)) return unlike(outputs, "outputs", "a list")
-  const wrong = stateShape(state, "state")
-  if (wrong !== undefined) return wrong
-  for (let at = 0; at < outputs.length; at++) {
-    const output = outputs[at] as Readonly<Record<string, unknown>>
-    if (outputShape(output, "") !== undefined) return outputShape(output, `outputs[${at}]`)
-    for (const id of [output["to"], output["learner"]])
-      if (id !== undefined && !positions.has(id as ServerId))
-        return `outputs[${at}] names server ${textOf(id)}, which is not a member of the ensemble`
+const shown = (value: unknown): string => {
+  const text = value === undefined ? "missing" : (JSON.stringify(value) ?? typeof value)
+  return text.length > 80 ? `${text.slice(0, 80)}…` : text
+}
+
+/** Describes a mismatch in a value of the answer, as in "outputs[0].to is missing, but an integer is expected". */
+const mismatchText = (name: string, { path, value, expected }: Mismatch): string => {
+  const keys = path.map((key) => (typeof key === "number" ? `[${key}]` : `.${String(key)}`))
+  return `${name}${keys.join("")} is ${shown(value)}, but ${expected} is expected`
+}
+
+/** Creates the check of a part's answers, which returns the first problem. */
+const createAnswerCheck = (part: PartName): ((answer: unknown, ensemble: Ensemble) => string | undefined) => {
+  const [checkState, checkOutput] = [createCheck(shapes[part].state), createCheck(shapes[part].output)]
+  return (answer, { positions }) => {
+    if (!isObject(answer)) return mismatchText("the answer", { path: [], value: answer, expected: "an object with state and outputs" })
+    const { state, outputs } = answer
+    if (!Array.isArray(outputs)) return mismatchText("outputs", { path: [], value: outputs, expected: "a list" })
+    const inState = checkState(state)
+    if (inState !== undefined) return mismatchText("state", inState)
+    for (let at = 0; at < outputs.length; at++) {
+      const output = outputs[at] as Readonly<Record<string, unknown>>
+      const inOutput = checkOutput(output)
+      if (inOutput !== undefined) return mismatchText(`outputs[${at}]`, inOutput)
+      for (const id of [output["to"], output["learner"]])
+        if (id !== undefined && !positions.has(id as ServerId))
+          return `outputs[${at}] names server ${textOf(id)}, which is not a member of the ensemble`
+    }
+    return undefined
   }
-  return undefined
 }
 
 /** Adds the checks to the calls of a part. `file` is the name of the subject in messages, and `causeOf` can replace the description of a problem. */
@@ -72,6 +89,7 @@ export const checkedPart = (
   repeats: keyof typeof repeatedEvery = "often",
   causeOf = (problem: string): string => problem,
 ): CheckedPart => {
+  const problemIn = createAnswerCheck(part)
   let calls = 0
 
   const call = (settings: PartSettings, input: unknown, given: unknown, run: (isRepeated: boolean) => unknown): Answer<never, never> => {
@@ -89,7 +107,7 @@ export const checkedPart = (
     const isRepeated = calls <= repeatedAtFirst || calls % repeatedEvery[repeats] === 0
     const before = isRepeated ? textOf([given, input]) : ""
     const answer = answered()
-    const problem = problemIn(part, answer, settings.ensemble)
+    const problem = problemIn(answer, settings.ensemble)
     if (problem !== undefined) refuse(`invalid answer: ${problem}`)
     if (!isRepeated) return answer as Answer<never, never>
     const first = textOf(answer)
@@ -104,23 +122,4 @@ export const checkedPart = (
     start: (settings, recovered) => call(settings, undefined, recovered, () => raw.start(settings, recovered)),
     step: (settings, state, input) => call(settings, input, state, (isSecond) => raw.step(settings, state, input, isSecond)),
   }
-}
-
-const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
-  supportsObservers: [false, true],
-  supportsWeights: [false, true],
-  preferredId: ["highest", "lowest"],
-  appliesLater: [false, true],
-  needsOrderedLinks: [false, true],
-}
-
-/** Returns the declared values. Missing ones have their defaults. `refuse` gets the description of an invalid value. */
-export const declaredIn = (part: unknown, refuse: (problem: string) => never): Required<Declared> => {
-  const given = isRecord(part) ? part : {}
-  const values = Object.entries(allowed).map(([name, choices]) => {
-    const value = given[name] ?? choices[0]
-    if (choices.includes(value)) return [name, value] as const
-    return refuse(`${name} must be ${choices.map((choice) => JSON.stringify(choice)).join(" or ")}, not ${JSON.stringify(value)}`)
-  })
-  return Object.fromEntries(values) as Required<Declared>
 }

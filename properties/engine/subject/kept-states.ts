@@ -2,10 +2,10 @@
  * Gives a program that keeps its states the interface of one that returns them. Simulated ensembles go back to earlier states, for example to
  * shorten a run. Then the server is started again, and gets the same inputs as before.
  */
+import { isObject } from "effect/Predicate"
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import { ProgramFailure } from "./conversation.ts"
 import type { PartSettings, RawPart } from "./checked-part.ts"
-import { isRecord } from "./shapes.ts"
 
 /** A state of a server, as the call that has led to it. `previous` is undefined for the start. */
 type Moment = { readonly call: () => unknown; readonly answer: string; readonly previous: Moment | undefined }
@@ -44,9 +44,9 @@ export const keptStates = (raw: RawPart, starts: () => number): RawPart => {
     forgetLost()
     const moment = { call, answer: JSON.stringify(given), previous }
     // A state without visible fields can be left out.
-    const answer = isRecord(given) && given["state"] === undefined ? { ...given, state: {} } : given
+    const answer = isObject(given) && given["state"] === undefined ? { ...given, state: {} } : given
     present.set(server, moment)
-    if (isRecord(answer) && isRecord(answer["state"])) moments.set(answer["state"], moment)
+    if (isObject(answer) && isObject(answer["state"])) moments.set(answer["state"], moment)
     return answer
   }
 

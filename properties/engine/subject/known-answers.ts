@@ -2,8 +2,8 @@
  * Remembers the answers of a program that returns its states. Its functions are pure, so the same state and input have the same answer. Shortening a
  * run and exploring repeat most steps.
  */
+import { isObject } from "effect/Predicate"
 import type { RawPart } from "./checked-part.ts"
-import { isRecord } from "./shapes.ts"
 
 /** After this many answers, all are forgotten, to limit the memory. */
 const answersMax = 30_000
@@ -41,7 +41,7 @@ export const withKnownAnswers = (part: TextPart, textOf: (value: unknown) => str
       if (isRepeated !== true && answers.has(key)) return answers.get(key)
       const answer = part.step(settings, text, inputText)
       // An invalid answer ends the campaign.
-      if (!isRecord(answer) || isRepeated === true) return answer
+      if (!isObject(answer) || isRepeated === true) return answer
       if (answers.size >= answersMax) {
         answers.clear()
         numbers.clear()

@@ -1,17 +1,18 @@
 /** Loads a subject that is a JavaScript module. Its exports are the parts. */
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
+import { isObject } from "effect/Predicate"
 import { partNames, type PartName } from "../../../src/protocol/subject.ts"
 import { UsageError } from "../options.ts"
-import { type CheckedPart, checkedPart, declaredIn, type RawPart } from "./checked-part.ts"
+import { type CheckedPart, checkedPart, type RawPart } from "./checked-part.ts"
 import { RunningCalls } from "./running-calls.ts"
-import { isRecord } from "./shapes.ts"
+import { declaredIn } from "./declared.ts"
 import type { OpenSubject } from "./subject.ts"
 
 type Functions = { readonly start: (...args: readonly unknown[]) => unknown; readonly step: (...args: readonly unknown[]) => unknown }
 
 const isPart = (value: unknown): value is Functions & Readonly<Record<string, unknown>> =>
-  isRecord(value) && typeof value["start"] === "function" && typeof value["step"] === "function"
+  isObject(value) && typeof value["start"] === "function" && typeof value["step"] === "function"
 
 const partIn = (file: string, name: PartName, part: unknown, running: RunningCalls): CheckedPart => {
   if (!isPart(part)) throw new UsageError(`${file}: the export ${name} must be an object with the functions start and step`)
@@ -41,7 +42,7 @@ export const openModule = async (file: string): Promise<OpenSubject> => {
     )
   }
   // A CommonJS module has its exports in `default`, unless Node.js recognises their names.
-  const all = isRecord(exported["default"]) ? { ...exported["default"], ...exported } : exported
+  const all = isObject(exported["default"]) ? { ...exported["default"], ...exported } : exported
   const named = partNames.filter((name) => all[name] !== undefined)
   // Beside another part, an export `log` is often a helper, such as a logger.
   const found = named.filter((name) => name !== "log" || named.length === 1 || isPart(all[name]))

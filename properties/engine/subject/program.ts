@@ -1,14 +1,15 @@
 /** Runs a subject that is a program. It exchanges JSON objects with zoocheck, one per line. */
 import { accessSync, constants, readFileSync } from "node:fs"
 import { extname, resolve } from "node:path"
+import { isObject } from "effect/Predicate"
 import { partNames, type PartName } from "../../../src/protocol/subject.ts"
 import { UsageError } from "../options.ts"
 import { withExactNobody } from "../report/nobody-text.ts"
-import { checkedPart, declaredIn, type PartSettings, type RawPart } from "./checked-part.ts"
+import { checkedPart, type PartSettings, type RawPart } from "./checked-part.ts"
 import { type Command, type Conversation, converse, logRemedy, ProgramFailure } from "./conversation.ts"
 import { keptStates } from "./kept-states.ts"
 import { withKnownAnswers } from "./known-answers.ts"
-import { isRecord } from "./shapes.ts"
+import { declaredIn } from "./declared.ts"
 import { once } from "../plain.ts"
 import type { OpenSubject } from "./subject.ts"
 
@@ -122,7 +123,7 @@ const introductionIn = (file: string, answer: unknown) => {
   const wrong = (expected: string): never => {
     throw new UsageError(`${file}: the answer to {"call":"parts"} must have ${expected}, not ${JSON.stringify(answer)}`)
   }
-  if (!isRecord(answer) || !Array.isArray(answer["parts"]) || answer["parts"].length === 0)
+  if (!isObject(answer) || !Array.isArray(answer["parts"]) || answer["parts"].length === 0)
     return wrong(`the list "parts", with some of ${partNames.join(", ")}`)
   const { parts, keepsState = false } = answer
   if (typeof keepsState !== "boolean") return wrong(`"keepsState" with true or false`)

@@ -6,8 +6,6 @@ import { statSync } from "node:fs"
 import type { PartName } from "../../../src/protocol/subject.ts"
 import { UsageError } from "../options.ts"
 import type { CheckedPart } from "./checked-part.ts"
-import { openModule } from "./module.ts"
-import { openProgram } from "./program.ts"
 import { isSubjectError } from "./subject-error.ts"
 
 /** A subject that answers calls. */
@@ -33,7 +31,9 @@ export const openSubject = async (file: string): Promise<OpenSubject> => {
   const found = statSync(file, { throwIfNoEntry: false })
   if (found === undefined) throw new UsageError(`--subject: there is no file ${file}`)
   if (!found.isFile()) throw new UsageError(`--subject: ${file} is not a file; give the module or the program itself`)
-  const subject = await (isModule(file) ? openModule : openProgram)(file)
+  // These modules load Effect's Schema, which a campaign without a subject does not need.
+  const open = isModule(file) ? (await import("./module.ts")).openModule : (await import("./program.ts")).openProgram
+  const subject = await open(file)
   opened.set(file, subject)
   return subject
 }

@@ -1,0 +1,21 @@
+/** Reads the features that a part of a subject declares. */
+import type { Declared } from "../../../src/protocol/subject.ts"
+
+const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
+  supportsObservers: [false, true],
+  supportsWeights: [false, true],
+  preferredId: ["highest", "lowest"],
+  appliesLater: [false, true],
+  needsOrderedLinks: [false, true],
+}
+
+/** Returns the declared values. Missing ones have their defaults. `refuse` gets the description of an invalid value. */
+export const declaredIn = (part: unknown, refuse: (problem: string) => never): Required<Declared> => {
+  const given = (part ?? {}) as Readonly<Record<string, unknown>>
+  const values = Object.entries(allowed).map(([name, choices]) => {
+    const value = given[name] ?? choices[0]
+    if (choices.includes(value)) return [name, value] as const
+    return refuse(`${name} must be ${choices.map((choice) => JSON.stringify(choice)).join(" or ")}, not ${JSON.stringify(value)}`)
+  })
+  return Object.fromEntries(values) as Required<Declared>
+}
