@@ -1,9 +1,8 @@
 /** Four-letter words that arrive when the client port of a member is open, and its state machine has not started. */
 import type { ListenOptions } from "node:net"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
-import * as Scope from "effect/Scope"
-import { expect, it, onTestFinished } from "vitest"
+import * as Fiber from "effect/Fiber"
+import { expect, it } from "@effect/vitest"
 import { notServing } from "../../src/server/administration/server-status.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
 import { open } from "../../src/server/server.ts"
@@ -29,35 +28,39 @@ const holding = (port: number, held: (resume: () => void) => void): System => {
   return { ...nodeSystem, network: { ...nodeSystem.network, createServer } }
 }
 
-it("a member answers as one that does not serve, and then starts", async () => {
-  // The AdminServer opens after the client port and before the first step, so its port holds the start at that moment.
-  const [adminPort = 0] = await freePorts(1)
-  const lines = ["4lw.commands.whitelist=*", "admin.enableServer=true", "admin.serverAddress=127.0.0.1", `admin.serverPort=${adminPort}`]
-  const config = (await configurations({ participants: [1, 2, 3], hasClientPorts: true, lines })).get(1) ?? expect.fail("no server 1")
-  const address = config.settings.service.clientPort.plain ?? expect.fail("no client port")
-  const ask = (word: string): Promise<string> => askWord(word, address, 120_000, nodeSystem)
+it.live("a member answers as one that does not serve, and then starts", () =>
+  Effect.gen(function* () {
+    // The AdminServer opens after the client port and before the first step, so its port holds the start at that moment.
+    const [adminPort = 0] = yield* Effect.promise(() => freePorts(1))
+    const lines = ["4lw.commands.whitelist=*", "admin.enableServer=true", "admin.serverAddress=127.0.0.1", `admin.serverPort=${adminPort}`]
+    const config =
+      (yield* Effect.promise(() => configurations({ participants: [1, 2, 3], hasClientPorts: true, lines }))).get(1) ??
+      expect.fail("no server 1")
+    const address = config.settings.service.clientPort.plain ?? expect.fail("no client port")
+    const ask = (word: string) => Effect.promise(() => askWord(word, address, 120_000, nodeSystem))
 
-  const holds = journal<() => void>()
-  let steps = 0
-  const scope = Scope.makeUnsafe()
-  const opening = Effect.runPromise(
-    open({ config, log: () => undefined, traceFile: null, onStep: () => void (steps += 1) }).pipe(
-      Scope.provide(scope),
-      Effect.provide(layerOf(holding(adminPort, holds.add))),
-    ),
-  )
-  onTestFinished(() => Effect.runPromise(Scope.close(scope, Exit.void)))
-  opening.catch(holds.fail)
-  await holds.until((entries) => entries.length > 0)
+    const holds = journal<() => void>()
+    let steps = 0
+    const opening = yield* Effect.forkChild(
+      open({ config, log: () => undefined, traceFile: null, onStep: () => void (steps += 1) }).pipe(
+        Effect.provide(layerOf(holding(adminPort, holds.add))),
+      ),
+      { startImmediately: true },
+    )
+    yield* Effect.raceFirst(
+      Effect.promise(() => holds.until((entries) => entries.length > 0)),
+      Fiber.join(opening),
+    )
 
-  for (const word of ["srvr", "stat", "mntr", "conf", "cons", "dirs"]) expect(await ask(word), word).toBe(`${notServing}\n`)
-  expect(await ask("okts")).toBe("not yet: this server is starting\n")
-  expect(await ask("isro")).toBe("null")
-  expect(await ask("ruok")).toBe("imok")
-  expect(steps).toBe(0)
+    for (const word of ["srvr", "stat", "mntr", "conf", "cons", "dirs"]) expect(yield* ask(word), word).toBe(`${notServing}\n`)
+    expect(yield* ask("okts")).toBe("not yet: this server is starting\n")
+    expect(yield* ask("isro")).toBe("null")
+    expect(yield* ask("ruok")).toBe("imok")
+    expect(steps).toBe(0)
 
-  for (const resume of holds.entries) resume()
-  const server = await opening
-  expect(server.state().election.state).toBe("LOOKING")
-  expect(await ask("srvr")).toContain(notServing)
-})
+    for (const resume of holds.entries) resume()
+    const server = yield* Fiber.join(opening)
+    expect(server.state().election.state).toBe("LOOKING")
+    expect(yield* ask("srvr")).toContain(notServing)
+  }),
+)

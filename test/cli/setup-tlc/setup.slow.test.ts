@@ -5,7 +5,7 @@ import { createServer } from "node:http"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished } from "@effect/vitest"
 import { mavenJar } from "../../../packages/tla/tlc/installation.ts"
 import { download } from "../../../src/cli/setup-tlc/download.ts"
 import { program, scratch } from "../fake-program.ts"
@@ -64,23 +64,29 @@ describe("download", () => {
     return `http://127.0.0.1:${address.port}/tla2tools.jar`
   }
 
-  it("returns the bytes of the file", async () => {
-    expect(await Effect.runPromise(download(await serve(200, "a jar")))).toEqual({
-      _tag: "Bytes",
-      bytes: new TextEncoder().encode("a jar"),
-    })
-  })
+  it.live("returns the bytes of the file", () =>
+    Effect.gen(function* () {
+      expect(yield* download(yield* Effect.promise(() => serve(200, "a jar")))).toEqual({
+        _tag: "Bytes",
+        bytes: new TextEncoder().encode("a jar"),
+      })
+    }),
+  )
 
-  it("reports an HTTP error instead of returning its page", async () => {
-    expect(await Effect.runPromise(download(await serve(404, "not here")))).toEqual({
-      _tag: "Unreachable",
-      reason: "HTTP 404 Not Found",
-    })
-  })
+  it.live("reports an HTTP error instead of returning its page", () =>
+    Effect.gen(function* () {
+      expect(yield* download(yield* Effect.promise(() => serve(404, "not here")))).toEqual({
+        _tag: "Unreachable",
+        reason: "HTTP 404 Not Found",
+      })
+    }),
+  )
 
-  it("names a host that cannot be resolved", async () => {
-    const fetched = await Effect.runPromise(download("http://no-such-host.invalid/tla2tools.jar"))
-    expect(fetched).toMatchObject({ _tag: "Unreachable" })
-    expect(JSON.stringify(fetched)).toContain("no-such-host.invalid")
-  })
+  it.live("names a host that cannot be resolved", () =>
+    Effect.gen(function* () {
+      const fetched = yield* download("http://no-such-host.invalid/tla2tools.jar")
+      expect(fetched).toMatchObject({ _tag: "Unreachable" })
+      expect(JSON.stringify(fetched)).toContain("no-such-host.invalid")
+    }),
+  )
 })

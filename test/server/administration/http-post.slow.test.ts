@@ -2,52 +2,43 @@
 import { request } from "node:http"
 import { text } from "node:stream/consumers"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
-import * as Scope from "effect/Scope"
-import { afterEach, expect, it } from "vitest"
+import { expect, it } from "@effect/vitest"
 import { openHttpPort } from "../../../src/server/administration/http-port.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 
-const scopes: Scope.Closeable[] = []
-afterEach(async () => {
-  for (const scope of scopes.splice(0)) await Effect.runPromise(Scope.close(scope, Exit.void))
-})
-
-it.each([
+it.live.each([
   ["/refused", 8, ["refused"]],
   ["/accepted", 8, ["continue", "got the file"]],
   ["/accepted", 101, ["The request is longer than 100 bytes.\n"]],
-])("a request for %s with %i bytes gets %j", async (path, length, expected) => {
-  const scope = Scope.makeUnsafe()
-  scopes.push(scope)
-  const { port } = await Effect.runPromise(
-    Scope.provide(
-      openHttpPort({
-        key: "admin.serverPort",
-        address: { host: "127.0.0.1", port: 0 },
-        otherwise: "nothing",
-        idleTimeoutMs: 60_000,
-        answer: (_, { body }) => ({ status: 200, body: `got ${Buffer.concat(body).toString()}` }),
-        post: { bytesMax: 100, refusal: ({ pathname }) => (pathname === "/refused" ? { status: 401, body: "refused" } : undefined) },
-      }).pipe(Effect.provide(nodeLayer)),
-      scope,
-    ),
-  )
-  const heard: string[] = []
-  await new Promise<void>((resolve, reject) => {
-    const headers = { Expect: "100-continue", "Content-Length": length }
-    const asking = request({ host: "127.0.0.1", port, path, method: "POST", headers }, (response) => {
-      void text(response).then((answer) => {
-        heard.push(answer)
-        resolve()
-      })
-    })
-    asking.on("error", reject)
-    asking.on("continue", () => {
-      heard.push("continue")
-      asking.end("the file")
-    })
-    asking.flushHeaders()
-  })
-  expect(heard).toEqual(expected)
-})
+] as const)("a request for %s with %i bytes gets %j", ([path, length, expected]) =>
+  Effect.gen(function* () {
+    const { port } = yield* openHttpPort({
+      key: "admin.serverPort",
+      address: { host: "127.0.0.1", port: 0 },
+      otherwise: "nothing",
+      idleTimeoutMs: 60_000,
+      answer: (_, { body }) => ({ status: 200, body: `got ${Buffer.concat(body).toString()}` }),
+      post: { bytesMax: 100, refusal: ({ pathname }) => (pathname === "/refused" ? { status: 401, body: "refused" } : undefined) },
+    }).pipe(Effect.provide(nodeLayer))
+    const heard: string[] = []
+    yield* Effect.promise(
+      () =>
+        new Promise<void>((resolve, reject) => {
+          const headers = { Expect: "100-continue", "Content-Length": length }
+          const asking = request({ host: "127.0.0.1", port, path, method: "POST", headers }, (response) => {
+            void text(response).then((answer) => {
+              heard.push(answer)
+              resolve()
+            })
+          })
+          asking.on("error", reject)
+          asking.on("continue", () => {
+            heard.push("continue")
+            asking.end("the file")
+          })
+          asking.flushHeaders()
+        }),
+    )
+    expect(heard).toEqual(expected)
+  }),
+)

@@ -1,6 +1,6 @@
 import { createServer, Socket } from "node:net"
 import * as Effect from "effect/Effect"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "@effect/vitest"
 import { nodeClock } from "../../../src/platform/clock.ts"
 import { open } from "../../../src/server/client-port/client-port.ts"
 import { defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
@@ -155,32 +155,32 @@ describe("a client port closes a connection", () => {
 })
 
 describe("opening a client port", () => {
-  const opening = (address: { readonly host: string; readonly port: number }): Promise<unknown> =>
-    Effect.runPromise(
-      Effect.flip(
-        Effect.scoped(
-          open({
-            settings: { ...defaultServiceSettings(2000).clientPort, plain: address },
-            pool: poolWith(),
-            outstandingMax: 1000,
-            refused: () => undefined,
-            security: null,
-            serving: { accept: () => undefined, fourLetterWord: () => undefined },
-          }).pipe(Effect.provide(nodeLayer)),
-        ),
+  const opening = (address: { readonly host: string; readonly port: number }) =>
+    Effect.flip(
+      Effect.scoped(
+        open({
+          settings: { ...defaultServiceSettings(2000).clientPort, plain: address },
+          pool: poolWith(),
+          outstandingMax: 1000,
+          refused: () => undefined,
+          security: null,
+          serving: { accept: () => undefined, fourLetterWord: () => undefined },
+        }).pipe(Effect.provide(nodeLayer)),
       ),
     )
 
-  it("fails with the reason and a remedy", async () => {
-    const { plain } = await openPort()
-    const taken = plain ?? { host: "", port: 0 }
-    expect(await opening(taken)).toMatchObject({
-      _tag: "ClientPortError",
-      key: "clientPort",
-      message: `clientPort: cannot listen for clients on 127.0.0.1:${taken.port}: another process listens there (EADDRINUSE); stop it, or give this server a client port that is free`,
-    })
-    expect(await opening({ host: "192.0.2.1", port: 0 })).toMatchObject({ code: "EADDRNOTAVAIL" })
-  })
+  it.live("fails with the reason and a remedy", () =>
+    Effect.gen(function* () {
+      const { plain } = yield* Effect.promise(() => openPort())
+      const taken = plain ?? { host: "", port: 0 }
+      expect(yield* opening(taken)).toMatchObject({
+        _tag: "ClientPortError",
+        key: "clientPort",
+        message: `clientPort: cannot listen for clients on 127.0.0.1:${taken.port}: another process listens there (EADDRINUSE); stop it, or give this server a client port that is free`,
+      })
+      expect(yield* opening({ host: "192.0.2.1", port: 0 })).toMatchObject({ code: "EADDRNOTAVAIL" })
+    }),
+  )
 
   it("is possible again after closing it, which first sends all answers", async () => {
     const large = new Uint8Array(3_000_000)

@@ -2,7 +2,7 @@
 import { readdirSync, rmSync, symlinkSync, truncateSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it } from "@effect/vitest"
 import { openAutopurge } from "../../../src/server/disk/autopurge.ts"
 import { foldersOf } from "../../../src/server/disk/folders.ts"
 import { purgeFolders } from "../../../src/server/disk/purging.ts"
@@ -71,35 +71,35 @@ it("a purge also removes an old snapshot that cannot be read", async () => {
 })
 
 describe("autopurge", () => {
-  it("purges at the start and at the configured interval, and continues after an error", async () => {
-    const lines = journal<string>()
-    const purges = journal<number>()
-    const purge = async (retained: number): Promise<readonly string[]> => {
-      purges.add(retained)
-      if (purges.entries.length === 2) throw new Error("EACCES: permission denied")
-      return purges.entries.length === 1 ? ["log.1", "snapshot.0"] : []
-    }
-    await Effect.runPromise(
-      Effect.scoped(
+  it.live("purges at the start and at the configured interval, and continues after an error", () =>
+    Effect.gen(function* () {
+      const lines = journal<string>()
+      const purges = journal<number>()
+      const purge = async (retained: number): Promise<readonly string[]> => {
+        purges.add(retained)
+        if (purges.entries.length === 2) throw new Error("EACCES: permission denied")
+        return purges.entries.length === 1 ? ["log.1", "snapshot.0"] : []
+      }
+      yield* Effect.scoped(
         Effect.andThen(
           openAutopurge({ retained: 4, intervalMs: 1 }, { purge }, (level, text) => lines.add(`${level} ${text}`)).pipe(
             Effect.provide(nodeLayer),
           ),
           Effect.promise(() => purges.until((entries) => entries.length === 4)),
         ),
-      ),
-    )
-    expect(purges.entries).toEqual([4, 4, 4, 4])
-    expect(lines.entries).toEqual([
-      "INFO purged log.1, snapshot.0",
-      "WARN old snapshots and logs cannot be purged: EACCES: permission denied",
-    ])
-  })
+      )
+      expect(purges.entries).toEqual([4, 4, 4, 4])
+      expect(lines.entries).toEqual([
+        "INFO purged log.1, snapshot.0",
+        "WARN old snapshots and logs cannot be purged: EACCES: permission denied",
+      ])
+    }),
+  )
 
-  it("does nothing with an interval of 0", async () => {
-    const purge = (): Promise<readonly string[]> => expect.fail("unexpected purge")
-    await Effect.runPromise(
-      Effect.scoped(openAutopurge({ retained: 3, intervalMs: 0 }, { purge }, () => undefined).pipe(Effect.provide(nodeLayer))),
-    )
-  })
+  it.live("does nothing with an interval of 0", () =>
+    Effect.gen(function* () {
+      const purge = (): Promise<readonly string[]> => expect.fail("unexpected purge")
+      yield* Effect.scoped(openAutopurge({ retained: 3, intervalMs: 0 }, { purge }, () => undefined).pipe(Effect.provide(nodeLayer)))
+    }),
+  )
 })

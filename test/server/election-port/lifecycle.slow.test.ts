@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it } from "@effect/vitest"
 import { ElectionPortError, type ElectionPortOptions, open, type Settings } from "../../../src/server/election-port/election-port.ts"
 import type { ElectionPortEvent } from "../../../src/server/election-port/events.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
@@ -16,8 +16,7 @@ const options = (port: number, settings: Partial<Settings>, host = "127.0.0.1"):
 })
 
 /** The error of an attempt to open a port, which must fail. */
-const failure = (given: ElectionPortOptions): Promise<ElectionPortError> =>
-  Effect.runPromise(Effect.flip(Effect.scoped(open(given).pipe(Effect.provide(nodeLayer)))))
+const failure = (given: ElectionPortOptions) => Effect.flip(Effect.scoped(open(given).pipe(Effect.provide(nodeLayer))))
 
 /** The open TCP servers and sockets of this process. Closed ones disappear after some turns of the event loop. */
 const handlesLeft = async (): Promise<readonly string[]> => {
@@ -27,25 +26,29 @@ const handlesLeft = async (): Promise<readonly string[]> => {
 }
 
 describe("binding the election port", () => {
-  it("fails after the last attempt if the port is in use, and names server, host and port", async () => {
-    const occupant = await openRawServer()
-    const error = await failure(options(occupant.port, { bindAttempts: 3, bindPauseMs: 1 }))
-    expect(error).toBeInstanceOf(ElectionPortError)
-    expect(error).toMatchObject({ serverId: 3, key: "server.3", host: "127.0.0.1", port: occupant.port, code: "EADDRINUSE" })
-    expect(error.message).toBe(
-      `server.3: cannot listen on the election port 127.0.0.1:${occupant.port}: another process listens there (EADDRINUSE); ` +
-        "stop it, or give this server an election port that is free",
-    )
-  })
+  it.live("fails after the last attempt if the port is in use, and names server, host and port", () =>
+    Effect.gen(function* () {
+      const occupant = yield* Effect.promise(() => openRawServer())
+      const error = yield* failure(options(occupant.port, { bindAttempts: 3, bindPauseMs: 1 }))
+      expect(error).toBeInstanceOf(ElectionPortError)
+      expect(error).toMatchObject({ serverId: 3, key: "server.3", host: "127.0.0.1", port: occupant.port, code: "EADDRINUSE" })
+      expect(error.message).toBe(
+        `server.3: cannot listen on the election port 127.0.0.1:${occupant.port}: another process listens there (EADDRINUSE); ` +
+          "stop it, or give this server an election port that is free",
+      )
+    }),
+  )
 
-  it.each([
+  it.live.each([
     ["EADDRNOTAVAIL", "192.0.2.1", "no interface of this machine has that address"],
     ["ENOTFOUND", "no such host", "the host name is unknown"],
-  ])("fails with %s for %s", async (code, host, wrong) => {
-    const error = await failure(options(0, { bindAttempts: 1 }, host))
-    expect(error.code).toBe(code)
-    expect(error.wrong).toContain(wrong)
-  })
+  ])("fails with %s for %s", ([code, host, wrong]) =>
+    Effect.gen(function* () {
+      const error = yield* failure(options(0, { bindAttempts: 1 }, host))
+      expect(error.code).toBe(code)
+      expect(error.wrong).toContain(wrong)
+    }),
+  )
 
   it("is retried until the port is free if bindAttempts is 0", async () => {
     const occupant = await rawServer(await freePort())
@@ -55,37 +58,46 @@ describe("binding the election port", () => {
     expect(port.address).toEqual({ host: "127.0.0.1", port: occupant.port })
   })
 
-  it.each([
+  it.live.each([
     [1, 0],
     [3, 1],
-  ])("with %i failing attempts reports the retries %i times", async (bindAttempts, times) => {
-    const occupant = await openRawServer()
-    const retries: string[] = []
-    const onEvent = (event: ElectionPortEvent): void => void retries.push(event._tag === "Retrying" ? event.why : event._tag)
-    const { message } = await failure({ ...options(occupant.port, { bindAttempts, bindPauseMs: 1 }), onEvent })
-    expect(retries).toEqual(Array.from({ length: times }, () => message))
-  })
+  ] as const)("with %i failing attempts reports the retries %i times", ([bindAttempts, times]) =>
+    Effect.gen(function* () {
+      const occupant = yield* Effect.promise(() => openRawServer())
+      const retries: string[] = []
+      const onEvent = (event: ElectionPortEvent): void => void retries.push(event._tag === "Retrying" ? event.why : event._tag)
+      const { message } = yield* failure({ ...options(occupant.port, { bindAttempts, bindPauseMs: 1 }), onEvent })
+      expect(retries).toEqual(Array.from({ length: times }, () => message))
+    }),
+  )
 
-  it("can be interrupted, and then the port is free", async () => {
-    const occupant = await rawServer(await freePort())
-    const fiber = Effect.runFork(
-      Effect.scoped(open(options(occupant.port, { bindAttempts: 0, bindPauseMs: 1 })).pipe(Effect.provide(nodeLayer))),
-    )
-    await new Promise(setImmediate)
-    await Effect.runPromise(Fiber.interrupt(fiber))
-    await occupant.close()
-    const successor = await openRawServer(occupant.port)
-    expect(successor.port).toBe(occupant.port)
-  })
+  it.live("can be interrupted, and then the port is free", () =>
+    Effect.gen(function* () {
+      const occupant = yield* Effect.promise(() => freePort().then(rawServer))
+      const fiber = yield* Effect.forkChild(
+        Effect.scoped(open(options(occupant.port, { bindAttempts: 0, bindPauseMs: 1 })).pipe(Effect.provide(nodeLayer))),
+        { startImmediately: true },
+      )
+      yield* Effect.promise(() => new Promise(setImmediate))
+      yield* Fiber.interrupt(fiber)
+      yield* Effect.promise(() => occupant.close())
+      const successor = yield* Effect.promise(() => openRawServer(occupant.port))
+      expect(successor.port).toBe(occupant.port)
+    }),
+  )
 
-  it("can be interrupted while the host name is resolved", async () => {
-    const port = await freePort()
-    const fiber = Effect.runFork(Effect.scoped(open(options(port, {}, "localhost")).pipe(Effect.provide(nodeLayer))))
-    await Effect.runPromise(Fiber.interrupt(fiber))
-    expect(await handlesLeft()).toEqual([])
-    const successor = await openRawServer(port)
-    expect(successor.port).toBe(port)
-  })
+  it.live("can be interrupted while the host name is resolved", () =>
+    Effect.gen(function* () {
+      const port = yield* Effect.promise(() => freePort())
+      const fiber = yield* Effect.forkChild(Effect.scoped(open(options(port, {}, "localhost")).pipe(Effect.provide(nodeLayer))), {
+        startImmediately: true,
+      })
+      yield* Fiber.interrupt(fiber)
+      expect(yield* Effect.promise(() => handlesLeft())).toEqual([])
+      const successor = yield* Effect.promise(() => openRawServer(port))
+      expect(successor.port).toBe(port)
+    }),
+  )
 
   it("on all addresses accepts connections on the loopback interface, and still reports the configured host", async () => {
     const port = await openPort(options(0, { listenOnAllAddresses: true }, "zoo3.example.org"))
@@ -126,12 +138,14 @@ describe("closing the election port", () => {
     expect(await handlesLeft()).toEqual([])
   })
 
-  it("happens when the program that uses it fails", async () => {
-    const electionPort = await freePort()
-    const program = Effect.andThen(open(options(electionPort, {})).pipe(Effect.provide(nodeLayer)), Effect.fail("the server gave up"))
-    const exit = await Effect.runPromiseExit(Effect.scoped(program))
-    expect(Exit.isFailure(exit)).toBe(true)
-    const successor = await openRawServer(electionPort)
-    expect(successor.port).toBe(electionPort)
-  })
+  it.live("happens when the program that uses it fails", () =>
+    Effect.gen(function* () {
+      const electionPort = yield* Effect.promise(() => freePort())
+      const program = Effect.andThen(open(options(electionPort, {})).pipe(Effect.provide(nodeLayer)), Effect.fail("the server gave up"))
+      const exit = yield* Effect.exit(Effect.scoped(program))
+      expect(Exit.isFailure(exit)).toBe(true)
+      const successor = yield* Effect.promise(() => openRawServer(electionPort))
+      expect(successor.port).toBe(electionPort)
+    }),
+  )
 })

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url"
 import { connect, createServer, type Server, type Socket } from "node:net"
 import { once } from "node:events"
 import * as Effect from "effect/Effect"
-import { afterEach, describe, expect, it } from "vitest"
+import { afterEach, describe, expect, it } from "@effect/vitest"
 import type { PeerTlsSettings } from "../../../src/server/config/security-keys.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/server/config/service-settings.ts"
 import { openPeerSecurity } from "../../../src/server/peer-security/peer-security.ts"
@@ -204,16 +204,16 @@ describe("TLS between servers", () => {
     expect(refused).toEqual(addresses)
   })
 
-  it("names the key if a file cannot be read", async () => {
-    const error = await Effect.runPromise(
-      Effect.flip(
+  it.live("names the key if a file cannot be read", () =>
+    Effect.gen(function* () {
+      const error = yield* Effect.flip(
         Effect.scoped(
           openPeerSecurity(settingsOf({}, { keys: { ...own, path: "/missing.pem" } }), null, () => [], noLog).pipe(
             Effect.provide(nodeLayer),
           ),
         ),
-      ),
-    )
-    expect(error.message).toMatch(/^ssl\.quorum\.keyStore\.location: \/missing\.pem: /)
-  })
+      )
+      expect(error.message).toMatch(/^ssl\.quorum\.keyStore\.location: \/missing\.pem: /)
+    }),
+  )
 })
