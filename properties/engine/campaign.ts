@@ -26,7 +26,7 @@ import {
   text,
   type Values,
 } from "./options.ts"
-import { search, type SearchOptions } from "./search.ts"
+import { type Search, search, type SearchOptions } from "./search.ts"
 
 /** The fields that all simulated campaigns print with `--json`. Most print others as well. */
 export type CampaignResult = {
@@ -109,8 +109,10 @@ export type Violation = {
   readonly diagram: readonly string[]
   /** The first effect of a seeded fault, and the end of the run. */
   readonly explanation: readonly string[]
-  readonly picture: () => Pick<Run, "lanes" | "initial" | "steps" | "messages">
+  readonly picture: () => Picture
   readonly json: object
+  /** The entries for `--json`, if the run has several violations. */
+  readonly entries?: readonly { readonly property: string }[]
 }
 
 export type Summary = {
@@ -129,15 +131,29 @@ const differingText = ({ action, again, lines }: DifferingStep): readonly string
   ...shortened(lines).map((line) => `  ${line}`),
 ]
 
+type Violator = Omit<ViolatingRun, "events">
+
+type Picture = Pick<Run, "lanes" | "initial" | "steps" | "messages">
+
 type Basics = { runs: number; steps: number; cpuMs: number }
 
+/** `missing` has the coverage points that a stored run names, but has not reached. `picture` shows a run without a violation. */
+type Replayed<Finding> = {
+  readonly run: string
+  readonly finding: Finding | undefined
+  readonly noted?: readonly Finding[]
+  readonly missing?: readonly string[]
+  readonly picture?: (() => Picture) | undefined
+}
+
 /** A campaign: what a protocol adds to the search and to the report. */
-export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun> = NeededWork & {
+export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = NeededWork & {
   readonly help: string
   readonly read: (args: readonly string[]) => Options
   readonly nameOf: (options: Options) => string
-  /** The module of the threads, which calls `serveSearch`. */
-  readonly program: URL
+  readonly program: Search<Options, Tally, Finding>["program"]
+  /** The last line of a report without a violation, if it is not the sentence of the judgement. */
+  readonly passed?: string
   readonly counters: Counters<Tally>
   /** Further numbers for the progress line. */
   readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
@@ -146,17 +162,14 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
   readonly instead?: (options: Options) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
-  readonly replay: (
-    options: Options,
-    tally: Tally,
-  ) => Promise<{ readonly run: string; readonly finding: Finding | undefined; readonly noted?: readonly Finding[] }> | undefined
+  readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
   /** Describes the runs that the search has noted. */
   readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
   /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
   readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
   /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
   readonly keep: (finding: Finding) => string | undefined
-  readonly traceOf: (finding: Finding) => string
+  readonly traceOf?: (finding: Finding) => string
   readonly violationOf: (finding: Finding, options: Options) => Violation | Promise<Violation>
   readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
 }
@@ -174,7 +187,7 @@ const violatedIn = (property: string, section?: string): ReturnType<typeof viola
   property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property], section)
 
 export const violationText = (
-  { property, mutant, subject }: ViolatingRun,
+  { property, mutant, subject }: Violator,
   { again, about, difference = [], cause, lines, diagram, explanation, section }: Violation,
 ): readonly string[] => [
   "",
@@ -206,6 +219,7 @@ type Result<Tally, Finding> = {
   readonly seconds: number
   readonly judgement: Judgement<Missing>
   readonly repeated?: string
+  readonly picture?: Replayed<Finding>["picture"]
 }
 
 type Found = { readonly property: string; readonly violation: Violation }
@@ -217,6 +231,7 @@ const page = (
   { sentence, missing, exitCode }: Judgement<Missing>,
   first: Found | undefined,
   differing: readonly DifferingStep[],
+  passing: Picture = { lanes: [], initial: [], steps: [], messages: [] },
 ): string => {
   const never = missing.map((one) => [typeof one === "string" ? one : `${one.kind} ${one.name}`])
   const tables = [
@@ -232,7 +247,7 @@ const page = (
   ]
   if (first === undefined) {
     const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
-    return pageOf({ title, ...run, lanes: [], initial: [], steps: [], messages: [], tables }, pageParts())
+    return pageOf({ title, ...run, ...passing, tables }, pageParts())
   }
   const { property, violation } = first
   const picture = violation.picture()
@@ -244,26 +259,30 @@ const page = (
   const difference = violation.difference?.map((line) => [line.trim()])
   const differences =
     difference === undefined ? [] : [{ title: "Difference from the specification", rows: [["last step"], ...difference.slice(1)] }]
+  const listed = picture.steps.length === 0 ? [{ title: "The run", rows: [["events"], ...violation.lines.map((line) => [line])] }] : []
   return pageOf(
-    { title, ...run, ...picture, explanations: explanationsOf(picture.steps), tables: [...differences, ...tables] },
+    { title, ...run, ...picture, explanations: explanationsOf(picture.steps), tables: [...listed, ...differences, ...tables] },
     pageParts(),
   )
 }
 
-const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
-  { tally, coverage, findings, noted, seconds, judgement, repeated }: Result<Tally, Finding>,
+  { tally, coverage, findings, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
 ): Promise<void> => {
   const { exitCode, sentence, missing } = judgement
   const violations = await Promise.all(
     findings.map(async (finding) => ({ finding, violation: await campaign.violationOf(finding, options) })),
   )
-  const files = violations.flatMap(({ finding, violation }) => {
-    const file = options.keep && repeated === undefined ? campaign.keep(finding) : undefined
+  const kept = findings.map((finding) => (options.keep && repeated === undefined ? campaign.keep(finding) : undefined))
+  const files = violations.flatMap(({ finding, violation }, at) => {
     const traceName = `violation-${finding.property}-${violation.seed}`
-    const trace = options.trace === undefined ? undefined : writeTrace(options.trace, traceName, campaign.traceOf(finding))
-    return [file, trace].flatMap((path) => (path === undefined ? [] : [`kept as ${path}`]))
+    const trace =
+      options.trace === undefined || campaign.traceOf === undefined
+        ? undefined
+        : writeTrace(options.trace, traceName, campaign.traceOf(finding))
+    return [kept[at], trace].flatMap((path) => (path === undefined ? [] : [`kept as ${path}`]))
   })
   files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
   const differences = (await campaign.differencesIn?.(noted, options)) ?? []
@@ -280,11 +299,14 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
       processorSeconds: tally.cpuMs / 1000,
       summary: summary.lines[0] ?? "",
       ...summary.json,
-      violations: violations.map(({ finding, violation }) => ({ property: finding.property, again: violation.again, ...violation.json })),
+      violations: violations.flatMap(({ finding: { property }, violation: { again, json, entries = [{ property }] } }) =>
+        entries.map((entry) => ({ again, ...json, ...entry })),
+      ),
       missing,
       verdict: sentence,
       exitCode,
       files,
+      file: kept[0],
     } satisfies CampaignResult
     return console.log(JSON.stringify(result, undefined, 2))
   }
@@ -293,7 +315,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const shown = first === undefined ? undefined : { property: first.finding.property, violation: first.violation }
     const tested = options.mutant === undefined ? (options.subject ?? "") : `mutant ${options.mutant}`
     const title = `Campaign ${campaign.nameOf(options)}${tested === "" ? "" : `, ${tested}`}`
-    process.stdout.write(page(title, summary, judgement, shown, differences))
+    process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
     return
   }
   const found = [
@@ -301,15 +323,20 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     ...violations.flatMap(({ finding, violation }) => violationText(finding, violation)),
   ]
   if (repeated !== undefined) {
-    const passed = violations.length === 0 ? [`no property is violated in the ${tally.steps} steps of run ${repeated}`] : []
-    return console.log([...found, ...passed, ...files].join("\n"))
+    const passed =
+      violations.length === 0
+        ? [`${campaign.passed ?? "no property is violated"} in ${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`]
+        : []
+    return console.log([...found, ...passed, ...missingText(missing), ...files].join("\n"))
   }
   const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
-  const verdict = ["", `${sentence} (seed ${options.seed})`, ...files]
+  const { passed = sentence } = violations.length === 0 ? campaign : {}
+  const reason = passed !== sentence && exitCode !== 0 ? [sentence] : []
+  const verdict = ["", ...reason, `${passed} (seed ${options.seed})`, ...files]
   console.log(["", ...summary.lines, ...tables, ...missingText(missing), ...found, ...verdict].join("\n"))
 }
 
-const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
 ): Promise<number> => {
@@ -319,11 +346,14 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)
   if (replay !== undefined) {
-    const { run: repeated, finding, noted = [] } = await replay
+    const { run: repeated, finding, noted = [], missing = [], picture } = await replay
     const findings = finding === undefined ? [] : [finding]
-    const judgement = judgementOf<Missing>([], tally, findings.length, mutant ?? "the protocol")
-    await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated })
-    return findings.length === 0 ? 0 : 1
+    const judgement: Judgement<Missing> =
+      missing.length > 0
+        ? { exitCode: 1, sentence: "the run misses its witness", missing }
+        : judgementOf([], tally, findings.length, mutant ?? "the protocol")
+    await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated, picture })
+    return judgement.exitCode
   }
 
   const judged = (sum: Tally, violations: number) =>
@@ -339,7 +369,9 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
         `${count(seconds)} s`,
         options.awaitsDecision === true && seconds > options.seconds
           ? "until a verdict"
-          : `${count(Math.max(0, options.seconds - seconds))} s left`,
+          : Number.isFinite(options.seconds)
+            ? `${count(Math.max(0, options.seconds - seconds))} s left`
+            : "no time limit",
         `${count(sum.runs)} runs`,
         `${count(sum.steps)} steps`,
         `${count(rate(sum.steps, sum.cpuMs / 1000))} steps/s per thread`,
@@ -355,7 +387,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
 }
 
 /** Runs a campaign. The implementation of `--subject` is open in this thread as well, because the report repeats its runs. */
-const run = <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(
+const run = <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
 ): Promise<number> => {
@@ -364,6 +396,6 @@ const run = <Options extends CampaignOptions, Tally extends Basics, Finding exte
 }
 
 export const campaignCommand =
-  <Options extends CampaignOptions, Tally extends Basics, Finding extends ViolatingRun>(campaign: Campaign<Options, Tally, Finding>) =>
+  <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(campaign: Campaign<Options, Tally, Finding>) =>
   (args: readonly string[]): Promise<number> =>
     runWithHelp(args, campaign.help, () => run(campaign, campaign.read(args)))

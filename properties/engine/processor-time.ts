@@ -12,3 +12,9 @@ export const threadCpuMs = (): number => {
   const { user, system } = threadCpuUsage.call(process)
   return (user + system) / 1000
 }
+
+/** The processor time of all threads of this process, in milliseconds. */
+export const processCpuMs = (): number => {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}

@@ -1,6 +1,6 @@
 /** Repetition of the runs of campaigns: by their seed, or from a file with a violating run. */
 import { presentNameOf } from "./former-names.ts"
-import { shellWord, UsageError } from "./options.ts"
+import { option, shellWord, UsageError } from "./options.ts"
 import { storedIn, type ViolatingRun } from "./corpus.ts"
 import type { Origin } from "./falsify.ts"
 
@@ -25,3 +25,12 @@ export const replayCommandOf = (campaign: string, replay: Origin | string, { mut
     ...(subject === undefined ? [] : [`--subject ${shellWord(subject)}`]),
     ...(only === undefined ? [] : [`--property ${only}`]),
   ].join(" ")
+
+export const pathOption = option(
+  "PATH",
+  "fast-check's path of the run of --replay, such as 17:0:3 (default: the first run of the seed)",
+  (given) => {
+    if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
+    throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
+  },
+)

@@ -4,7 +4,7 @@ import { addCoverage, type Coverage, noCoverage, takeCoverage } from "./exemptio
 import { closeSubject, openSubject } from "./subject/subject.ts"
 import { progressOn } from "./report/progress.ts"
 import type { Counters } from "./counters.ts"
-import { threadCpuMs } from "./processor-time.ts"
+import { processCpuMs, threadCpuMs } from "./processor-time.ts"
 
 export type SearchOptions = {
   readonly seed: number
@@ -17,10 +17,13 @@ export type SearchOptions = {
   readonly subject?: string | undefined
 }
 
-export type Search<Options, Tally> = {
+/** The search of one thread. It returns the first violation. */
+export type Find<Options, Tally, Finding> = (share: Share<Options, Tally> & Notices<Finding>) => Promise<Finding | undefined>
+
+export type Search<Options, Tally, Finding> = {
   readonly about: string
-  /** A module that calls `serveSearch`. */
-  readonly program: URL
+  /** A module that calls `serveSearch` in a thread. Or a search for the main thread, if its runs have threads of their own. */
+  readonly program: URL | Find<Options, Tally, Finding>
   readonly options: Options
   readonly counters: Counters<Tally>
   readonly progressLine: (tally: Tally, seconds: number) => string
@@ -53,12 +56,15 @@ type Message<Tally, Finding> =
 export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
 
 /** Runs until the time is over, a thread has found a violation, or the user presses Ctrl+C. */
-export const search = async <Options extends SearchOptions, Tally, Finding>(
-  campaign: Search<Options, Tally>,
+export const search = async <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
+  campaign: Search<Options, Tally, Finding>,
 ): Promise<SearchResult<Tally, Finding>> => {
   const { about, program, options, counters, progressLine, isDecided } = campaign
   const stream = options.json || options.html === true ? process.stderr : process.stdout
-  if (stream === process.stdout) console.log(`${about}, seed ${options.seed}, ${options.seconds} s, ${options.threads} threads`)
+  if (stream === process.stdout)
+    console.log(
+      `${about}, seed ${options.seed}${Number.isFinite(options.seconds) ? `, ${options.seconds} s` : ""}, ${options.threads} threads`,
+    )
   const progress = progressOn(stream, options.seconds)
   const begun = performance.now()
   const seconds = (): number => (performance.now() - begun) / 1000
@@ -72,8 +78,8 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
   const ofThreads = isDecided === undefined ? options : { ...options, seconds: Number.POSITIVE_INFINITY }
   const run = (index: number): Promise<void> =>
     new Promise((resolve, reject) => {
-      const worker = new Worker(program, { workerData: { options: ofThreads, index, stop } satisfies Work<Options>, resourceLimits })
-      worker.on("message", (message: Message<Tally, Finding>) => {
+      const work: Work<Options> = { options: ofThreads, index, stop }
+      const receive = (message: Message<Tally, Finding>): void => {
         if (message._tag === "Violated") {
           stopAll()
           progress.end()
@@ -88,11 +94,16 @@ export const search = async <Options extends SearchOptions, Tally, Finding>(
         addCoverage(message.coverage, coverage)
         if (message.finding !== undefined) findings.push(message.finding)
         resolve()
-      })
-      worker.on("error", (error) => {
+      }
+      const fail = (error: Error): void => {
         stopAll()
         reject(error)
-      })
+      }
+      if (!(program instanceof URL))
+        return void searchShare(work, receive, counters, program, () => processCpuMs() / options.threads).catch(fail)
+      const worker = new Worker(program, { workerData: work, resourceLimits })
+      worker.on("message", receive)
+      worker.on("error", fail)
       worker.on("exit", (code) => (code === 0 ? resolve() : reject(new Error(`a thread of the campaign ended with code ${code}`))))
     })
   try {
@@ -110,6 +121,8 @@ export type Share<Options, Tally> = {
   readonly numbers: Iterable<number>
   readonly tally: () => Tally
   readonly isOver: () => boolean
+  /** True after a violation or Ctrl+C, but not because of the time. */
+  readonly isStopped: () => boolean
   /** Must be called for a violation, before its run is shortened. `lines` are printed at once. */
   readonly violated: (property: string, seed: number, lines?: readonly string[]) => void
 }
@@ -124,22 +137,21 @@ type Notices<Finding> = {
 
 const reportEveryMs = 500
 
-/** Searches in this thread. `find` returns the first violation. Does nothing in the main thread. */
-export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
+const searchShare = async <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
+  { options, index, stop }: Work<Options>,
+  report: (message: Message<Tally, Finding>) => void,
   { empty }: Counters<Tally>,
-  find: (share: Share<Options, Tally> & Notices<Finding>) => Promise<Finding | undefined>,
-): void => {
-  const port = parentPort
-  if (port === null || threadId === 0 || !("stop" in ((workerData as object | undefined) ?? {}))) return
-  const { options, index, stop } = workerData as Work<Options>
-  const report = (message: Message<Tally, Finding>): void => port.postMessage(message)
+  find: Find<Options, Tally, Finding>,
+  cpuMsNow: () => number,
+): Promise<void> => {
   let begun = performance.now()
-  const isStopped = new Int32Array(stop)
+  const stopFlag = new Int32Array(stop)
+  const isStopped = (): boolean => Atomics.load(stopFlag, 0) !== 0
   let tally = empty()
   let reportedAt = begun
-  let cpuMs = threadCpuMs()
+  let cpuMs = cpuMsNow()
   const measure = (): void => {
-    const nowMs = threadCpuMs()
+    const nowMs = cpuMsNow()
     tally.cpuMs += nowMs - cpuMs
     cpuMs = nowMs
   }
@@ -151,7 +163,7 @@ export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs
       tally = empty()
       reportedAt = now
     }
-    return now - begun > 1000 * options.seconds || Atomics.load(isStopped, 0) !== 0
+    return now - begun > 1000 * options.seconds || isStopped()
   }
   function* numbers(): Generator<number> {
     for (let number = index; !isOver(); number += options.threads) yield number
@@ -164,14 +176,21 @@ export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs
   }
   const shortening = (line: string): void => report({ _tag: "Shortening", line })
   const note = (finding: Finding): void => report({ _tag: "Noted", finding })
-  const searched = async (): Promise<void> => {
-    if (options.subject !== undefined) await openSubject(options.subject)
-    // The program may have to be compiled first. This time does not count, so that there is at least one run.
-    begun = performance.now()
-    const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, violated, shortening, note })
-    measure()
-    report({ _tag: "Done", tally, coverage: beforeViolation ?? takeCoverage(), finding })
-    if (options.subject !== undefined) closeSubject(options.subject)
-  }
-  void searched()
+  if (options.subject !== undefined) await openSubject(options.subject)
+  // The program may have to be compiled first. This time does not count, so that there is at least one run.
+  begun = performance.now()
+  const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, isStopped, violated, shortening, note })
+  measure()
+  report({ _tag: "Done", tally, coverage: beforeViolation ?? takeCoverage(), finding })
+  if (options.subject !== undefined) closeSubject(options.subject)
+}
+
+/** Searches in this thread. Does nothing in the main thread. */
+export const serveSearch = <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
+  counters: Counters<Tally>,
+  find: Find<Options, Tally, Finding>,
+): void => {
+  const port = parentPort
+  if (port === null || threadId === 0 || !("stop" in ((workerData as object | undefined) ?? {}))) return
+  void searchShare(workerData as Work<Options>, (message) => port.postMessage(message), counters, find, threadCpuMs)
 }

@@ -77,7 +77,26 @@ const foreignTo = (file: string, read: Read = fromDisk): readonly string[] =>
     })
     .filter((found) => !instruments.has(found))
 
-const files = ["explorer", "mutants", "protocol", "store", "server", "audit/lies"]
+const files = [
+  "engine/explorer",
+  "worlds/mutants",
+  "worlds/elections",
+  "worlds/zab",
+  "worlds/machine",
+  "worlds/timed",
+  "worlds/log",
+  "worlds/disk",
+  "worlds/server",
+  "campaigns/elections",
+  "campaigns/zab",
+  "campaigns/machine",
+  "campaigns/invariants",
+  "campaigns/log",
+  "campaigns/disk",
+  "campaigns/server",
+  "campaigns/leases",
+  "campaigns/audit/lies",
+]
   .flatMap((folder) =>
     readdirSync(join(root, "properties", folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
   )
@@ -92,11 +111,11 @@ describe("simulations and explorations", () => {
   })
 
   it.each([
-    ["server/runs.ts", "src/cli/zk-server/start.ts"],
-    ["protocol/machine/world.ts", "src/protocol/server/server.ts"],
-    ["store/disk/server.ts", "src/server/disk/database.ts"],
-    ["protocol/zab/world/world.ts", "src/protocol/zookeeper/zab/zab.ts"],
-    ["protocol/elections/world/quorum-peer.ts", "src/protocol/zookeeper/election/election.ts"],
+    ["worlds/server/runs.ts", "src/cli/zk-server/start.ts"],
+    ["worlds/machine/world.ts", "src/protocol/server/server.ts"],
+    ["worlds/disk/server.ts", "src/server/disk/database.ts"],
+    ["worlds/zab/world/world.ts", "src/protocol/zookeeper/zab/zab.ts"],
+    ["worlds/elections/world/quorum-peer.ts", "src/protocol/zookeeper/election/election.ts"],
   ])("%s runs %s", (file, module) => {
     expect([...loadedFrom(fromDisk, join("properties", file)).keys()]).toContain(module)
     expect([...server.keys()]).toContain(module)

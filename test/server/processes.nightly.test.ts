@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { playRound } from "../../properties/worlds/rounds/round.ts"
 import { faultsOf } from "../../properties/worlds/rounds/faults.ts"
 import { expectCorrect, short } from "./short-rounds.ts"
+import { textOf } from "../../properties/engine/violation.ts"
 
 // The length is given in cycles, not in seconds, because processes start slowly on a busy machine.
 describe("server processes under faults", () => {
@@ -34,7 +35,7 @@ describe("server processes under faults", () => {
       },
     })
     if (round.kept !== undefined) rmSync(round.kept, { recursive: true })
-    expect(round.wrong.join("\n")).toMatch(
+    expect(round.wrong.map(textOf).join("\n")).toMatch(
       /but no client has deleted it|but no write between \S+ and \S+ explains the difference|does not start with its files/,
     )
   })

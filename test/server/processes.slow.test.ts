@@ -11,6 +11,7 @@ import { flushedUpTo, losePower } from "../../properties/campaigns/processes/rea
 import { Random } from "../../src/base/random.ts"
 import { lastLogged, newFolder, openIn, txn } from "./disk/folder.ts"
 import { expectCorrect, short } from "./short-rounds.ts"
+import { textOf } from "../../properties/engine/violation.ts"
 
 // The length is given in cycles, not in seconds, because processes start slowly on a busy machine.
 describe("server processes under faults", () => {
@@ -41,7 +42,7 @@ describe("lastTree", () => {
     writeFileSync(join(members[2]?.folder ?? "", "log.100000001"), "none")
     const { last, wrong } = lastTree(members)
     expect(last?.zxid).toBe(2 ** 32 + 2)
-    expect(wrong).toEqual([
+    expect(wrong.map(textOf)).toEqual([
       expect.stringMatching(
         /^EqualZxidEqualTree: the trees of servers 1 and 2 differ: zxid 0x100000002 with digest -?\d+, zxid 0x100000003 with digest -?\d+: \/n3$/,
       ),

@@ -2,7 +2,7 @@
 import { basename } from "node:path"
 import { describe, expect, it } from "vitest"
 import type { MutantWithRun } from "../../properties/worlds/mutants/core-runs.ts"
-import { edited } from "../../properties/worlds/mutants/edit.ts"
+import { edited } from "../../properties/engine/mutants/loader.ts"
 import { changingMutants } from "../../properties/worlds/mutants/reconfiguration-core.ts"
 import { repairMutants } from "../../properties/worlds/mutants/repair-core.ts"
 import { counterexampleTo } from "../../packages/tla/src/prove/counterexample.ts"

@@ -1,7 +1,7 @@
 /** Runs module ReconfigurationCore in the TLA+ engine. */
 import { expect, it } from "vitest"
 import { adopts, commits, establishes, type History, type Servers } from "../../properties/worlds/mutants/core-runs.ts"
-import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import type { Edit } from "../../properties/engine/mutants/loader.ts"
 import { changes, changingMutants, type ChangingRun } from "../../properties/worlds/mutants/reconfiguration-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn, setOf, upTo } from "./playing.ts"
 

@@ -1,7 +1,7 @@
 /** Runs module RepairCore in the TLA+ engine. */
 import { expect, it } from "vitest"
 import { commits, establishes, type Run, type Step } from "../../properties/worlds/mutants/core-runs.ts"
-import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import type { Edit } from "../../properties/engine/mutants/loader.ts"
 import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/worlds/mutants/repair-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn } from "./playing.ts"
 

@@ -135,10 +135,8 @@ describe("the published package", () => {
   })
 
   it("finds seeded faults of the server without its source files", () => {
-    const mutant = "VersionSkipped"
-    const kills = JSON.parse(textOf("properties/corpus/mutants/service.json")) as Readonly<Record<string, { readonly replay: string }>>
     const command = join(packageFolder, "bin", "zoocheck")
-    const options = ["--mutant", mutant, "--replay", kills[mutant]?.replay ?? "", "--no-keep"]
+    const options = ["--replay", join(packageFolder, "properties/corpus/server/mutant-VersionSkipped.json")]
     const { status, output } = run(command, ["campaign", "service", ...options])
     expect([status, output]).toEqual([1, expect.stringContaining("VIOLATED: ConditionsHold")])
   })

@@ -4,12 +4,12 @@
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import type { Edit } from "../../properties/engine/mutants/loader.ts"
 import type { Event } from "../../properties/worlds/timed/events.ts"
-import { loadWithEdits } from "../edited-sources.ts"
+import { plant } from "../../properties/engine/mutants/loader.ts"
 
 const [folder = "", edit] = process.argv.slice(2)
-if (edit !== undefined) loadWithEdits([JSON.parse(edit) as Edit])
+if (edit !== undefined) plant([JSON.parse(edit) as Edit])
 const { tracesOf } = await import("../../properties/campaigns/invariants/timed/traces.ts")
 const { beginning } = await import("../../properties/worlds/timed/world.ts")
 const { anyRound } = await import("../../properties/worlds/machine/events.ts")

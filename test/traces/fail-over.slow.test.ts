@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import type { Edit } from "../../properties/worlds/mutants/edit.ts"
+import type { Edit } from "../../properties/engine/mutants/loader.ts"
 import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
 
 const actionsIn = (text: string): readonly string[] => [...new Set(text.match(/(?<="action":")\w+/g))]

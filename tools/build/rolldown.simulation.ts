@@ -6,7 +6,8 @@ import { readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { brotliCompressSync, constants } from "node:zlib"
 import type { Plugin, RolldownOptions } from "rolldown"
-import { planted, sourceMutants } from "../../properties/worlds/server/loading/plant.ts"
+import { planted } from "../../properties/engine/mutants/loader.ts"
+import { sourceMutants } from "../../properties/worlds/mutants/sources.ts"
 
 /** The modules that the simulation loads first: the complete server, the world of a thread, and the programs of threads that run mutants. */
 const entries = [

@@ -14,6 +14,7 @@ import type { Ensemble, EnsembleOptions, OtherProgram } from "../../worlds/round
 import { faultsOf } from "../../worlds/rounds/faults.ts"
 import { requestChange } from "../../worlds/rounds/members.ts"
 import { playRound } from "../../worlds/rounds/round.ts"
+import { textOf, violation } from "../../engine/violation.ts"
 
 /**
  * For each kind of ensemble, the ids of the servers that run Apache ZooKeeper. All others run zoocheck. Server 1 starts alone, and the
@@ -167,10 +168,10 @@ export const playAuditRounds = async ({ others, seconds, directoriesMin, seed, r
       open,
       leader: leaderOf,
       // Trees that differ stay different, so a finding ends the round.
-      checkServers: async () => wrong.splice(0),
+      checkServers: async () => wrong.splice(0).map((problem) => violation("NoFalseAlarm", problem)),
       report: () => undefined,
     })
-    wrong.push(...played.wrong)
+    wrong.push(...played.wrong.map(textOf))
     if (played.kept !== undefined) report(`the logs and the files of all servers are in ${played.kept}`)
     report([`${directories} directories`, ...[...played.counts].map(([name, count]) => `${name}: ${count}`), ...wrong].join(", "))
   }

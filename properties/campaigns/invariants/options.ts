@@ -1,12 +1,12 @@
 /** The options of `npm run campaign -- invariants`. */
 import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../../engine/campaign.ts"
 import { storedRunOf } from "../../engine/replay.ts"
-import { pathOption } from "../../engine/walk/command.ts"
 import type { InvariantName } from "../../invariants.ts"
 import { machineMutantNames } from "../../worlds/mutants/machine.ts"
 import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from "../../engine/options.ts"
-import { diskMutantNames } from "../disk/main.ts"
+import { diskMutantNames } from "../disk/mutants.ts"
 import { type Finding, invariantNames } from "./search.ts"
+import { pathOption } from "../../engine/replay.ts"
 
 export type Options = CampaignOptions & {
   /** The checked properties. */

@@ -5,7 +5,7 @@ import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
 import { stateOf } from "../../engine/formulas.ts"
 import { among, bits } from "../../engine/walk/scenarios.ts"
 import type { Failure } from "../../worlds/disk/crashes.ts"
-import { testers } from "../disk/main.ts"
+import { simulator } from "../disk/tests.ts"
 import type { Recovered, Recoveries } from "../../worlds/disk/recoveries.ts"
 import type { Operation } from "../../worlds/disk/script.ts"
 import { loadWith, setOf, type Template } from "../../worlds/elections/checks/specification.ts"
@@ -154,7 +154,7 @@ export type Storage = {
 
 /** Starts the storage code, or a mutant of it, in a thread with simulated files. `onTested` gets each new list of operations. */
 export const storageWith = (mutant: string | undefined, onTested: (operations: readonly Operation[], images: number) => void): Storage => {
-  let thread: ReturnType<typeof testers> | undefined
+  let thread: ReturnType<typeof simulator> | undefined
   /** The results of the latest seed. While a run is shortened, most attempts have the same operations. */
   let known = { seed: -1, results: new Map<string, DiskFailure | undefined>() }
   return {
@@ -162,7 +162,7 @@ export const storageWith = (mutant: string | undefined, onTested: (operations: r
       if (known.seed !== seed) known = { seed, results: new Map() }
       const key = JSON.stringify(script)
       if (!known.results.has(key)) {
-        const result = await (thread ??= testers(1, mutant)).call("recoveries", { script, seed })
+        const result = await (thread ??= simulator(mutant)).call("recoveries", { script, seed })
         onTested(script, result.images)
         known.results.set(key, (await judged(result)) ?? (result.failure && asDiskFailure(result.failure)))
       }

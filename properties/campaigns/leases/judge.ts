@@ -32,12 +32,11 @@ export type Verdict = { readonly property: string; readonly explain: () => reado
 const runsPerCompilation = 200
 
 /** Creates a function that returns the first violated property of a run. `only` limits it to one. */
-export const openJudge = async (only: string | undefined) => {
+export const openJudge = async () => {
   let spec: Spec = await loadFiles(files)
   let runs = 0
-  const isChecked = (property: string): boolean => only === undefined || only === property
 
-  const judgeOutcomes = (scenario: Scenario, recording: Recording): Verdict | undefined => {
+  const judgeOutcomes = (scenario: Scenario, recording: Recording, isChecked: (property: string) => boolean): Verdict | undefined => {
     if (++runs % runsPerCompilation === 0) spec = spec.withConstants({})
     const { inspector } = spec
     const state = observationOf(scenario, recording)
@@ -49,7 +48,8 @@ export const openJudge = async (only: string | undefined) => {
     return broken && { property: broken.check, explain: () => causeText(causeIn(spec, broken.check, [state])) }
   }
 
-  return async (scenario: Scenario, recording: Recording): Promise<Verdict | undefined> => {
+  return async (scenario: Scenario, recording: Recording, only?: string): Promise<Verdict | undefined> => {
+    const isChecked = (property: string): boolean => only === undefined || only === property
     const { unexpectedEnds, traces, hasSettled } = recording
     if (isChecked("ServersKeepRunning") && unexpectedEnds.length > 0)
       return { property: "ServersKeepRunning", explain: () => unexpectedEnds }
@@ -63,7 +63,7 @@ export const openJudge = async (only: string | undefined) => {
           explain: () => [`the module does not allow this step of server ${trace.observed}: ${rejected}`],
         }
     }
-    const verdict = judgeOutcomes(scenario, recording)
+    const verdict = judgeOutcomes(scenario, recording, isChecked)
     if (verdict !== undefined || hasSettled || !isChecked("RequestsAreAnswered")) return verdict
     return {
       property: "RequestsAreAnswered",

@@ -2,9 +2,8 @@
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { Conversation } from "./client.ts"
 import { nameOf } from "./observation.ts"
-import type { Failure } from "./property.ts"
 import type { Recording } from "./run.ts"
-import { samplingMs } from "./scenarios.ts"
+import { samplingMs, type Scenario } from "./scenarios.ts"
 
 const inTraces =
   (pattern: RegExp) =>
@@ -43,7 +42,7 @@ function* linesOf({ client, server, session, sentAt, acceptedAt, ending, exchang
 }
 
 /** The faults, log lines, transactions and requests of a run in the order of time. */
-export const timelineOf = ({ scenario, recording: { log, history = [], conversations } }: Failure): readonly string[] => [
+export const timelineOf = (scenario: Scenario, { log, history = [], conversations }: Recording): readonly string[] => [
   `voters: ${scenario.voters}, observers: ${scenario.observers}, session timeout: ${scenario.timeoutMs} ms, latency: ${scenario.latencyMs} ms`,
   ...[
     ...log

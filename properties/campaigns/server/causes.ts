@@ -4,7 +4,8 @@
  */
 import type { History } from "../../../src/audit/live/clients/history.ts"
 import { evidenceOf } from "../../../src/audit/live/explanation.ts"
-import type { Outcome } from "../../worlds/server/plan.ts"
+import type { Outcome } from "../../worlds/server/outcome.ts"
+import { textOf } from "../../engine/violation.ts"
 
 /** The parts of a recorded run. */
 export type RecordedRun = Pick<Outcome, "wrong" | "log" | "packets" | "histories">
@@ -93,6 +94,7 @@ const lastEvents = (moments: readonly Moment[], message: string, topic: string):
 export const causesOf = (run: RecordedRun, correct?: RecordedRun): readonly string[] => {
   const moments = momentsOf(run)
   const topics = run.wrong
+    .map(textOf)
     .flatMap((message) => topicsOf(message, run.histories ?? []).map((topic) => ({ message, topic })))
     .filter(({ topic }, index, all) => all.findIndex((other) => other.topic === topic) === index)
   return [

@@ -1,29 +1,20 @@
-/** The mutants of complete servers by the changed part of `src`, with their stored results. */
-import type { SourceMutants } from "../../worlds/mutants/edit.ts"
+/** The mutants of complete servers by the changed part of `src`, and the runs that search for them. */
+import type { SourceMutant, SourceMutants } from "../../worlds/mutants/edit.ts"
 import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { membersMutants } from "../../worlds/mutants/members.ts"
 import { recipesMutants } from "../../worlds/mutants/recipes.ts"
-import { readResults, type Results } from "../../engine/mutants/results.ts"
 import { runtimeMutants } from "../../worlds/mutants/runtime.ts"
 import { serviceMutants } from "../../worlds/mutants/service.ts"
 import type { Listing } from "../../engine/report/listing.ts"
-import type { CampaignName, Condition } from "../../worlds/server/campaigns.ts"
-
-/** The stored result of a mutant. */
-export type Kill = {
-  /** The description of the first problem. */
-  readonly what: string
-  /** The number of runs until the first problem, and their processor time in seconds. */
-  readonly runs: number
-  readonly seconds: number
-  /** The campaign that has found the mutant. */
-  readonly campaign: CampaignName
-  /** The shortened run, for `--replay`, and its simulated time in seconds. */
-  readonly replay: string
-  readonly simulatedSeconds: number
-}
-
-export type Kills = Results<Kill>
+import { type CampaignName, type Condition, conditionsOf } from "../../worlds/server/campaigns.ts"
+import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
+import { folderOf, storedRunsOf } from "../../engine/scenarios/stored.ts"
+import type { Source } from "../../engine/scenarios/witness-search.ts"
+import { conditionsIn, type Scenario } from "../../worlds/server/scenario.ts"
+import { campaign as leases } from "../leases/campaign.ts"
+import { scenarios as leasesScenarios } from "../leases/scenarios.ts"
+import { serverCampaigns } from "./campaign.ts"
+import { scenariosOf } from "./scenarios.ts"
 
 /** The mutants of a part of the code. */
 export type Family = {
@@ -34,52 +25,67 @@ export type Family = {
   readonly campaigns: readonly [CampaignName, ...(readonly CampaignName[])]
   /** The conditions of all runs. If undefined, the runs have the usual ones. */
   readonly conditions?: readonly Condition[]
-  /** The file with the stored results. */
-  readonly file: string
 }
 
 /** All families by name. The clients of the campaigns `server` and `service` find different faults of the server process. */
 export const families = {
-  server: { mutants: runtimeMutants, about: "src/server", campaigns: ["server", "service"], file: "runtime.json" },
-  service: { mutants: serviceMutants, about: "src/service", campaigns: ["service"], file: "service.json" },
-  members: { mutants: membersMutants, about: "the reconfiguration", campaigns: ["members"], file: "members.json" },
-  recipes: { mutants: recipesMutants, about: "src/client", campaigns: ["server"], conditions: ["recipes"], file: "recipes.json" },
+  server: { mutants: runtimeMutants, about: "src/server", campaigns: ["server", "service"] },
+  service: { mutants: { ...serviceMutants, ...leasesMutants }, about: "src/service", campaigns: ["service"] },
+  members: { mutants: membersMutants, about: "the reconfiguration", campaigns: ["members"] },
+  recipes: { mutants: recipesMutants, about: "src/client", campaigns: ["server"], conditions: ["recipes"] },
 } as const satisfies Readonly<Record<string, Family>>
 
 export type FamilyName = keyof typeof families
 
 export const familyNames = Object.keys(families) as readonly FamilyName[]
 
-/** The names of the mutants that a campaign accepts. */
-export const mutantNamesOf = (campaign: CampaignName): readonly string[] => {
-  const [runtime, service] = [Object.keys(runtimeMutants), Object.keys({ ...serviceMutants, ...leasesMutants })]
-  if (campaign === "members") return Object.keys(membersMutants)
-  if (campaign === "service") return [...service, ...runtime]
-  return [...runtime, ...service, ...(campaign === "server" ? Object.keys(recipesMutants) : [])]
+/** The mutants that have a stored run. */
+export const searchedMutantsOf = (family: FamilyName): readonly string[] =>
+  Object.entries<SourceMutant>(families[family].mutants).flatMap(([name, { refusedBy }]) => (refusedBy === undefined ? name : []))
+
+export const fileOfMutant = (name: string): string => `mutant-${name}.json`
+
+/** The runs that search for a mutant. */
+export const sourcesFor = (name: FamilyName, mutant: string): readonly Source[] => {
+  if (mutant in leasesMutants) return [{ campaign: leases, scenarios: leasesScenarios }]
+  const family: Family = families[name]
+  const needed = family.mutants[mutant]?.conditions ?? family.conditions
+  const possible = family.campaigns.filter((one) => (needed ?? []).every((condition) => conditionsOf(one).includes(condition)))
+  // Most mutants need no condition, and such runs are faster.
+  return (needed === undefined ? [[], undefined] : [needed]).flatMap((conditions) =>
+    possible.map((one) => ({ campaign: serverCampaigns[one], scenarios: scenariosOf(one, conditions) })),
+  )
 }
 
-/** Reads the stored results. */
-export const readKills = (family: FamilyName): Kills => readResults(families[family].file)
+/** New runs like a stored one. A shrunk run has only the conditions that it needs. */
+export const sourcesLike = (campaign: AnyCampaign, stored: unknown): readonly Source[] => {
+  const scenario = stored as Scenario
+  if (campaign === leases) return [{ campaign, scenarios: leasesScenarios }]
+  return campaign.name in serverCampaigns ? [{ campaign, scenarios: scenariosOf(scenario.campaign, conditionsIn(scenario)) }] : []
+}
 
-/**
- * Shortens the description of a problem for a list: removes the client's name and everything after the name of the property, or after the first colon or semicolon, and
- * writes "a transaction" instead of each zxid.
- */
-const kindOf = (what: string): string =>
-  what
-    .replace(/^c\d+: /, "")
-    .replaceAll(/(?:transaction )?0x[0-9a-f]+/g, "a transaction")
-    .split(/[:;]\s/)[0] ?? what
-
-export const mutantTable = (family: FamilyName, kills: Kills): Listing => ({
-  about: `Changes of ${families[family].about}, with the campaigns of complete servers`,
-  titles: ["source", "first problem", "shortest run"],
-  rows: Object.entries(families[family].mutants).map(([name, { edits, description, refusedBy }]) => {
-    const kill = kills[name]
-    const found =
-      kill === undefined
-        ? [refusedBy === undefined ? "not found" : `${refusedBy}, in the runs of state machines with a clock`]
-        : [`${kindOf(kill.what)}, after ${kill.seconds} s`, `${kill.simulatedSeconds} s, ${kill.campaign} --replay ${kill.replay}`]
-    return [name, description, `src/${edits[0]?.file}`, ...found]
-  }),
-})
+export const mutantTable = (family: FamilyName): Listing => {
+  const stored = [...Object.values(serverCampaigns), leases].flatMap((campaign) =>
+    storedRunsOf(campaign).map((kept) => ({ ...kept, folder: folderOf(campaign) })),
+  )
+  const foundBy = (name: string, refusedBy: string | undefined): readonly string[] => {
+    const kept = stored.find(({ finding: { witness } }) => "mutant" in witness && witness.mutant === name)
+    if (kept === undefined) return [refusedBy === undefined ? "not found" : `${refusedBy}, in the runs of state machines with a clock`]
+    const { campaign, witness, search } = kept.finding
+    const property = "property" in witness ? witness.property : ""
+    return [
+      `${property}${search === undefined ? "" : `, after ${search.seconds} s`}`,
+      `${campaign} --replay properties/corpus/${kept.folder}/${kept.file}`,
+    ]
+  }
+  return {
+    about: `Changes of ${families[family].about}, with the campaigns of complete servers`,
+    titles: ["source", "first problem", "shortest run"],
+    rows: Object.entries<SourceMutant>(families[family].mutants).map(([name, { edits, description, refusedBy }]) => [
+      name,
+      description,
+      `src/${edits[0]?.file}`,
+      ...foundBy(name, refusedBy),
+    ]),
+  }
+}

@@ -1,10 +1,8 @@
-/** Shows simulated runs as HTML pages. */
-import { violationsOf } from "../../../src/page/manual.ts"
-import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
+/** Shows simulated runs as diagrams. */
 import { type Change, type Message, type Run, standing, type Step } from "../../../packages/viewer/run.ts"
-import { count } from "../../engine/report/table.ts"
 import type { PacketEvent } from "../../worlds/server/packet-log.ts"
-import type { Outcome } from "../../worlds/server/plan.ts"
+import type { Outcome } from "../../worlds/server/outcome.ts"
+import { textOf } from "../../engine/violation.ts"
 
 const linePattern = /^ *([\d.]+) s {2}(?:server (\d+): )?([\s\S]*)$/
 
@@ -31,10 +29,10 @@ export const pictureOf = ({ log, packets = [], wrong }: Outcome): Pick<Run, "lan
     [...new Set(Array.from(text.matchAll(/servers? (\d+)/g), ([, id]) => laneOf(Number(id))))].filter((lane) => lane >= 0)
   /** The steps of the violations by their lines. The log contains those that were found during the run. */
   const violations = new Map(
-    wrong.map((line): [string, Step] => {
-      const [, property = "violation", what = line] = /^(\w+): ([\s\S]*)$/.exec(line) ?? []
-      return [line, { action: property, detail: what, lanes: lanesIn(what), changes: [], kind: "violation" }]
-    }),
+    wrong.map((one): [string, Step] => [
+      textOf(one),
+      { action: one.property, detail: one.message, lanes: lanesIn(one.message), changes: [], kind: "violation" },
+    ]),
   )
   const steps: Step[] = []
   const standings = servers.map(() => "")
@@ -83,16 +81,4 @@ export const pictureOf = ({ log, packets = [], wrong }: Outcome): Pick<Run, "lan
     return { from: laneOf(from), to: laneOf(to), sent: step, ended: ended.get(event) ?? null, isLost: false, text }
   })
   return { lanes: servers.map((server) => ({ name: `server ${server}` })), initial: [], steps, messages }
-}
-
-/** The page of a campaign without a violation. */
-export const coveragePage = (covered: Pick<Run, "title" | "summary" | "isUndecided" | "tables">): string =>
-  pageOf({ ...covered, violations: [], lanes: [], initial: [], steps: [], messages: [] }, pageParts())
-
-/** The page of one run. */
-export const runPage = ({ outcome, ...about }: Pick<Run, "title" | "command" | "tables"> & { readonly outcome: Outcome }): string => {
-  const { wrong, simulatedMs, faults } = outcome
-  const properties = [...new Set(wrong.flatMap((what) => /^(\w+): /.exec(what)?.[1] ?? []))]
-  const summary = [`${count(simulatedMs / 1000)} s of simulated time, ${count(faults)} faults.`, ...wrong]
-  return pageOf({ ...about, summary, violations: violationsOf(properties), ...pictureOf(outcome) }, pageParts())
 }

@@ -61,15 +61,14 @@ const rowOf = ({ campaign, processorSeconds, summary, violations }: CampaignResu
 /** Runs these campaigns. `program` starts a campaign. */
 export const allCampaigns = (
   program: string,
-  storing: readonly string[],
-  others: readonly string[],
+  later: readonly string[],
+  first: readonly string[],
   args: readonly string[],
 ): Promise<number> =>
   runCommand(args, command, async (values) => {
     exclude(values, "seconds", "minutes")
     const { seed = randomSeed(), threads, json } = values
-    // `disk` and `audit` have a minimum duration. They run first, so that the others share the rest.
-    const names = [...others, ...storing]
+    const names = [...first, ...later]
     const seconds = values.seconds ?? (values.minutes === undefined ? defaultSeconds : 60 * values.minutes)
     if (!json) say(`${names.length} campaigns, seed ${seed}, ${seconds} s, ${threads} threads; processor time and result of each:`)
     const until = performance.now() + 1000 * seconds

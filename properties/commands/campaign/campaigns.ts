@@ -1,6 +1,8 @@
 /** The table of all campaigns. The code of a campaign is loaded when it starts. */
 import { isZabMutantName } from "../../worlds/mutants/zab.ts"
 import { known } from "../../engine/options.ts"
+import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
+import type { CampaignName } from "../../worlds/server/campaign-name.ts"
 
 /** Runs a campaign with its arguments, and returns the exit code. */
 type Run = (args: readonly string[]) => number | Promise<number>
@@ -11,16 +13,10 @@ const zab =
   async (args) =>
     (await import("../../campaigns/zab/main.ts")).zabCampaign(about, args)
 
-/** A campaign with complete servers. */
-const simulation =
-  (name: "server" | "service" | "soak" | "members"): Run =>
-  async (args) =>
-    (await import("../../campaigns/server/main.ts")).simulationCampaign(name, args)
-
 const serverMutants =
   (family: "server" | "service" | "members" | "recipes"): Run =>
   async (args) =>
-    (await import("../../campaigns/server/mutants.ts")).mutantsCommand(family, args)
+    (await import("../mutants/simulated.ts")).mutantsCommand(family, args)
 
 /** The campaigns that search for seeded faults, by the part of the code that has the faults. */
 const mutantsOf = {
@@ -30,7 +26,7 @@ const mutantsOf = {
   service: serverMutants("service"),
   members: serverMutants("members"),
   recipes: serverMutants("recipes"),
-  renew: async (args) => (await import("../../campaigns/server/mutants.ts")).renewCommand(args),
+  renew: async (args) => (await import("../mutants/simulated.ts")).renewCommand(await scenarioCampaigns(), args),
 } satisfies Readonly<Record<string, Run>>
 
 /** `mutants NAME`. Without a name, it runs the mutants of elections. */
@@ -50,18 +46,39 @@ export type Campaign = {
   readonly about?: string
   readonly argument?: string
   /** True if `all` runs it. */
-  readonly inAll?: true
+  readonly inAll?: boolean
   /** True if it stores violating runs in the corpus. */
   readonly keeps?: true
   /** True if it has a page of its own for `--html`. */
   readonly hasPage?: true
+  /** Loads the definition of a campaign with scenarios. */
+  readonly load?: () => Promise<AnyCampaign>
   readonly run: Run
 }
 
 const storing = { inAll: true, keeps: true, hasPage: true } as const
 
-const namesInAll = (withPage: boolean): readonly string[] =>
-  Object.entries(campaigns).flatMap(([name, { inAll, hasPage = false }]) => (inAll === true && hasPage === withPage ? name : []))
+/** A campaign with scenarios, whose module exports `campaign`. */
+const simulated = (about: string, module: () => Promise<{ readonly campaign: AnyCampaign }>): Campaign => {
+  const load = async (): Promise<AnyCampaign> => (await module()).campaign
+  const run: Run = async (args) => (await import("../../engine/scenarios/command.ts")).runScenarios(await load(), args)
+  return { group: "simulated", about, ...storing, load, run }
+}
+
+const servers = (name: CampaignName, about: string): Campaign =>
+  simulated(about, async () => ({ campaign: (await import("../../campaigns/server/campaign.ts")).serverCampaigns[name] }))
+
+const soak = servers("soak", "complete servers in long runs, in which phases with and without faults alternate")
+
+/** The definitions of all campaigns with scenarios. */
+export const scenarioCampaigns = (): Promise<readonly AnyCampaign[]> =>
+  Promise.all(Object.values(campaigns).flatMap(({ load }) => load?.() ?? []))
+
+/** These campaigns have a minimum duration. `all` runs them first, so that the others share the rest of the time. */
+const withMinimum: readonly string[] = ["disk", "audit"]
+
+const namesInAll = (hasMinimum: boolean): readonly string[] =>
+  Object.entries(campaigns).flatMap(([name, { inAll }]) => (inAll === true && withMinimum.includes(name) === hasMinimum ? name : []))
 
 export const campaigns: Readonly<Record<string, Campaign>> = {
   invariants: {
@@ -82,12 +99,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     ...storing,
     run: zab("zab"),
   },
-  server: {
-    group: "main",
-    about: "complete servers with clients, under simulated faults of disks, connections and clocks",
-    ...storing,
-    run: simulation("server"),
-  },
+  server: { ...servers("server", "complete servers with clients, under simulated faults of disks, connections and clocks"), group: "main" },
   real: {
     group: "main",
     about: "server processes with clients, under faults: no acknowledged write may be lost",
@@ -97,7 +109,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     group: "main",
     about: "all simulated campaigns, one after the other, with a new seed",
     keeps: true,
-    run: async (args) => (await import("./all.ts")).allCampaigns(process.argv[1] ?? "", namesInAll(true), namesInAll(false), args),
+    run: async (args) => (await import("./all.ts")).allCampaigns(process.argv[1] ?? "", namesInAll(false), namesInAll(true), args),
   },
   machine: {
     group: "simulated",
@@ -111,32 +123,14 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     ...storing,
     run: async (args) => (await import("../../campaigns/log/main.ts")).logCampaign(args),
   },
-  disk: {
-    group: "simulated",
-    about: "crashes and damaged files of one server",
-    inAll: true,
-    run: async (args) => (await import("../../campaigns/disk/main.ts")).disk(args),
-  },
-  service: {
-    group: "simulated",
-    about: "complete servers, with clients that move their sessions and send many requests at a time",
-    ...storing,
-    run: simulation("service"),
-  },
-  leases: {
-    group: "simulated",
-    about: "complete servers in short runs: leases, held connections and sync, judged by the specification",
-    inAll: true,
-    keeps: true,
-    run: async (args) => (await import("../../campaigns/leases/main.ts")).leasesCampaign(args),
-  },
-  members: { group: "simulated", about: "complete servers, while their members change", ...storing, run: simulation("members") },
-  soak: {
-    group: "simulated",
-    about: "complete servers in long runs, in which phases with and without faults alternate",
-    ...storing,
-    run: (args) => (isForZab(args) ? zab("soak") : simulation("soak"))(args),
-  },
+  disk: simulated("crashes and damaged files of one server", () => import("../../campaigns/disk/campaign.ts")),
+  service: servers("service", "complete servers, with clients that move their sessions and send many requests at a time"),
+  leases: simulated(
+    "complete servers in short runs: leases, held connections and sync, judged by the specification",
+    () => import("../../campaigns/leases/campaign.ts"),
+  ),
+  members: servers("members", "complete servers, while their members change"),
+  soak: { ...soak, run: (args) => (isForZab(args) ? zab("soak") : soak.run)(args) },
   large: {
     group: "real",
     about: "restart and synchronization with a large tree, while clients write",
@@ -166,7 +160,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     group: "selfTest",
     argument: "NAME",
     about:
-      "each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it;\nthe name renew replaces the stored runs of complete servers that no longer find their seeded faults",
+      "each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it;\nthe name renew replaces the stored runs that miss their witness",
     run: mutants,
   },
   faults: {
@@ -180,21 +174,23 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     run: async (args) => (await import("../code-coverage/main.ts")).coverageCommand(args),
   },
   audit: {
+    ...simulated("the audit of healthy and damaged data directories", () => import("../../campaigns/audit/campaign.ts")),
     group: "selfTest",
-    about: "the audit of healthy and damaged data directories",
-    inAll: true,
-    run: async (args) => (await import("../../campaigns/audit/main.ts")).audit(args),
   },
   lies: {
+    ...simulated(
+      "replies that a correct server never gives: zoocheck audit live must find them",
+      () => import("../../campaigns/audit/lies/campaign.ts"),
+    ),
     group: "selfTest",
-    about: "replies that a correct server never gives: zoocheck audit live must find them",
-    run: async (args) => (await import("../../campaigns/audit/lies/main.ts")).lying(args),
+    inAll: false,
   },
   interruptions: {
+    ...simulated(
+      "healthy servers behind connections that are cut, delayed and split: zoocheck audit live must find nothing",
+      () => import("../../campaigns/audit/interruptions/campaign.ts"),
+    ),
     group: "selfTest",
-    about: "healthy servers behind connections that are cut, delayed and split: zoocheck audit live must find nothing",
-    inAll: true,
-    run: async (args) => (await import("../../campaigns/audit/interruptions/main.ts")).interruptions(args),
   },
   differential: {
     group: "selfTest",

@@ -4,7 +4,9 @@ import { runSeedOf } from "../../engine/run-seed.ts"
 import { integer, jsonFlag, runCommand, say, UsageError } from "../../engine/options.ts"
 import { progressOn } from "../../engine/report/progress.ts"
 import { count } from "../../engine/report/table.ts"
-import { replayOf } from "../../campaigns/server/finding.ts"
+import { replayOf } from "../../campaigns/server/former-runs.ts"
+import { scenarioOf } from "../../campaigns/server/scenarios.ts"
+import { textOf } from "../../engine/violation.ts"
 import { conditionNamed, conditionsOf, limitsFaults, type CampaignName } from "../../worlds/server/campaigns.ts"
 import { simulationThreads } from "../../worlds/server/loading/threads.ts"
 import { notSimulated } from "./not-simulated.ts"
@@ -101,9 +103,10 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
         .filter((_, index) => index % conditionRounds === round)
       const conditions = round < conditionRounds ? shared : [alone[round - conditionRounds]!]
       const tracesFailOver = campaign === "service" && round === 0
-      const plan = { seed: runSeed, seconds: 0, leftOut: [], skipsSyncs: false, subject: campaign, conditions, tracesFailOver }
-      const [violation] = await thread.call("servers", plan)
-      if (violation !== undefined) console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${violation}`)
+      const plan = { seed: runSeed, seconds: 0, subject: campaign, conditions }
+      const [violation] = await thread.call("servers", { scenario: scenarioOf(plan), tracesFailOver })
+      if (violation !== undefined)
+        console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${textOf(violation)}`)
       const counted = await thread.call("counted", undefined)
       const coverage = modules.map((module) => coverageOf(module, counted))
       const measured = { coverage, runs: runs + 1, seconds: thread.processorMs() / 1000 }

@@ -1,7 +1,9 @@
 /** The program of a thread that plays runs of all simulations, while V8 counts the calls of each function. */
 import { type Profiler, Session } from "node:inspector"
 import type { EnterWorld } from "../../worlds/server/system/install.ts"
-import type { Plan } from "../../worlds/server/plan.ts"
+import type { Observation } from "../../worlds/server/outcome.ts"
+import type { Scenario } from "../../worlds/server/scenario.ts"
+import type { Violation } from "../../engine/violation.ts"
 
 /** The occasions on which a function was called, from the least to the best one. */
 export const reaches = ["never", "while loading", "without faults", "with faults"] as const
@@ -56,11 +58,11 @@ export const functionsOf = (enterWorld: EnterWorld) => {
       await Promise.all([load(), ...modules.map((url) => import(url))])
     },
     /** Plays a run of complete servers, and returns its violations. */
-    servers: async (plan: Plan): Promise<readonly string[]> => {
+    servers: async (run: Observation & { readonly scenario: Scenario }): Promise<readonly Violation[]> => {
       const [runs] = await load()
       begin("without faults")
       const { play } = runs.functionsOf(enterWorld, (hasFaults) => begin(hasFaults ? "with faults" : "without faults"))
-      return (await play({ plan, signs: new Int32Array(1) })).wrong
+      return (await play({ ...run, signs: new Int32Array(1) })).wrong
     },
     /** Crashes and damages the disk of a server in a random sequence of operations, and plays runs of the campaign `machine`. */
     parts: async (seed: number): Promise<void> => {

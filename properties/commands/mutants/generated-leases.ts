@@ -1,16 +1,18 @@
-/** The thread that runs the property of the campaign `leases` with one generated mutant. */
+/** The thread that runs the campaign `leases` with one generated mutant. */
 import { parentPort, workerData } from "node:worker_threads"
-import { falsify } from "../../engine/falsify.ts"
-import { startThreads } from "../../engine/threads.ts"
-import { leasesProperty, program } from "../../campaigns/leases/property.ts"
-import type { Runs } from "../../campaigns/leases/run.ts"
-import type { Message, Mutant } from "./generated.ts"
+import { campaign } from "../../campaigns/leases/campaign.ts"
+import { scenarios } from "../../campaigns/leases/scenarios.ts"
+import { createPlayer } from "../../engine/scenarios/player.ts"
+import { playSeed } from "../../engine/scenarios/runs.ts"
+import type { Message, Trial } from "./generated.ts"
 
-const { generated, seed } = workerData as { readonly generated: Mutant | undefined; readonly seed: number }
+const { edits, seed } = workerData as Trial
 
 const tell = (message: Message): void => parentPort?.postMessage(message)
 
-const threads = startThreads<Runs>(new URL("generated-servers.ts", import.meta.url), 1, { program: program.href, generated })
-const property = await leasesProperty(threads, { played: () => tell({}) })
+const player = createPlayer(campaign, { mutant: { edits } })
 
-for (let run = seed; ; run++) await falsify(() => property, { seed: run, runs: 1, onViolation: (violated) => tell({ violated }) })
+for (let run = seed; ; run++) {
+  const found = await playSeed(player, { seed: run, scenarios, attempts: 0 })
+  tell(found === undefined ? {} : { violated: found.property })
+}

@@ -1,11 +1,11 @@
 /** The thread that runs the properties of the campaign `invariants` with one generated mutant. */
 import { parentPort, workerData } from "node:worker_threads"
-import { plantGenerated } from "./generated-hook.ts"
-import type { Message } from "./generated.ts"
+import { plant } from "../../engine/mutants/loader.ts"
+import type { Message, Trial } from "./generated.ts"
 
-const { seed } = workerData as { readonly seed: number }
+const { edits, seed } = workerData as Trial
 
-plantGenerated()
+plant(edits)
 
 const tell = (message: Message): void => parentPort?.postMessage(message)
 
@@ -24,5 +24,6 @@ await searchInvariants({
     tell({})
     return false
   },
+  isStopped: () => false,
   violated: (violated) => tell({ violated }),
 })

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { Worker } from "node:worker_threads"
 import { Instrumenter } from "@stryker-mutator/instrumenter"
+import { parseSync } from "rolldown/utils"
 import { Random } from "../../../src/base/random.ts"
 import { resourceLimits } from "../../engine/search.ts"
 import {
@@ -18,6 +19,8 @@ import {
   UsageError,
 } from "../../engine/options.ts"
 import { countByKind } from "./check-kinds.ts"
+import { type Edit, edited } from "../../engine/mutants/loader.ts"
+import { processCpuMs } from "../../engine/processor-time.ts"
 
 /** A changed passage of a source file. `start` and `end` are offsets, and `file` is relative to the project. */
 export type Mutant = {
@@ -27,6 +30,21 @@ export type Mutant = {
   readonly end: number
   readonly replacement: string
 }
+
+/** The change of the source. */
+const editOf = ({ file, start, end, replacement }: Mutant): Edit => {
+  const source = sourceOf(file)
+  // A statement that begins with a parenthesis would continue the one before it.
+  const isStatement = /[\w)\]}"`]\s*\n\s*$/.test(source.slice(0, start).replaceAll(/^\s*\/\/.*$/gm, "")) && replacement.startsWith("(")
+  const edit = { file: file.replace(/^src\//, ""), from: source.slice(start, end), at: start, to: replacement }
+  const statement = { ...edit, to: `;${replacement}` }
+  return isStatement && parses(statement, source) ? statement : edit
+}
+
+const parses = (edit: Edit, source: string): boolean => parseSync(edit.file, edited(edit, source)).errors.length === 0
+
+/** The arguments of a thread. */
+export type Trial = { readonly edits: readonly Edit[]; readonly seed: number }
 
 /** The messages of a thread: the end of a run, and the name of a violated property. */
 export type Message = { readonly violated?: string }
@@ -91,10 +109,7 @@ const sampleOf = (all: readonly Mutant[], seed: number, count: number): readonly
 /** The processor time of one run after which the mutant counts as an endless loop. */
 const hangSeconds = 10
 
-const processorSeconds = (): number => {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1e6
-}
+const processorSeconds = (): number => processCpuMs() / 1000
 
 /** `found` is the violated property, or the way in which the code has ended the search; undefined if the mutant survives. */
 export type Result = { readonly found: string | undefined; readonly seconds: number }
@@ -102,7 +117,10 @@ export type Result = { readonly found: string | undefined; readonly seconds: num
 /** Runs the properties with a mutant, or with the unchanged code. The time is that of the whole process, including compilation and garbage collection. */
 export const tryMutant = async (mutant: Mutant | undefined, seed: number, seconds: number, part: Part = "protocol"): Promise<Result> => {
   const begun = processorSeconds()
-  const worker = new Worker(new URL(parts[part].thread, import.meta.url), { workerData: { generated: mutant, seed }, resourceLimits })
+  const worker = new Worker(new URL(parts[part].thread, import.meta.url), {
+    workerData: { edits: mutant === undefined ? [] : [editOf(mutant)], seed } satisfies Trial,
+    resourceLimits,
+  })
   let [lastRun, timer] = [begun, undefined as NodeJS.Timeout | undefined]
   const found = await new Promise<string | undefined>((resolve, reject) => {
     worker.on("message", ({ violated }: Message) => (violated === undefined ? (lastRun = processorSeconds()) : resolve(violated)))
@@ -170,7 +188,13 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
       return 1
     }
     const results = []
+    const skipped: number[] = []
     for (const { number, mutant } of chosen) {
+      if (!parses(editOf(mutant), sourceOf(mutant.file))) {
+        skipped.push(number)
+        if (!json) say(`${String(number).padStart(4)} skipped, because it does not parse: ${mutantText(mutant)}`)
+        continue
+      }
       const result = { number, text: mutantText(mutant), ...(await tryMutant(mutant, seed, seconds, part)) }
       results.push(result)
       if (!json)
@@ -179,7 +203,7 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
     const survivors = results.filter(({ found }) => found === undefined)
     const found = results.length - survivors.length
     const foundBy = part === "protocol" ? countByKind(results.flatMap((result) => result.found ?? [])) : undefined
-    if (json) say(JSON.stringify({ seed, seconds, all: all.length, found, foundBy, results }, undefined, 2))
+    if (json) say(JSON.stringify({ seed, seconds, all: all.length, found, foundBy, results, skipped }, undefined, 2))
     else {
       if (survivors.length > 0)
         say(["", "survivors:", ...survivors.map(({ number, text }) => `${String(number).padStart(4)}  ${text}`)].join("\n"))

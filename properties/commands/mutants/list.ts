@@ -1,9 +1,8 @@
 /** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
-import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { helpOf, known, readWords, runWithHelp, say } from "../../engine/options.ts"
 import { linesOf, type Listing } from "../../engine/report/listing.ts"
-import { familyNames, mutantTable as simulatedTable, readKills } from "../../campaigns/server/mutant-families.ts"
-import { diskMutantTable, storedKills } from "../../campaigns/disk/main.ts"
+import { familyNames, mutantTable as simulatedTable } from "../../campaigns/server/mutant-families.ts"
+import { diskMutantTable, storedKills } from "../../campaigns/disk/mutants.ts"
 import { election } from "./election.ts"
 import { stored } from "./mutated-protocol.ts"
 import { inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
@@ -25,16 +24,7 @@ export const listings = (): readonly Listing[] => [
   repairMutantTable(),
   inputMutantTable(),
   diskMutantTable(storedKills()),
-  ...familyNames.map((family) => simulatedTable(family, readKills(family))),
-  {
-    about: "Short runs of complete servers",
-    titles: ["search"],
-    rows: Object.entries(leasesMutants).map(([name, { description }]) => [
-      name,
-      description,
-      `npm run campaign -- leases --mutant ${name}`,
-    ]),
-  },
+  ...familyNames.map(simulatedTable),
 ]
 
 /** Runs the command, and returns its exit code. */

@@ -11,7 +11,7 @@ import {
 } from "../campaign.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
 import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
-import { storedRunOf } from "../replay.ts"
+import { pathOption, storedRunOf } from "../replay.ts"
 import { startTimekeeper } from "../shrinking.ts"
 import { flag, integer, mutantOption, option, seedOption, text, UsageError, type Values } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
@@ -36,15 +36,6 @@ export type WalkOptions<Event, Constants> = RunOptions &
 
 /** Another implementation can be slow. The runs of zoocheck have no such limit, so that all machines get the same result. */
 const usualShrinkSeconds = 60
-
-export const pathOption = option(
-  "PATH",
-  "fast-check's path of the run of --replay, such as 17:0:3 (default: the first run of the seed)",
-  (given) => {
-    if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
-    throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
-  },
-)
 
 /**
  * The options of all random walks. `kind` names the runs, for messages. `constantsOf` returns the constants of a stored run; undefined if it is a

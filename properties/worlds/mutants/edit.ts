@@ -1,13 +1,6 @@
 /** Seeded faults that replace passages of source files when Node.js loads them. The files on the disk do not change. */
 import type { Condition } from "../server/campaigns.ts"
-
-export type Edit = {
-  /** The path of the source file, relative to `src`. */
-  readonly file: string
-  /** The passage that is replaced. It occurs once. */
-  readonly from: string
-  readonly to: string
-}
+import type { Edit } from "../../engine/mutants/loader.ts"
 
 /** A mutant: source files with one seeded fault. */
 export type SourceMutant = {
@@ -48,10 +41,3 @@ export const mutant =
       })
     return { description, edits, ...about }
   }
-
-/** The source with the changed passage. @throws Error if the passage does not occur exactly once */
-export const edited = ({ file, from, to }: Edit, source: string): string => {
-  const pieces = source.split(from)
-  if (pieces.length !== 2) throw new Error(`src/${file} must contain this passage once, and has it ${pieces.length - 1} times:\n${from}`)
-  return pieces.join(to)
-}

@@ -14,6 +14,7 @@ import { type Node, numberOf, zxidText } from "../../../src/audit/live/clients/h
 import { sessionText } from "../../../src/audit/live/clients/recorder.ts"
 import type { LastTree } from "../../../src/audit/live/judging/evidence.ts"
 import type { Member } from "./ensemble.ts"
+import { type Violation, violation } from "../../engine/violation.ts"
 
 type Folders = Pick<Member, "folder" | "logFolder">
 
@@ -83,13 +84,13 @@ const differences = (one: Tree, other: Tree): string => {
 export const lastTree = (
   members: readonly (Folders & { readonly id: number })[],
   firstCounter?: number,
-): { readonly last: LastTree | undefined; readonly wrong: readonly string[] } => {
-  const wrong: string[] = []
+): { readonly last: LastTree | undefined; readonly wrong: readonly Violation[] } => {
+  const wrong: Violation[] = []
   let first: (ReturnType<typeof lastTreeOf> & { readonly id: number; readonly tree: Tree }) | undefined
   for (const { id, folder, logFolder } of members) {
     const tree = treeOf(folder, logFolder, firstCounter)
     if ("refused" in tree) {
-      wrong.push(`Restartable: server ${id} does not start with its files: ${tree.refused}`)
+      wrong.push(violation("Restartable", `server ${id} does not start with its files: ${tree.refused}`))
       continue
     }
     const found = lastTreeOf(tree)
@@ -97,7 +98,10 @@ export const lastTree = (
     const differing = differences(first.tree, tree)
     if (found.digest === first.digest && found.zxid === first.zxid && differing === "") continue
     wrong.push(
-      `EqualZxidEqualTree: the trees of servers ${first.id} and ${id} differ: zxid ${zxidText(first.zxid)} with digest ${first.digest}, zxid ${zxidText(found.zxid)} with digest ${found.digest}: ${differing}`,
+      violation(
+        "EqualZxidEqualTree",
+        `the trees of servers ${first.id} and ${id} differ: zxid ${zxidText(first.zxid)} with digest ${first.digest}, zxid ${zxidText(found.zxid)} with digest ${found.digest}: ${differing}`,
+      ),
     )
   }
   return { last: first, wrong }

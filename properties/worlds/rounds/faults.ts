@@ -66,6 +66,8 @@ export type FaultsOptions<Of extends Ensemble = Ensemble> = {
   readonly leader: () => Promise<number | undefined>
   /** Adds to a counter of the report. */
   readonly count: (name: string, by?: number) => void
+  /** Reports a server whose exit code does not fit the fault. */
+  readonly endedWrongly: (what: string) => void
 }
 
 export type EndFault = () => Promise<void> | void
@@ -97,11 +99,19 @@ export const threatened = new WeakSet<Member>()
 const endMaxMs = 3000
 
 /** Restarts a server that may have ended because of a fault. Kills it first if it still runs. `disk` describes a faulty disk, for the report. */
-export const restart = async (victim: Member, { count }: Pick<FaultsOptions, "count">, disk?: string): Promise<void> => {
+export const restart = async (
+  victim: Member,
+  { count, endedWrongly }: Pick<FaultsOptions, "count" | "endedWrongly">,
+  disk?: string,
+): Promise<void> => {
   const ended = victim.process.ended()
   const code = await Promise.race([ended, sleep(endMaxMs, "runs" as const)])
   if (code === "runs") await victim.process.kill()
-  else if (disk !== undefined && !stopped.has(ended)) count(`ended with ${code} on a ${disk} disk`)
+  else if (disk !== undefined && !stopped.has(ended)) {
+    const what = `ended with ${code} on a ${disk} disk`
+    count(what)
+    if (!["3", "SIGKILL"].includes(String(code))) endedWrongly(what)
+  }
   victim.process.start()
 }
 
@@ -185,7 +195,9 @@ const startFault = async (kind: FaultKind, options: FaultsOptions): Promise<EndF
       const victim = pick(alive.filter(({ process }) => process.isLoaded()))
       if (victim === undefined) return undefined
       const code = await stop(victim)
-      if (victim.isOurs) count(String(code) === "SIGKILL" && threatened.has(victim) ? "killed while it stopped" : `stopped with ${code}`)
+      const wasKilled = String(code) === "SIGKILL" && threatened.has(victim)
+      if (victim.isOurs) count(wasKilled ? "killed while it stopped" : `stopped with ${code}`)
+      if (victim.isOurs && !wasKilled && code !== 0 && code !== 3) options.endedWrongly(`stopped with ${code}`)
       return victim.process.start
     },
     "power loss of one": () => killed(one(pick(alive)), true),

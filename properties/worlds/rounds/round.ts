@@ -12,11 +12,24 @@ import { type Status, statusOf } from "../../../src/audit/live/clients/status.ts
 import type { Ensemble, EnsembleOptions, OtherProgram } from "./ensemble.ts"
 import { changingKinds, type EndFault, type Fault, faultKinds, faultsOf, type FaultsOptions } from "./faults.ts"
 import { haveLoggedTheSame, lastTree } from "./disks.ts"
+import { type Violation, violation } from "../../engine/violation.ts"
+import { leaderInLog, summarizeLog, type Summary } from "./log.ts"
+import { drawCycle, drawGroup, groupsOf, type ScheduledFault } from "./schedule.ts"
 
-type Divergence = `${"Converges" | "EqualZxidEqualTree"}: ${string}`
+type Divergence = Violation<"Converges" | "EqualZxidEqualTree">
 
-/** The number of established epochs, and a server that has reported a wrong digest. */
-type Summary = { readonly epochs: number; readonly differing: number | undefined }
+/** The clients of a round. `pause` returns the violation if one of them still waits after the time limit. */
+export type Clients = Omit<Population, "pause"> & { readonly pause: (timeoutMs: number) => Promise<Violation | undefined> }
+
+/** Starts clients that use `src/client`. */
+export const usualClients = (options: PopulationOptions): Clients => {
+  const clients = populate(options)
+  const pause = async (timeoutMs: number): Promise<Violation | undefined> => {
+    const waiting = await clients.pause(timeoutMs)
+    return waiting === undefined ? undefined : violation("EverybodyIsServed", waiting)
+  }
+  return { ...clients, pause }
+}
 
 /** The steps of a round that a stage can use. */
 export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
@@ -29,19 +42,20 @@ export type StageSteps<Of extends Ensemble> = FaultsOptions<Of> & {
 }
 
 /** A special beginning or end of a round. It starts the servers itself, and returns the problems. */
-export type Stage<Of extends Ensemble, Problem = string> = (steps: StageSteps<Of>) => Promise<readonly Problem[]>
+export type Stage<Of extends Ensemble, Problem = Violation> = (steps: StageSteps<Of>) => Promise<readonly Problem[]>
 
 export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly participants: number
   readonly observers: number
   readonly clients: number
-  readonly seconds: number
-  /** The minimum number of cycles, even if they take longer than `seconds`. A cycle has some faults and then a phase without faults. */
+  /** The faults. Without it, the round draws cycles for `seconds`, and at least `cyclesMin`. */
+  readonly schedule?: readonly ScheduledFault[]
+  readonly seconds?: number
   readonly cyclesMin?: number
   readonly seed: number
   readonly faults?: readonly Fault<Of>[]
   /** Starts the clients. By default, they use the client of `src/client`. */
-  readonly startClients?: (options: PopulationOptions) => Population
+  readonly startClients?: (options: PopulationOptions) => Clients
   readonly open: (options: EnsembleOptions) => Promise<Of>
   /** Runs first, while the clients already run. By default, all servers start at once. */
   readonly opening?: Stage<Of> | undefined
@@ -59,8 +73,6 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   readonly pollIntervalMs?: number
   /** Called for each acknowledged change with its zxid. */
   readonly acknowledged?: (zxid: number) => void
-  /** The faults that are left out, by number. The first fault of a run has number 1. */
-  readonly leftOut?: ReadonlySet<number>
   /** Called at the beginning and at the end of a fault. `begun` is undefined at the end. */
   readonly noted?: (line: string, number: number, begun?: Fault<Of>) => void
   /** True for simulated disks that report a flush without doing it. The campaign must detect this. */
@@ -86,7 +98,7 @@ export type RoundOptions<Of extends Ensemble = Ensemble> = {
   /** True if servers check only a few such nodes in each tick. The round then waits until none was removed during `removalMs`. */
   readonly removesSlowly?: boolean
   /** Checks the servers each time they have converged after faults. Returns the problems. */
-  readonly checkServers?: () => Promise<readonly string[]>
+  readonly checkServers?: () => Promise<readonly Violation[]>
   /** The time limit for the ensemble to converge after the faults. */
   readonly convergenceTimeoutMs?: number
   readonly report: (line: string) => void
@@ -96,7 +108,7 @@ export type Round = Totals & {
   readonly epochs: number
   readonly counts: ReadonlyMap<string, number>
   /** The errors found. Empty if the run passes. */
-  readonly wrong: readonly string[]
+  readonly wrong: readonly Violation[]
   /** The folder with logs, disks and histories, if there is an error. */
   readonly kept: string | undefined
 }
@@ -110,18 +122,6 @@ const faultDefaultMaxMs = 6000
 const convergenceDefaultTimeoutMs = 90_000
 const pollDefaultIntervalMs = 100
 const diskPollIntervalMs = 500
-
-/** The server whose last logged role is LEADING. If there are several, the one that logged it last. */
-const leaderIn = (log: readonly string[]): number | undefined => {
-  const heard = new Set<string>()
-  for (let at = log.length - 1; at >= 0; at -= 1) {
-    const [, id = "", role] = /^(\d+): .* - (LEADING|LOOKING|FOLLOWING|OBSERVING)(?: leader=.*)?$/.exec(log[at] ?? "") ?? []
-    if (role === undefined || heard.has(id)) continue
-    if (role === "LEADING") return Number(id)
-    heard.add(id)
-  }
-  return undefined
-}
 
 const modes: ReadonlySet<string> = new Set(["leader", "follower", "observer"])
 
@@ -140,7 +140,7 @@ const haveSameTransactions = (zxids: readonly number[], newest: number): boolean
 /** Waits until all servers have the same tree and, with `living`, only these sessions. Returns an error after the time limit. */
 const converge = async (
   ensemble: Ensemble,
-  population: Population,
+  population: Clients,
   convergenceTimeoutMs: number,
   pollIntervalMs: number,
   living?: Population["living"],
@@ -171,7 +171,7 @@ const converge = async (
     // A log of Apache ZooKeeper can contain a transaction twice. The server then counts a digest mismatch, so this check skips servers of
     // Apache ZooKeeper.
     const differing = statuses.findIndex((one, index) => ensemble.members[index]?.isOurs === true && (one?.differing ?? 0) > 0)
-    if (differing !== -1) return `EqualZxidEqualTree: server ${differing + 1} has another tree than its leader`
+    if (differing !== -1) return violation("EqualZxidEqualTree", `server ${differing + 1} has another tree than its leader`)
     if (agree()) return undefined
     await sleep(pollIntervalMs)
   }
@@ -182,21 +182,10 @@ const converge = async (
     return `server ${index + 1}: ${said}`
   })
   const wanted = sessions === undefined ? "" : `, or do not have ${sessions} sessions`
-  return `Converges: after ${convergenceTimeoutMs / 1000} s the servers still differ, or miss transaction ${zxidText(population.newest())}${wanted}: ${text.join("; ")}`
-}
-
-const summarizeLog = ({ log }: Ensemble, count: FaultsOptions["count"]): Summary => {
-  const epochs = new Set<string>()
-  for (const line of log) {
-    const [, mode] = / synchronizes this server by (DIFF|TRUNC|SNAP)$/.exec(line) ?? []
-    if (mode !== undefined) count(`synchronized by ${mode}`)
-    if (/ wrote snapshot\.[0-9a-f]+$/.test(line)) count("snapshots written")
-    if (/ - LOOKING leader=\S+ round=1 /.test(line)) count("starts")
-    const [, epoch] = / epoch (\d+) is established$/.exec(line) ?? []
-    if (epoch !== undefined) epochs.add(epoch)
-  }
-  const report = log.find((line) => line.includes(" - wrong digest: "))
-  return { epochs: epochs.size, differing: report === undefined ? undefined : Number.parseInt(report, 10) }
+  return violation(
+    "Converges",
+    `after ${convergenceTimeoutMs / 1000} s the servers still differ, or miss transaction ${zxidText(population.newest())}${wanted}: ${text.join("; ")}`,
+  )
 }
 
 const errorsMax = 25
@@ -213,7 +202,8 @@ export const playRound = async <Of extends Ensemble>({
   participants,
   observers,
   clients,
-  seconds,
+  schedule,
+  seconds = 0,
   cyclesMin = 1,
   seed,
   reconfigures = false,
@@ -221,15 +211,14 @@ export const playRound = async <Of extends Ensemble>({
   open,
   opening,
   closing,
-  leader = async ({ log }) => leaderIn(log),
+  leader = async (ensemble) => leaderInLog(ensemble),
   summarize = summarizeLog,
-  startClients = populate,
+  startClients = usualClients,
   firstCounter,
   pauseMs,
   timeoutsMs,
   pollIntervalMs = pollDefaultIntervalMs,
   acknowledged,
-  leftOut = new Set(),
   noted = () => undefined,
   skipsFlushes = false,
   others,
@@ -247,8 +236,10 @@ export const playRound = async <Of extends Ensemble>({
   const ensemble = await open({ participants, observers, skipsFlushes, others, clientGroups, reconfigures })
   const counts = new Map<string, number>()
   const count = (name: string, by = 1): void => void counts.set(name, (counts.get(name) ?? 0) + by)
-  const wrong: string[] = []
-  const unexpectedEnds = (): readonly string[] => ensemble.unexpectedEnds.map((what) => `ServersKeepRunning: ${what}`)
+  const wrong: Violation[] = []
+  const wrongEnds: Violation[] = []
+  const endedWrongly = (what: string): void => void wrongEnds.push(violation("ServersKeepRunning", `a server ${what}`))
+  const unexpectedEnds = (): readonly Violation[] => ensemble.unexpectedEnds.map((what) => violation("ServersKeepRunning", what))
   if (opening === undefined) for (const { process } of ensemble.members) process.start()
   const connectString = (client: number): string =>
     ensemble
@@ -258,9 +249,9 @@ export const playRound = async <Of extends Ensemble>({
   const isStrict = hasLeases && ensemble.members.every(({ isOurs }) => isOurs)
   const population = startClients({ count: clients, seed, connectString, pauseMs, timeoutsMs, acknowledged, isStrict })
   /** Lets the clients work for some time, so that there are transactions to lose. */
-  const work = async (): Promise<void> => {
+  const work = async (own = random): Promise<void> => {
     const until = Date.now() + workMaxMs
-    const enough = population.answers() + random.between(10, 50) * clients
+    const enough = population.answers() + own.between(10, 50) * clients
     while (population.answers() < enough && Date.now() < until) await sleep(10)
   }
   const untilConverged = (living?: Population["living"]): Promise<Divergence | undefined> =>
@@ -279,34 +270,43 @@ export const playRound = async <Of extends Ensemble>({
     if (wrong.length === 0 && checkServers !== undefined) wrong.push(...(await checkServers()))
     population.resume()
   }
-  const options = { random, ensemble, clientGroups, leader: () => leader(ensemble), count }
-  let drawn = 0
-  const startFaults = async (possible = faults): Promise<void> => {
-    const endings: EndFault[] = []
-    for (let together = random.chance(0.3) ? 2 : 1; together > 0; together -= 1) {
-      const fault = possible[random.between(0, possible.length - 1)]
-      drawn += 1
-      const number = drawn
-      if (fault === undefined || leftOut.has(number)) continue
-      noted(`fault ${number}: ${fault.name}`, number, fault)
-      const endFault = await fault.start(options)
-      if (endFault === undefined) {
-        noted(`end of fault ${number} (it could not start)`, number)
-        continue
-      }
-      count(fault.name)
-      endings.push(async () => {
-        await endFault()
-        // The fault includes the restart of its victim, so checks that need a time without faults must wait for it.
-        noted(`end of fault ${number}`, number)
-      })
+  const options = { random, ensemble, clientGroups, leader: () => leader(ensemble), count, endedWrongly }
+  let number = 0
+  /** Starts a fault, and returns its end. */
+  const begin = async ({ name, seed: ownSeed }: ScheduledFault, possible: readonly Fault<Of>[]): Promise<EndFault | undefined> => {
+    const [own, ownNumber] = [new Random(ownSeed), ++number]
+    // The variants of a fault for different victims have the same name.
+    const variants = possible.filter((one) => one.name === name)
+    const fault = variants[own.between(0, variants.length - 1)]
+    if (fault === undefined) throw new RangeError(`this run has no fault "${name}"`)
+    noted(`fault ${ownNumber}: ${name}`, ownNumber, fault)
+    const endFault = await fault.start({ ...options, random: own })
+    if (endFault === undefined) return void noted(`end of fault ${ownNumber} (it could not start)`, ownNumber)
+    count(name)
+    return async () => {
+      await endFault()
+      // The fault includes the restart of its victim, so checks that need a time without faults must wait for it.
+      noted(`end of fault ${ownNumber}`, ownNumber)
     }
-    // Half of the faults last longer than the timeouts between servers, so that another leader is elected. Most of these faults end soon
-    // after the election, so that the former leader returns with transactions that the new one does not have.
-    await sleep(random.chance(0.5) ? random.skewed(20, faultMaxMs / 3) : random.skewed(faultMaxMs / 3, faultMaxMs))
-    for (const endFault of endings) await endFault()
-    await sleep(random.skewed(0, 1500))
   }
+  const play = async (some: readonly ScheduledFault[], possible = faults): Promise<void> => {
+    for (const group of groupsOf(some)) {
+      const [{ seed: ownSeed, begins, ms, pauseMs: afterMs, thenConverges }] = group
+      if (begins === "after work") await work(new Random(ownSeed + 1))
+      const endings: (EndFault | undefined)[] = []
+      for (const fault of group) endings.push(await begin(fault, possible))
+      await sleep(ms)
+      for (const endFault of endings) await endFault?.()
+      await sleep(afterMs)
+      if (!thenConverges) continue
+      await settle()
+      report(`${population.answers().toLocaleString("en-US")} answers and events, last leader ${leaderInLog(ensemble) ?? "none"}`)
+      if (wrong.length > 0) return
+    }
+  }
+  const namesOf = (some: readonly Fault<Of>[]): readonly string[] => some.map(({ name }) => name)
+  const disturb = (possible: readonly Fault<Of>[]): Promise<void> =>
+    play(drawGroup(random, namesOf(possible), faultMaxMs, { begins: "at once", thenConverges: false }), possible)
   const nodeCount = async (): Promise<number> => (await statusOf(ensemble.members[0]?.clientPort ?? 0))?.nodes ?? 0
   /** Waits until only the sessions of active clients are left. Then it kills all servers, and checks disks and histories. */
   const end = async (): Promise<void> => {
@@ -339,18 +339,18 @@ export const playRound = async <Of extends Ensemble>({
   let isFinished = false
   let epochs = 0
   try {
-    const steps = { ...options, work, disturb: startFaults, untilConverged }
+    const steps = { ...options, work, disturb, untilConverged }
     if (opening !== undefined) wrong.push(...(await opening(steps)))
     const deadline = Date.now() + seconds * 1000
     await settle()
-    for (let cycles = 0; (cycles < cyclesMin || Date.now() < deadline) && wrong.length === 0; cycles += 1) {
-      // Several faults, some of them at the same time, and then a phase without faults.
-      for (let left = random.between(1, 4); left > 0; left -= 1) {
-        if (random.chance(0.8)) await work()
-        await startFaults()
+    if (schedule === undefined)
+      for (let cycles = 0; (cycles < cyclesMin || Date.now() < deadline) && wrong.length === 0; cycles += 1) {
+        await play(drawCycle(random, namesOf(faults), faultMaxMs))
+        if (faults.length === 0) await work().then(settle)
       }
-      await settle()
-      report(`${population.answers().toLocaleString("en-US")} answers and events, last leader ${leaderIn(ensemble.log) ?? "none"}`)
+    else if (wrong.length === 0) {
+      await (schedule.length === 0 ? work() : play(schedule))
+      if (wrong.length === 0 && groupsOf(schedule).at(-1)?.[0].thenConverges !== true) await settle()
     }
     await end()
     if (closing !== undefined && wrong.length === 0) wrong.push(...(await closing(steps)), ...unexpectedEnds())
@@ -358,10 +358,8 @@ export const playRound = async <Of extends Ensemble>({
     ;({ epochs } = summary)
     // A restart or a snapshot resets the metric that `converge` reads.
     if (summary.differing !== undefined && wrong.length === 0)
-      wrong.push(`EqualZxidEqualTree: server ${summary.differing} has another tree than its leader`)
-    for (const [name] of counts)
-      if (/^(?:ended|stopped) with (?!3 |SIGKILL )\S+ on a (?:full|faulty) disk$|^stopped with (?![03]$)/.test(name))
-        wrong.push(`ServersKeepRunning: a server ${name}`)
+      wrong.push(violation("EqualZxidEqualTree", `server ${summary.differing} has another tree than its leader`))
+    wrong.push(...wrongEnds)
     isFinished = true
   } finally {
     await population.stop()
@@ -374,7 +372,7 @@ export const playRound = async <Of extends Ensemble>({
     ...population.totals(),
     epochs,
     counts,
-    wrong: wrong.length > errorsMax ? [...wrong.slice(0, errorsMax), `and ${wrong.length - errorsMax} more`] : wrong,
+    wrong: wrong.slice(0, errorsMax),
     kept: wrong.length > 0 ? ensemble.folder : undefined,
   }
 }

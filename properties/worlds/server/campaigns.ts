@@ -8,7 +8,7 @@ import * as definitions from "./conditions/all.ts"
 
 export type { CampaignName }
 
-/** The usual value of `Plan.seconds`. Short runs find more errors per second of real time. */
+/** The usual time for faults in a run, in seconds. Short runs find more errors per second of real time. */
 export const runSecondsOf = (campaign: CampaignName): number => ({ server: 40, service: 8, soak: 120, members: 8 })[campaign]
 
 export type Condition = keyof typeof definitions
@@ -106,7 +106,7 @@ const mixedShare = 0.12
 const rankOf = (name: Condition): number => (ordered.includes(name) || limitsFaults(name) ? conditionNamed(name).share : 1)
 
 /** Draws the conditions of a run, each independently of the others, unless they do not fit together. */
-export const conditionsIn = (campaign: CampaignName, seed: number): readonly Condition[] => {
+export const drawConditions = (campaign: CampaignName, seed: number): readonly Condition[] => {
   const random = new Random(seed * 10_000 + 3)
   const mixes = random.chance(mixedShare)
   const possible = conditionsOf(campaign).filter((one) => mixes || conditionNamed(one).campaigns.includes(campaign))

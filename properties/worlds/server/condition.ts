@@ -1,5 +1,5 @@
 /** The form of a condition: a feature or a kind of fault that some runs have. Each has a file in `conditions`, and a line in conditions/all.ts. */
-import type { Population, PopulationOptions } from "../../../src/audit/live/clients/population.ts"
+import type { PopulationOptions } from "../../../src/audit/live/clients/population.ts"
 import type { Random } from "../../../src/base/random.ts"
 import type { Gss } from "../../../src/platform/kerberos/gss.ts"
 import type { System } from "../../../src/server/system/system.ts"
@@ -13,6 +13,7 @@ import type { Translate } from "./faults/acknowledgements.ts"
 import type { SimulatedFault } from "./faults/faults.ts"
 import type { Shape } from "./shape.ts"
 import type { Endpoint } from "./system/network.ts"
+import type { Clients } from "../rounds/round.ts"
 
 export type ConditionDefinition = {
   /** The meaning, for the help text. */
@@ -70,7 +71,7 @@ export type Part = {
   readonly frequentFaults?: (usual: Faults, added: Faults) => Faults
 
   /** Of these, a run takes the one of its first part that has it. */
-  readonly startClients?: (options: PopulationOptions) => Population
+  readonly startClients?: (options: PopulationOptions) => Clients
   readonly opening?: (lists: FaultLists) => Stage<SimulatedEnsemble, Violation>
   readonly closing?: (lists: FaultLists) => Stage<SimulatedEnsemble, Violation>
   readonly translate?: Translate

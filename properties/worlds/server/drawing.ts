@@ -3,8 +3,8 @@ import { Random } from "../../../src/base/random.ts"
 import { pick } from "../../engine/ensembles.ts"
 import { areMixed, conditionNamed, inEffect } from "./campaigns.ts"
 import type { Drawing } from "./condition.ts"
-import type { Plan } from "./plan.ts"
 import { defaultTickMs, scriptPauseMs, type Shape, shapes } from "./shape.ts"
+import { conditionsIn, type Setup } from "./scenario.ts"
 
 /** The time in which the longest session expires, in ticks. A disturbed script cannot close its sessions. */
 const expiryTicks = 22
@@ -19,16 +19,14 @@ const mixed = (shape: Shape): Shape => ({
   ...(shape.serviceClients?.hasLocalSessions === true && { settings: [...shape.settings, "localSessionsUpgradingEnabled=true"] }),
 })
 
-export const drawRun = ({
-  seed,
-  subject: campaign = "server",
-  tickTimeMs,
-  conditions: given = [],
-}: Omit<Plan, "seconds" | "leftOut" | "skipsSyncs">) => {
-  const names = inEffect(given)
-  const conditions = names.map(conditionNamed)
-  const isMixed = areMixed(names) || conditions.some(({ mixedIn = [] }) => mixedIn.includes(campaign))
-  const drawing: Drawing = {
+export type DrawnRun = ReturnType<typeof drawRun>
+
+export const drawRun = (setup: Setup) => {
+  const { campaign, shapeSeed, tickTimeMs } = setup
+  const names = inEffect(conditionsIn(setup))
+  const definitions = names.map(conditionNamed)
+  const isMixed = areMixed(names) || definitions.some(({ mixedIn = [] }) => mixedIn.includes(campaign))
+  const drawingOf = (seed: number): Drawing => ({
     seed,
     isMixed,
     has: (name) => names.some((one) => one === name),
@@ -38,14 +36,16 @@ export const drawRun = ({
       return random
     },
     sizeIn: (random) => {
-      const wanted = conditions.flatMap(({ voters }) => voters ?? [])
+      const wanted = definitions.flatMap(({ voters }) => voters ?? [])
       if (wanted.length === 0) return {}
       const selected = wanted.filter((voters) => voters !== "any")
       return { participants: pick(random, selected.length === 0 ? [3, 4, 5] : selected), observers: random.chance(0.25) ? 1 : 0 }
     },
-  }
-  const tickMs = tickTimeMs ?? (isMixed ? defaultTickMs : conditions.find((one) => one.tickTimeMs !== undefined)?.tickTimeMs)
-  let shape = { ...shapes[campaign](new Random(seed), tickMs), ...drawing.sizeIn(drawing.randomOf(9400)) }
-  for (const condition of conditions) shape = { ...shape, ...condition.shape?.(shape, drawing) }
-  return { conditions, drawing, shape: isMixed ? mixed(shape) : shape }
+  })
+  const conditions = names.map((name) => ({ definition: conditionNamed(name), drawing: drawingOf(setup.conditions[name]!) }))
+  const tickMs = tickTimeMs ?? (isMixed ? defaultTickMs : definitions.find((one) => one.tickTimeMs !== undefined)?.tickTimeMs)
+  const { sizeIn, randomOf } = drawingOf(shapeSeed)
+  let shape = { ...shapes[campaign](new Random(shapeSeed), tickMs), ...sizeIn(randomOf(9400)) }
+  for (const { definition, drawing } of conditions) shape = { ...shape, ...definition.shape?.(shape, drawing) }
+  return { conditions, isMixed, shape: isMixed ? mixed(shape) : shape }
 }

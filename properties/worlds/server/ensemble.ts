@@ -20,6 +20,7 @@ import { runSimulated } from "./system/layer.ts"
 import type { LateReset, Network } from "./system/network.ts"
 import type { Machine, SimulatedProcess, World } from "./system/world.ts"
 import { lateCause, type Troubles, troublesOf } from "./troubles.ts"
+import { textOf, violation } from "../../engine/violation.ts"
 
 /** The process of a simulated server, with functions that only simulations need. */
 export type SimulatedServer = ServerProcess & {
@@ -62,7 +63,7 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   /** Loses all data between two servers without informing them. Returns a function that lets later connections work. */
   readonly swallow: (one: number, other: number) => () => void
   /** Adds a fault to the log. */
-  readonly note: (text: string) => void
+  readonly note: (what: string | Violation) => void
 }
 
 export type Simulation = { readonly world: World; readonly tree: FileTree; readonly network: Network }
@@ -289,7 +290,8 @@ export const openSimulated = (
         for (const { happened } of listeners) happened?.(member, observed)
       },
       (code) => void unexpectedEnds.push(`server ${id} has ended with ${code}`),
-      (call, path) => void blockingCalls.push(`MainThreadIsFree: server ${id} waits in its main thread for ${call} of ${path}`),
+      (call, path) =>
+        void blockingCalls.push(violation("MainThreadIsFree", `server ${id} waits in its main thread for ${call} of ${path}`)),
       (cause, isActive) => troubles.set([id], cause, isActive),
       ({ database }) => {
         for (const { opened } of listeners) opened?.(member, () => database.state().tree)
@@ -361,7 +363,7 @@ export const openSimulated = (
     listeners,
     troubles,
     blockingCalls,
-    note: (text) => void entries.push({ atMs: world.now(), server: undefined, text }),
+    note: (what) => void entries.push({ atMs: world.now(), server: undefined, text: typeof what === "string" ? what : textOf(what) }),
     unexpectedEnds,
     close: async () => {
       await Promise.all(members.map(({ process }) => process.kill()))

@@ -118,3 +118,9 @@ const counted: Partial<Record<ServerEvent["_tag"], string>> = {
 /** The name under which the report counts an event, if it does. */
 export const counterOf = (event: ServerEvent): string | undefined =>
   event._tag === "Synchronizes" ? `synchronized by ${event.mode}` : counted[event._tag]
+
+export const eventCountsIn = (events: readonly ServerEvent[]): Readonly<Record<string, number>> => {
+  const counts: Record<string, number> = {}
+  for (const name of events.map(counterOf)) if (name !== undefined) counts[name] = (counts[name] ?? 0) + 1
+  return counts
+}

@@ -1,11 +1,12 @@
 /** The parts that all simulated runs share: uncaught errors, signs of life, and the lines of the report. */
 import type { LogEntry } from "./checks/judging.ts"
 import type { SimulatedServer } from "./ensemble.ts"
-import type { Plan } from "./plan.ts"
+import type { Observation } from "./outcome.ts"
 import { type SimulatedProcess, worldOf } from "./system/world.ts"
+import type { Scenario } from "./scenario.ts"
 
 /** A run, and a counter that increases while the run continues. The memory of the counter is shared between threads. */
-export type PlayedRun = { readonly plan: Plan; readonly signs: Int32Array }
+export type PlayedRun = Observation & { readonly scenario: Scenario; readonly signs: Int32Array }
 
 /** Called for an error that no callback has caught. */
 let failed: (thrower: SimulatedProcess | undefined, error: unknown) => void = (_, error) => {

@@ -1,16 +1,16 @@
 /** Plays a simulated run: puts together the servers, the standard checks, and the parts that its conditions open. */
-import { populate, type Population, type PopulationOptions } from "../../../src/audit/live/clients/population.ts"
+import type { PopulationOptions } from "../../../src/audit/live/clients/population.ts"
 import type { ClientSizes } from "../../../src/base/sizes.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
-import { countOmitted, takeCoverage, withoutExemption } from "../../engine/exemptions.ts"
-import { playRound, type Round, type RoundOptions } from "../rounds/round.ts"
+import { takeCoverage, withoutExemption } from "../../engine/exemptions.ts"
+import { type Clients, playRound, type Round, type RoundOptions, usualClients } from "../rounds/round.ts"
 import { isBetweenServers, isQuorumPort, routeIn } from "./addresses.ts"
 import { keepFailOverTraces } from "./checks/core-steps.ts"
 import { endlessProblem } from "./checks/judging.ts"
 import { warningCounterOf } from "./checks/log.ts"
-import { propertyOf, type Violation } from "./checks/properties.ts"
+import type { Violation } from "./checks/properties.ts"
 import { afterEffectTicks, standardChecks } from "./checks/standard.ts"
-import type { ConditionDefinition, Part, Run } from "./condition.ts"
+import type { Part, Run } from "./condition.ts"
 import { drawRun } from "./drawing.ts"
 import { openSimulated, type SimulatedEnsemble } from "./ensemble.ts"
 import { counterOf, epochsIn, leaderIn } from "./events.ts"
@@ -19,7 +19,7 @@ import { faultListsOf } from "./faults/lists.ts"
 import { visitorHost } from "./faults/visits.ts"
 import { playOperator } from "./operator/run.ts"
 import { packetLog } from "./packet-log.ts"
-import { failedOutcome, type Outcome } from "./plan.ts"
+import { emptyOutcome, type Outcome } from "./outcome.ts"
 import { beginRun, lineOf, type PlayedRun } from "./running.ts"
 import { servicePopulation } from "./service/population.ts"
 import { silenceMsOf } from "./service/verdict.ts"
@@ -32,23 +32,19 @@ import { idOf, networkOf } from "./system/network.ts"
 import { simulatedSystem } from "./system/services.ts"
 import { latencyMaxMs, speedOf } from "./system/speeds.ts"
 import type { FaultTime } from "./troubles.ts"
+import { Random } from "../../../src/base/random.ts"
+import { openParts } from "./parts.ts"
 
 export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 
-const openPart = ({ open, unlessMixed = [] }: ConditionDefinition, run: Run): Part => {
-  const part = open?.(run) ?? {}
-  if (run.isMixed) countOmitted("MixedFaults", unlessMixed.length)
-  return run.isMixed ? { ...part, wrong: () => part.wrong?.().filter((one) => !unlessMixed.includes(propertyOf(one))) ?? [] } : part
-}
-
 /** Starts the clients of the campaign, unless a condition has its own. */
 const startClients = (
-  { shape, repairs, isMixed }: Run,
+  { shape, repairs, isMixed }: Pick<Run, "shape" | "repairs" | "isMixed">,
   { members }: SimulatedEnsemble,
   given: PopulationOptions,
   sizes: ClientSizes,
   own: Part["startClients"],
-): Population => {
+): Clients => {
   const { serviceClients, hasZones = false } = shape
   const options = { ...given, transport: () => nodeTransport(undefined, { sizes }) }
   const undamaged = () => members.filter(({ id }) => !repairs().wasDamaged(id))
@@ -56,8 +52,7 @@ const startClients = (
   const silenceMs = silenceMsOf(isMixed ? shape.tickTimeMs : shortTickMs)
   if (own !== undefined) return own(options)
   if (serviceClients !== undefined) return servicePopulation({ ...options, ...serviceClients, hasZones, sizes, undamaged, silenceMs })
-  const clients = populate(options)
-  return { ...clients, pause: (timeoutMs) => clients.pause(timeoutMs).then((what) => what && `EverybodyIsServed: ${what}`) }
+  return usualClients(options)
 }
 
 const summarize: NonNullable<RoundOptions<SimulatedEnsemble>["summarize"]> = ({ events, entries }, count) => {
@@ -65,21 +60,26 @@ const summarize: NonNullable<RoundOptions<SimulatedEnsemble>["summarize"]> = ({ 
   return { epochs: epochsIn(events).size, differing: events.find(({ _tag }) => _tag === "WrongDigest")?.server }
 }
 
-const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: (hasFaults: boolean) => void): Promise<Outcome> => {
-  const { seed, seconds, leftOut, skipsSyncs } = plan
+const play = async (
+  enterWorld: EnterWorld,
+  { scenario, signs, isRecorded, tracesFailOver }: PlayedRun,
+  phase?: (hasFaults: boolean) => void,
+): Promise<Outcome> => {
+  const { seed, skipsSyncs = false } = scenario
   let ensemble: SimulatedEnsemble | undefined
   let round: Round | undefined
-  let population: Population | undefined
-  const { conditions, drawing, shape } = drawRun(plan)
+  let population: Clients | undefined
+  const run = drawRun(scenario)
+  const { shape, isMixed } = run
   setSocketBytes(shape.constants)
   const { world, runUntil } = beginRun(seed, signs, () => ensemble?.members ?? [])
   const tree = fileTree()
   const faults: FaultTime[] = []
-  const checks = standardChecks({ world, tree }, plan, shape, faults)
-  const failOverTraces = plan.tracesFailOver === true ? keepFailOverTraces(world) : undefined
-  const recorded = plan.isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
+  const checks = standardChecks({ world, tree }, scenario, shape, faults)
+  const failOverTraces = tracesFailOver === true ? keepFailOverTraces(world) : undefined
+  const recorded = isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
 
-  const latencies = drawing.randomOf(2)
+  const latencies = new Random(seed * 10_000 + 2)
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes, sendLater): Uint8Array => {
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
@@ -102,10 +102,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     },
   })
   const scene = enterWorld(world, tree, network)
-  const run: Run = { ...drawing, ...checks.facts, shape, simulation: { world, tree, network } }
-  const parts = conditions.map((condition) => openPart(condition, run))
+  const simulation = { world, tree, network }
+  const parts = openParts(run, simulation, checks.facts)
   const first = <Key extends keyof Part>(key: Key): Part[Key] | undefined => parts.find((part) => part[key] !== undefined)?.[key]
-  const lists = faultListsOf(run, parts)
+  const lists = faultListsOf(run, simulation, parts, scenario.catalog)
   const clientSizes = clientSizesOf(shape.constants)
   const plainSystem = simulatedSystem(scene, serverSizesOf(shape.constants, shape.firstCounter), first("gss"))
   const system = parts.reduce((inner, part) => part.system?.(inner) ?? inner, plainSystem)
@@ -119,13 +119,12 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     const played = playRound({
       ...shape,
       seed,
-      seconds,
-      hasLeases: run.hasLeases,
-      leftOut: new Set(leftOut),
+      schedule: scenario.faults,
+      hasLeases: checks.facts.hasLeases,
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, `tickTime=${shape.tickTimeMs}`]
-        ensemble = openSimulated(run.simulation, { ...shape, ...options, system, settings, configuredHost: first("configuredHost") })
+        ensemble = openSimulated(simulation, { ...shape, ...options, system, settings, configuredHost: first("configuredHost") })
         for (const { id, machine } of ensemble.members) {
           machine.speed = speedOf(seed, id, "usual")
           drawDisk(tree.diskOf(machine.host), seed, id)
@@ -135,9 +134,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
       },
       opening: first("opening")?.(lists),
       closing: first("closing")?.(lists),
-      startClients: (options) => (population = startClients(run, ensemble!, options, clientSizes, first("startClients"))),
+      startClients: (options) =>
+        (population = startClients({ ...run, ...checks.facts }, ensemble!, options, clientSizes, first("startClients"))),
       ...(first("checkServers") && { checkServers }),
-      faults: lists.all,
+      faults: [...lists.all, ...lists.usual.filter(({ name }) => !lists.all.some((one) => one.name === name))],
       leader: async () => leaderIn(ensemble!.events),
       summarize,
       acknowledged: (zxid) => {
@@ -166,10 +166,10 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
     round?.wrong ?? (checks.isFlooded() ? [] : [endlessProblem(faults, endlessSeconds)]),
   )
   return {
-    ...failedOutcome(""),
+    ...emptyOutcome(),
     ...ofClients,
     wrong,
-    counts: { ...Object.fromEntries(counts), ...(run.isMixed && { "mixed runs": 1 }) },
+    counts: { ...Object.fromEntries(counts), ...(isMixed && { "mixed runs": 1 }) },
     coverage: takeCoverage(),
     faults: faults.length,
     fingerprint: world.fingerprint(),
@@ -184,8 +184,8 @@ const play = async (enterWorld: EnterWorld, { plan, signs }: PlayedRun, phase?: 
 /** Creates the functions of a thread. `phase` is called when faults begin or end, and when the servers agree again. */
 export const functionsOf = (enterWorld: EnterWorld, phase?: (hasFaults: boolean) => void): Runs => ({
   play: (run) => {
-    const { conditions = [], without } = run.plan
-    const begin = () => (conditions.includes("operator") ? playOperator : play)(enterWorld, run, phase)
+    const { scenario, without } = run
+    const begin = () => ("operator" in scenario.conditions ? playOperator : play)(enterWorld, run, phase)
     return without === undefined ? begin() : withoutExemption(without, begin)
   },
 })

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { deviations } from "../../../properties/worlds/mutants/answers.ts"
-import { edited } from "../../../properties/worlds/mutants/edit.ts"
+import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { cases } from "../../../src/audit/answers/cases.ts"
 import { expectFound } from "./deviation-check.ts"
 

@@ -3,8 +3,9 @@ import { join } from "node:path"
 import { expect, it, vi } from "vitest"
 import type { Ensemble, Member, ServerProcess } from "../../../properties/worlds/rounds/ensemble.ts"
 import { playRound } from "../../../properties/worlds/rounds/round.ts"
-import type { Population } from "../../../src/audit/live/clients/population.ts"
 import { lastLogged, newFolder, openIn, txn } from "../../server/disk/folder.ts"
+import { textOf, violation } from "../../../properties/engine/violation.ts"
+import type { Clients } from "../../../properties/worlds/rounds/round.ts"
 
 const steps: string[] = []
 /** The answers of the server to the next questions for its state: false while it has no leader. Later, it always serves. */
@@ -53,7 +54,7 @@ const ensembleOf = async (members: readonly Member[]): Promise<Ensemble> => ({
   close: async () => undefined,
 })
 
-const startClients = (): Population => ({
+const startClients = (): Clients => ({
   histories: () => [],
   totals: () => ({ answers: 0, acknowledged: 0, refused: 0, unknown: 0, events: 0, sessions: 0, expired: 0 }),
   newest: () => 0,
@@ -69,12 +70,12 @@ const options = { participants: 1, observers: 0, clients: 0, seconds: 0, seed: 1
 
 it("checks servers after all effects of faults, and kills them only when they are at rest", async () => {
   serves.push(true, false, true, false)
-  const checkServers = async (): Promise<readonly string[]> => {
+  const checkServers = async () => {
     steps.push("checked")
-    return ["a limit is not applied"]
+    return [violation("LimitsHold", "a limit is not applied")]
   }
   const { wrong } = await playRound({ ...options, open: async () => ensembleOf([await serverOf(1)]), checkServers })
-  expect(wrong).toEqual(["a limit is not applied"])
+  expect(wrong.map(textOf)).toEqual(["LimitsHold: a limit is not applied"])
   expect(steps).toEqual(["serves", "looks for a leader", "serves", "checked", "looks for a leader", "serves", "killed"])
 })
 
@@ -88,7 +89,7 @@ it("waits for a learner that has applied a transaction and not yet logged it, bu
     }
     const open = (): Promise<Ensemble> => ensembleOf([leader, observer])
     const round = { ...options, cyclesMin: 0, convergenceTimeoutMs, open, startClients: () => ({ ...startClients(), living }) }
-    return (await playRound(round)).wrong
+    return (await playRound(round)).wrong.map(textOf)
   }
   expect(await wrongWith(true, 90_000)).toEqual([])
   expect(await wrongWith(false, 1000)).toEqual([

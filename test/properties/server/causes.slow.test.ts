@@ -24,7 +24,9 @@ const run: RecordedRun = {
 }
 
 it("shows the last event of each server and client with the node of a violation, and none with a similar node", () => {
-  expect(causesOf({ ...run, wrong: ["CachesCatchUp: the cache of c1 does not have the last state of /a/b"] })).toEqual([
+  expect(
+    causesOf({ ...run, wrong: [{ property: "CachesCatchUp", message: "the cache of c1 does not have the last state of /a/b" }] }),
+  ).toEqual([
     "the last events with /a/b:",
     "   0.020 s  server 1: sends COMMIT 0x101 to server 2 (session 0xa1: create /a/b)",
     "   0.021 s  server 2: gets COMMIT 0x101 from server 1 (session 0xa1: create /a/b)",
@@ -33,7 +35,7 @@ it("shows the last event of each server and client with the node of a violation,
 })
 
 it("shows the session of a client if the violation names nothing else", () => {
-  expect(causesOf({ ...run, wrong: ["RecipesFinish: c2 still waits for a lock (c1.7)"] })).toEqual([
+  expect(causesOf({ ...run, wrong: [{ property: "RecipesFinish", message: "c2 still waits for a lock (c1.7)" }] })).toEqual([
     "the last events with 0xb2:",
     "   0.007 s  c2: session 0xb2 with a timeout of 4000 ms",
     "   0.030 s  server 1: sends PROPOSAL 0x102 to server 2 (session 0xb2: delete /a/bc)",
@@ -42,7 +44,7 @@ it("shows the session of a client if the violation names nothing else", () => {
 })
 
 it("leaves out the events after a violation that was found at once", () => {
-  const lines = causesOf({ ...run, wrong: ["AdvertisedIsDurable: a claim about 0x101 is wrong"] })
+  const lines = causesOf({ ...run, wrong: [{ property: "AdvertisedIsDurable", message: "a claim about 0x101 is wrong" }] })
   expect(lines.map((line) => line.slice(0, 10))).toEqual(["the last e", "   0.010 s", "   0.011 s"])
 })
 

@@ -6,13 +6,14 @@ import {
   areMixed,
   type Condition,
   conditionNamed,
-  conditionsIn,
+  drawConditions,
   conditionsOf,
   excludeEachOther,
   inEffect,
 } from "../../../properties/worlds/server/campaigns.ts"
 import { sentences } from "../../../properties/worlds/server/checks/log.ts"
 import { drawRun } from "../../../properties/worlds/server/drawing.ts"
+import { scenarioOf } from "../../../properties/campaigns/server/scenarios.ts"
 
 it("each file of a condition has its line, and names only conditions that exist", () => {
   const files = readdirSync("properties/worlds/server/conditions").filter((file) => file !== "all.ts" && file !== "sizes.ts")
@@ -24,7 +25,7 @@ it("each file of a condition has its line, and names only conditions that exist"
 
 it.each(["server", "service", "soak", "members"] as const)("the campaign %s draws all pairs that can exist", (campaign) => {
   const pairsOf = (some: readonly Condition[]) => some.flatMap((one) => some.map((other) => [one, other] as const))
-  const drawn = new Set(Array.from({ length: 20_000 }, (_, seed) => pairsOf(conditionsIn(campaign, seed)).map(String)).flat())
+  const drawn = new Set(Array.from({ length: 20_000 }, (_, seed) => pairsOf(drawConditions(campaign, seed)).map(String)).flat())
   const possible = pairsOf(conditionsOf(campaign).filter((one) => conditionNamed(one).share > 0))
   expect(drawn).toEqual(new Set(possible.filter((pair) => !excludeEachOther(...pair)).map(String)))
 })
@@ -37,7 +38,11 @@ it("a fail-over keeps its time limits beside losses, but not beside hangs", () =
 it("overload, TLS, lost disks and changes of members meet in one run", () => {
   const conditions = ["overload", "reconfig", "losses", "tls"] as const
   expect(inEffect(conditions)).toEqual(conditions)
-  expect(drawRun({ seed: 1, conditions }).shape).toMatchObject({ reconfigures: true, tls: "always", comparesSteps: true })
+  expect(drawRun(scenarioOf({ seed: 1, seconds: 0, conditions })).shape).toMatchObject({
+    reconfigures: true,
+    tls: "always",
+    comparesSteps: true,
+  })
 })
 
 it.each(Object.values(sentences))("the log still has the words %j", (words, file) => {

@@ -1,6 +1,6 @@
 /** The steps of simulated server processes are compared with the modules ZabCore and ReconfigurationCore. */
 import { expect, it, onTestFinished } from "vitest"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { playerOf } from "./player.ts"
 
 it("finds a server that loses what it has acknowledged", async () => {
   const player = playerOf("MainThreadUnsynced")

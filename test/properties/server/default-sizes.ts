@@ -1,5 +1,5 @@
 /** A program for a thread of the simulation. It plays a run, and records which of the usual sizes its processes read. */
-import type { Plan } from "../../../properties/worlds/server/plan.ts"
+import type { Scenario } from "../../../properties/worlds/server/scenario.ts"
 import { functionsOf as runsOf } from "../../../properties/worlds/server/runs.ts"
 import type { EnterWorld } from "../../../properties/worlds/server/system/install.ts"
 import type { World } from "../../../properties/worlds/server/system/world.ts"
@@ -8,7 +8,7 @@ import { usualServerSizes } from "../../../src/server/system/sizes.ts"
 
 /** `defaultsIn` returns the keys of the sizes that servers and clients have read, and the problems of the run. */
 export type DefaultSizes = {
-  readonly defaultsIn: (plan: Plan) => Promise<{ readonly keys: readonly string[]; readonly wrong: readonly string[] }>
+  readonly defaultsIn: (scenario: Scenario) => Promise<{ readonly keys: readonly string[]; readonly wrong: readonly unknown[] }>
 }
 
 export const functionsOf = (enterWorld: EnterWorld): DefaultSizes => {
@@ -29,9 +29,9 @@ export const functionsOf = (enterWorld: EnterWorld): DefaultSizes => {
     return enterWorld(entered, ...rest)
   })
   return {
-    defaultsIn: async (plan) => {
+    defaultsIn: async (scenario) => {
       read.clear()
-      const { wrong } = await play({ plan, signs: new Int32Array(1) })
+      const { wrong } = await play({ scenario, signs: new Int32Array(1) })
       return { keys: [...read].sort(), wrong }
     },
   }

@@ -1,9 +1,10 @@
 /** Plays runs in which simulated servers lose files. */
 import { expect } from "vitest"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { playerOf } from "./player.ts"
 import { drawRun } from "../../../properties/worlds/server/drawing.ts"
 import type { Condition } from "../../../properties/worlds/server/campaigns.ts"
 import { seedsFrom } from "./seeds.ts"
+import { scenarioOf } from "../../../properties/campaigns/server/scenarios.ts"
 
 export const player = playerOf(undefined)
 
@@ -24,7 +25,7 @@ export const missingWith = async (
 }
 
 export const expectRepairs = async (size: Condition, participants: number): Promise<void> => {
-  expect(drawRun({ seed: 1, conditions: ["losses", size] }).shape).toMatchObject({ participants })
+  expect(drawRun(scenarioOf({ seed: 1, seconds: 0, conditions: ["losses", size] })).shape).toMatchObject({ participants })
   const situations = [
     "repairs completed",
     "starts with damaged files",

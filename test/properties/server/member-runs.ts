@@ -1,6 +1,6 @@
 /** Plays runs of simulated ensembles whose members change. */
 import { expect } from "vitest"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { playerOf } from "./player.ts"
 
 export const player = playerOf(undefined)
 

@@ -1,7 +1,7 @@
 /** A simulated operator restores backups, confuses volumes and addresses, removes old files, and changes the members. */
 import { afterAll, expect, it } from "vitest"
-import type { Plan } from "../../../properties/worlds/server/plan.ts"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import type { ObservedPlan as Plan } from "./player.ts"
+import { playerOf } from "./player.ts"
 
 const player = playerOf(undefined)
 afterAll(() => player.close())

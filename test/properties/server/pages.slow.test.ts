@@ -1,15 +1,16 @@
 /** The page of a simulated run: the violation is at its place, and packets connect the servers. */
 import { afterAll, expect, it } from "vitest"
 import { pictureOf } from "../../../properties/campaigns/server/pages.ts"
-import type { Plan } from "../../../properties/worlds/server/plan.ts"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import type { ObservedPlan as Plan } from "./player.ts"
+import { playerOf } from "./player.ts"
+import { scenarioOf } from "../../../properties/campaigns/server/scenarios.ts"
 
 const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: true, isRecorded: true }
 const player = playerOf(undefined)
 afterAll(() => player.close())
 
 it("shows a violation between the steps before and after it", async () => {
-  const { steps, messages, lanes } = pictureOf(await player.play(plan))
+  const { steps, messages, lanes } = pictureOf(await player.playScenario(scenarioOf(plan), plan))
   const violation = steps.findIndex(({ kind }) => kind === "violation")
   expect(steps[violation]).toMatchObject({ action: "AdvertisedIsDurable", detail: expect.stringMatching(/^server \d sends /) })
   expect(violation).toBeGreaterThan(5)

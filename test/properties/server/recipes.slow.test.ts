@@ -1,9 +1,17 @@
 /** Simulated clients with recipes: their runs repeat themselves and pass, and the judges find broken promises. */
 import { afterAll, describe, expect, it } from "vitest"
-import type { Plan } from "../../../properties/worlds/server/plan.ts"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
-import { noResults, paths, problemsOf, type Results, type SharedCall, type Use } from "../../../properties/worlds/server/recipes/judging.ts"
+import type { ObservedPlan as Plan } from "./player.ts"
+import { playerOf } from "./player.ts"
+import {
+  noResults,
+  paths,
+  problemsOf as violationsIn,
+  type Results,
+  type SharedCall,
+  type Use,
+} from "../../../properties/worlds/server/recipes/judging.ts"
 import type { Node } from "../../../src/audit/live/clients/history.ts"
+import { textOf } from "../../../properties/engine/violation.ts"
 
 describe("a simulated run with recipes", () => {
   const player = playerOf(undefined)
@@ -24,6 +32,7 @@ describe("a simulated run with recipes", () => {
 })
 
 describe("the judges of recipes", () => {
+  const problemsOf = (...args: Parameters<typeof violationsIn>) => violationsIn(...args).map(textOf)
   const results = (some: Partial<Results>): Results => ({ ...noResults(), ...some })
   const nodes = (data: Readonly<Record<string, string>> = {}): { readonly nodes: ReadonlyMap<string, Node> } => ({
     nodes: new Map(Object.entries(data).map(([path, text]) => [path, { data: text, czxid: 1, mzxid: 1, version: 0, owner: "" }])),

@@ -1,11 +1,12 @@
 /** Simulated servers repair flipped bytes, and report no other damage. */
 import { expect, it, onTestFinished } from "vitest"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { playerOf } from "./player.ts"
 import { repairsOf } from "../../../properties/worlds/server/checks/repairs.ts"
 import type { Listener, SimulatedEnsemble, SimulatedMember } from "../../../properties/worlds/server/ensemble.ts"
 import { fileTree } from "../../../properties/worlds/server/system/file-tree.ts"
 import { followVoters } from "../../../properties/worlds/server/voters.ts"
 import { seedsFrom } from "./seeds.ts"
+import { textOf } from "../../../properties/engine/violation.ts"
 
 it("runs with the condition scrubbing reach the repair of a snapshot and of a log", async () => {
   const player = playerOf(undefined)
@@ -34,5 +35,5 @@ it("NoFalseAlarm accepts only the report of a file with a flipped byte", () => {
   for (const path of ["/a/log.1", "/a/log.2"])
     for (const { happened } of listeners)
       happened?.({ id: 1 } as SimulatedMember, { _tag: "DamageFound", atMs: 1, server: 1, path, what: "wrong" })
-  expect(repairs.wrong()).toEqual(["NoFalseAlarm: server 1 reports damage in intact files: /a/log.2: wrong"])
+  expect(repairs.wrong().map(textOf)).toEqual(["NoFalseAlarm: server 1 reports damage in intact files: /a/log.2: wrong"])
 })

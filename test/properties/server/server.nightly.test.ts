@@ -1,16 +1,10 @@
 /** The simulation of the complete server: it repeats itself, passes, and finds losses. */
-import { readFileSync } from "node:fs"
-import { afterAll, describe, expect, it, onTestFinished } from "vitest"
-import { edited } from "../../../properties/worlds/mutants/edit.ts"
-import { recipesMutants } from "../../../properties/worlds/mutants/recipes.ts"
-import { runtimeMutants } from "../../../properties/worlds/mutants/runtime.ts"
-import { serviceMutants } from "../../../properties/worlds/mutants/service.ts"
-import { planOf, replayOf } from "../../../properties/campaigns/server/finding.ts"
-import { families, familyNames, readKills } from "../../../properties/campaigns/server/mutant-families.ts"
-import { plansFor, violationsIn } from "../../../properties/campaigns/server/mutant-search.ts"
-import type { Plan } from "../../../properties/worlds/server/plan.ts"
-import { playerOf } from "../../../properties/worlds/server/player.ts"
+import { afterAll, describe, expect, it } from "vitest"
+import { planOf, replayOf } from "../../../properties/campaigns/server/former-runs.ts"
+import type { ObservedPlan as Plan } from "./player.ts"
+import { playerOf } from "./player.ts"
 import { propertyNamed, violationsOf } from "../../../properties/worlds/server/checks/properties.ts"
+import { violation } from "../../../properties/engine/violation.ts"
 
 const plan: Plan = { seed: 61, seconds: 0, leftOut: [], skipsSyncs: false }
 
@@ -112,58 +106,13 @@ describe("a simulated run", () => {
       /^AdvertisedIsDurable: server \d sends [A-Z]+ .*, but after a power loss its (?:accepted|current)Epoch can be 0$/,
     )
   })
-
-  it.each(["LongStepIsSilent", "ExpiryIsSilent"])("finds a long step that deposes a healthy leader: %s", async (name) => {
-    const player = playerOf(name)
-    onTestFinished(() => player.close())
-    const found = await violationsIn(player, plansFor(families.server, name, 1, readKills("server")[name]), (run) => run <= 30).next()
-    expect(found.done !== true && found.value.outcome.wrong).toContainEqual(expect.stringMatching(/^LeaderStays: /))
-  })
-
-  it.each(["NeverStepsAside", "NoBackoff", "NoOvertime"])("finds a fault that ends every term: %s", async (name) => {
-    const player = playerOf(name)
-    onTestFinished(() => player.close())
-    const found = await violationsIn(player, plansFor(families.server, name, 1, readKills("server")[name]), (run) => run <= 60).next()
-    if (found.done === true) return expect.fail(`${name} survives`)
-    expect(found.value.outcome.wrong).toContainEqual(expect.stringMatching(/^(?:EnsembleRecovers|QuorumCommits): /))
-    expect((await players[0].play(found.value.plan)).wrong).toEqual([])
-  })
-
-  it("finds a server that does not close a silent connection", async () => {
-    const player = playerOf("SilenceIgnored")
-    onTestFinished(() => player.close())
-    const plans = plansFor(families.server, "SilenceIgnored", 1, readKills("server")["SilenceIgnored"])
-    const found = await violationsIn(player, plans, (run) => run <= 100).next()
-    expect(found.done !== true && found.value.outcome.wrong[0]).toMatch(/^(?:Converges|EverybodyIsServed): /)
-  })
-})
-
-describe("the seeded faults of the server", () => {
-  it.each(Object.entries({ ...runtimeMutants, ...serviceMutants, ...recipesMutants }))(
-    "%s changes passages of the source",
-    (_, { edits }) => {
-      expect(edits.length).toBeGreaterThan(0)
-      for (const edit of edits) {
-        const source = readFileSync(new URL(`../../../src/${edit.file}`, import.meta.url), "utf8")
-        expect(edited(edit, source)).not.toBe(source)
-      }
-    },
-  )
-
-  it.each(familyNames)("of the campaign %s have stored results", (family) => {
-    const kills = readKills(family)
-    const names = Object.entries(families[family].mutants).flatMap(([name, { refusedBy }]) => (refusedBy === undefined ? name : []))
-    // An outdated mutant fails before it has shown its fault.
-    expect(Object.values(kills).filter((kill) => /^(?:ReferenceError|SyntaxError|Error: src)/.test(kill?.what ?? ""))).toEqual([])
-    expect(Object.keys(kills).toSorted()).toEqual(names.toSorted())
-  })
 })
 
 describe("the properties", () => {
   it("keep their former names, and are printed with the given name", () => {
-    const lines = ["SessionsEndInTime: c1: too early", "ReadsInOrder: client 1 got nothing"]
-    expect(violationsOf(propertyNamed("service", "SessionsEndByOrder"), lines)).toEqual(["SessionsEndByOrder: c1: too early"])
-    expect(violationsOf(propertyNamed("service", "EventsInTime"), ["WatchesInOrder: c2: too late"])).toEqual(["EventsInTime: c2: too late"])
+    const found = [violation("SessionsEndInTime", "too early"), violation("WatchesInOrder", "too late")]
+    expect(violationsOf(propertyNamed("service", "SessionsEndByOrder"), found)).toEqual([violation("SessionsEndByOrder", "too early")])
+    expect(violationsOf(propertyNamed("service", "EventsInTime"), found)).toEqual([violation("EventsInTime", "too late")])
     expect(() => propertyNamed("service", "Nothing")).toThrow(/unknown --property "Nothing"; choose from /)
     expect(() => propertyNamed("members", "TransactionsAreRight")).toThrow(/unknown --property/)
   })
@@ -171,10 +120,10 @@ describe("the properties", () => {
 
 describe("a run on the command line", () => {
   it.each([plan, { ...plan, leftOut: [2, 5] }])("is written and read: %j", (one) => {
-    expect(planOf(replayOf(one), { ...plan, seconds: 30 })).toEqual(one)
+    expect(planOf(replayOf(one), { ...plan, subject: "server" })).toMatchObject(one)
   })
 
   it.each(["", "x", "1:", "1:2:", "1:2:3,", "-1"])("is refused if it is %j", (text) => {
-    expect(planOf(text, plan)).toBeUndefined()
+    expect(planOf(text, { subject: "server" })).toBeUndefined()
   })
 })

@@ -4,6 +4,7 @@ import { leaderProblems, silenceProblems } from "../../../properties/worlds/serv
 import { stabilityProblems, synchronizationProblems } from "../../../properties/worlds/server/checks/stability.ts"
 import type { Trouble } from "../../../properties/worlds/server/troubles.ts"
 import type { Observed } from "../../../properties/worlds/server/events.ts"
+import { textOf } from "../../../properties/engine/violation.ts"
 
 const role = (
   atMs: number,
@@ -41,7 +42,7 @@ const start = [1, 2, 3].flatMap((server): readonly Observed[] => [
 const at = (fromMs: number, ...servers: readonly number[]): Trouble => ({ servers, fromMs, untilMs: fromMs })
 
 const problems = (log: readonly Observed[], ...troubles: readonly Trouble[]): readonly string[] =>
-  stabilityProblems([...start, ...log], troubles, { servers: [1, 2, 3], effectMs: 1000 })
+  stabilityProblems([...start, ...log], troubles, { servers: [1, 2, 3], effectMs: 1000 }).map(textOf)
 
 describe("a leader", () => {
   const resigns = (counter?: number): readonly Observed[] => [looks(5000, 3, counter), looks(5001, 1), looks(5001, 2)]
@@ -66,7 +67,7 @@ describe("a leader", () => {
 
   it("is the only one of its epoch", () => {
     const second = (epoch: number) =>
-      leaderProblems([...start, role(9, 1, "LEADING", 1), { _tag: "Established", atMs: 9, server: 1, epoch }])
+      leaderProblems([...start, role(9, 1, "LEADING", 1), { _tag: "Established", atMs: 9, server: 1, epoch }]).map(textOf)
     expect([second(1), second(2)]).toEqual([["OneLeaderPerEpoch: servers 3 and 1 have both led epoch 1"], []])
   })
 
@@ -102,7 +103,7 @@ describe("a learner", () => {
 
 describe("an observer that receives nothing", () => {
   const waitsFor = (peer: number): readonly string[] =>
-    silenceProblems([...start, role(1000, 4, "OBSERVING", peer), silence(5000, 4, peer)], [], [])
+    silenceProblems([...start, role(1000, 4, "OBSERVING", peer), silence(5000, 4, peer)], [], []).map(textOf)
 
   it("is reported if it waits for the leader", () => expect(waitsFor(3)).toEqual([expect.stringContaining("nothing from server 3")]))
   it("is not reported if it has taken a follower for the leader", () => expect(waitsFor(2)).toEqual([]))
@@ -116,5 +117,7 @@ it("a synchronization may end by a timeout only after a trouble that has lasted 
     silence(9010, 3, 1),
   ]
   expect(synchronizationProblems(log, [at(6000, 1, 3)])).toEqual([])
-  expect(synchronizationProblems(log, [at(4999, 1), at(6000, 2)])).toEqual([expect.stringMatching(/^LinksStay: server 1 follows server 3/)])
+  expect(synchronizationProblems(log, [at(4999, 1), at(6000, 2)]).map(textOf)).toEqual([
+    expect.stringMatching(/^LinksStay: server 1 follows server 3/),
+  ])
 })

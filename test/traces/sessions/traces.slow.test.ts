@@ -120,8 +120,9 @@ const moduleUrl = (path: string): string => JSON.stringify(new URL(path, import.
 
 /** The trace of a run in another process, which loads the service with a mutant. */
 const withMutant = (name: string, seed: number): readonly unknown[] => {
-  const program = `import { plant } from ${moduleUrl("../../../properties/worlds/server/loading/plant.ts")}
-plant("${name}")
+  const program = `import { plant } from ${moduleUrl("../../../properties/engine/mutants/loader.ts")}
+import { sourceMutants } from ${moduleUrl("../../../properties/worlds/mutants/sources.ts")}
+plant(sourceMutants.${name}.edits)
 const { traceOfRun } = await import(${moduleUrl("run.ts")})
 console.log(JSON.stringify(traceOfRun(${seed})))`
   const options = ["--disable-warning=ExperimentalWarning", "--input-type=module", "--eval", program]

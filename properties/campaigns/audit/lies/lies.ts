@@ -23,14 +23,14 @@ export const lieNames = Object.keys(lies) as readonly LieName[]
 export const lyingThreads = (count: number): Threads<Lying> => simulationThreads(new URL("run.ts", import.meta.url), count)
 
 /** The maximum number of runs without an opportunity. */
-const missesMax = 30
+export const missesMax = 30
 
 /**
  * Plays runs with this seed and later ones until the lie is told. Returns undefined if there was no opportunity. `processorMs` is the time of
  * all these runs.
  */
 export const tell = async (
-  threads: Threads<Lying>,
+  threads: Pick<Threads<Lying>, "call">,
   lie: LieName,
   first: number,
 ): Promise<{ readonly seed: number; readonly heard: Heard; readonly processorMs: number } | undefined> => {

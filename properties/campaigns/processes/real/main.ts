@@ -5,6 +5,7 @@ import { apacheServers, openEnsemble } from "./ensemble.ts"
 import { decimal, flag, integer, jsonFlag, randomSeed, runCommand } from "../../../engine/options.ts"
 import { exitOnSignals } from "../signals.ts"
 import { count } from "../../../engine/report/table.ts"
+import { textOf } from "../../../engine/violation.ts"
 
 /** At least one server of each ensemble runs zoocheck. */
 const apacheMax = 2
@@ -67,7 +68,7 @@ export const real = (args: readonly string[]): Promise<number> =>
       })
       for (const [kind, by] of round.counts) counts.set(kind, (counts.get(kind) ?? 0) + by)
       for (const sum of sums) total[sum] += round[sum]
-      wrong.push(...round.wrong.map((line) => `${name}, seed ${seed + index}: ${line}`))
+      wrong.push(...round.wrong.map((one) => `${name}, seed ${seed + index}: ${textOf(one)}`))
       if (round.kept !== undefined) wrong.push(`logs, disks and histories are in ${round.kept}`)
       if (wrong.length > 0) break
     }

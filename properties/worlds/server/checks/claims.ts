@@ -13,7 +13,8 @@ import { type Endpoint, idOf } from "../system/network.ts"
 import type { World } from "../system/world.ts"
 import { seconds } from "../troubles.ts"
 import { leaseCheck } from "./leases.ts"
-import { propertyOf, type Violation } from "./properties.ts"
+import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export type ClaimsOptions = TimeLimits & {
   /** True if some sessions do not depend on the leader. */
@@ -151,26 +152,32 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
     countJudged("ServesOnlyWithQuorum")
     const answers = `server ${id} answers a request of ${seconds(sentAt)}`
     if (endedAt !== undefined)
-      return sentAt > endedAt ? `ServesOnlyInRole: ${answers}, although its role has ended at ${seconds(endedAt)}` : undefined
+      return sentAt > endedAt ? violation("ServesOnlyInRole", `${answers}, although its role has ended at ${seconds(endedAt)}`) : undefined
     if (id === leader && desertedAt !== undefined && sentAt > desertedAt)
-      return `ServesOnlyWithQuorum: ${answers}, although it has noticed at ${seconds(desertedAt)} that too few followers are connected`
+      return violation(
+        "ServesOnlyWithQuorum",
+        `${answers}, although it has noticed at ${seconds(desertedAt)} that too few followers are connected`,
+      )
     const leaderLimitMs = syncLimitMs + 2 * tickMs
     const lastAt = Math.max(id === leader ? quorumAt(id) : backedAt, wokeAt(id))
     if (sentAt - lastAt > leaderLimitMs + (id === leader ? 0 : syncLimitMs))
-      return `ServesOnlyWithQuorum: ${answers}, although it has known no leader with a quorum since ${seconds(lastAt)}`
+      return violation("ServesOnlyWithQuorum", `${answers}, although it has known no leader with a quorum since ${seconds(lastAt)}`)
     const leaderHeardAt = Math.max(heardAt.get(leader) ?? 0, wokeAt(id))
     if (
       id !== leader &&
       !hasLocalSessions &&
       sentAt - leaderHeardAt > Math.max(timeoutMs - tickMs, (2 * timeoutMs) / 3, tickMs) + tickMs / 2
     )
-      return `LearnersReleaseClients: ${answers} with a session timeout of ${timeoutMs} ms, although it has last heard its leader at ${seconds(leaderHeardAt)}`
+      return violation(
+        "LearnersReleaseClients",
+        `${answers} with a session timeout of ${timeoutMs} ms, although it has last heard its leader at ${seconds(leaderHeardAt)}`,
+      )
     return undefined
   }
 
   /** Records the first violation of each property. */
   const found = (what: Violation | undefined): void => {
-    if (what === undefined || wrong.some((known) => propertyOf(known) === propertyOf(what))) return
+    if (what === undefined || wrong.some((known) => known.property === what.property)) return
     wrong.push(what)
     ensemble()?.note(what)
   }
@@ -181,7 +188,10 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
     const [oldest] = conversation.unanswered
     if (oldest !== undefined && world.now() - oldest.sentAt > answerMaxMs && isCalmSince(oldest.sentAt))
       found(
-        `EverybodyIsServed: server ${id} does not answer a request of ${seconds(oldest.sentAt)} (operation ${oldest.type}), without a fault`,
+        violation(
+          "EverybodyIsServed",
+          `server ${id} does not answer a request of ${seconds(oldest.sentAt)} (operation ${oldest.type}), without a fault`,
+        ),
       )
     const isHandshake = !conversation.hasBegun || head.length < 8
     conversation.hasBegun = true
@@ -205,7 +215,12 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
       leases.claimed(id, session, { atMs: world.now(), timeoutMs, heardAtMs }, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
     if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined && request.sentAt > ledUntil)
-      found(`PingsWait: server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`)
+      found(
+        violation(
+          "PingsWait",
+          `server ${id} answers a ping at ${seconds(world.now())}, before a request of ${seconds(unanswered[0]!.sentAt)}`,
+        ),
+      )
     // A refused session has the timeout 0.
     if (!isHandshake || conversation.timeoutMs !== 0 || endedAt !== undefined) found(problemOf(id, conversation, request.sentAt))
   }

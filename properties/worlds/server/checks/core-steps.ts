@@ -11,6 +11,7 @@ import type { Shape } from "../shape.ts"
 import type { filesOf } from "../system/files.ts"
 import type { Machine, World } from "../system/world.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 const traceDevice = "/dev/zab-trace"
 const failOverDevice = "/dev/failover-trace"
@@ -88,7 +89,10 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
       const rule = servers.get(machine)!(event)
       const time = `${(world.now() / 1000).toFixed(3)} s`
       if (rule !== undefined)
-        comparison.wrong = `${rule}: ${moduleOf(rule)} does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`
+        comparison.wrong = violation(
+          rule,
+          `${moduleOf(rule)} does not allow the step of server ${event.server} at ${time}: ${line.slice(0, 600)}`,
+        )
     }
     return bytes.length
   }

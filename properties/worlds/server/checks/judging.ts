@@ -3,6 +3,7 @@ import type { EndingReason } from "../../../../src/server/quorum-port/connection
 import type { Observed } from "../events.ts"
 import { type FaultTime, lateCause, type Trouble } from "../troubles.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** A line of a server's log, or of a fault, with its simulated time. `server` is undefined for faults. */
 export type LogEntry = { readonly atMs: number; readonly server: number | undefined; readonly text: string }
@@ -17,7 +18,7 @@ export const leaderProblems = (events: readonly Observed[]): readonly Violation[
     if (event._tag === "NewRole") isLeading.set(server, event.role === "LEADING")
     if (event._tag !== "Established" || isLeading.get(server) !== true) continue
     const other = leaders.get(event.epoch) ?? server
-    if (other !== server) wrong.push(`OneLeaderPerEpoch: servers ${other} and ${server} have both led epoch ${event.epoch}`)
+    if (other !== server) wrong.push(violation("OneLeaderPerEpoch", `servers ${other} and ${server} have both led epoch ${event.epoch}`))
     leaders.set(event.epoch, server)
   }
   return wrong
@@ -49,7 +50,12 @@ export const refusalProblems = (events: readonly Observed[], requestLimits: read
     if (event._tag === "MustReconnect") demanded.add(link)
     if (event._tag !== "Disconnected" || isDemanded || legalEndings.has(event.reason)) return []
     if (event.reason === "data-length" && (requestLimits[server - 1] ?? 0) < (requestLimits[peer - 1] ?? 0)) return []
-    return [`PacketsAreLegal: server ${server} has closed the connection with server ${peer}, because it refuses a packet: ${event.detail}`]
+    return [
+      violation(
+        "PacketsAreLegal",
+        `server ${server} has closed the connection with server ${peer}, because it refuses a packet: ${event.detail}`,
+      ),
+    ]
   })
 }
 
@@ -80,7 +86,9 @@ export const silenceProblems = (
     const isOwed = established.has(server) || (established.has(peer) && (leading.has(server) || leading.has(peer)))
     const sinceMs = atMs - silentMs - lateMs
     if (isOwed && sinceMs > 0 && !faulty.some(({ fromMs, untilMs }) => fromMs <= atMs && untilMs >= sinceMs))
-      wrong.push(`LinksStay: server ${server} has received nothing from server ${peer} for ${silentMs} ms, although nothing was faulty`)
+      wrong.push(
+        violation("LinksStay", `server ${server} has received nothing from server ${peer} for ${silentMs} ms, although nothing was faulty`),
+      )
   }
   return wrong
 }
@@ -88,7 +96,7 @@ export const silenceProblems = (
 /** Describes a run that never ends. A fault that waits for a server, for example until it has stopped, is the probable reason. */
 export const endlessProblem = (faults: readonly FaultTime[], seconds: number): Violation => {
   const lasting = faults.filter(({ untilMs }) => untilMs === Infinity).map(({ number, name }) => `"fault ${number}: ${name}"`)
-  return `EverybodyIsServed: ${lasting.join(" or ") || "a client"} still waits for its servers after ${seconds} s`
+  return violation("EverybodyIsServed", `${lasting.join(" or ") || "a client"} still waits for its servers after ${seconds} s`)
 }
 
 /** More notifications per second than any election needs. Servers that answer each other endlessly send several thousand. */
@@ -106,6 +114,6 @@ export const notificationCount = () => {
     },
     isExceeded: (): boolean => most > notificationsMax,
     wrong: (): readonly Violation[] =>
-      most > notificationsMax ? [`FallsSilent: the servers have sent ${most} notifications in one second`] : [],
+      most > notificationsMax ? [violation("FallsSilent", `the servers have sent ${most} notifications in one second`)] : [],
   }
 }

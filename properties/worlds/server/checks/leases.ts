@@ -12,6 +12,7 @@ import type { WirePacket } from "../../../../src/wire/quorum-packet-contents.ts"
 import { countJudged, isExempt } from "../../../engine/exemptions.ts"
 import { seconds } from "../troubles.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** A frame to the client of a session. All times are simulated ones, in ms. */
 type Claim = {
@@ -72,7 +73,10 @@ export const leaseCheck = (now: () => number, found: (what: Violation) => void) 
         if (mayExpire(claim, expiry.contacts.get(server) ?? 0, expiry.atMs + toleranceMs)) continue
         const session = `session 0x${BigInt.asUintN(64, expiry.session).toString(16)}, whose timeout is ${claim.timeoutMs} ms`
         found(
-          `LeasesHold: ${zxidText(zxid)} of ${seconds(expiry.atMs)} expires ${session}, although server ${server} has answered its client at ${seconds(claim.atMs)}`,
+          violation(
+            "LeasesHold",
+            `${zxidText(zxid)} of ${seconds(expiry.atMs)} expires ${session}, although server ${server} has answered its client at ${seconds(claim.atMs)}`,
+          ),
         )
       }
     },

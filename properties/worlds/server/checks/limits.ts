@@ -15,6 +15,7 @@ import { connectFrame, exchange, openConnection, requestFrame } from "../service
 import type { Limits } from "../shape.ts"
 import type { World } from "../system/world.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** A request with the error code that its reply must have. `key` is the setting that decides it, if there is one. */
 type Step = { readonly request: Request; readonly err: number; readonly key?: string }
@@ -143,7 +144,9 @@ export const checkLimits = (
 ): Promise<readonly Violation[]> =>
   world.callOn("limits", async () => {
     const checks = members.map(async ({ id, clientPort }) =>
-      (await problemsAt(clientPort, limits, confirmationMs)).map((problem): Violation => `LimitsHold: server ${id} ignores ${problem}`),
+      (await problemsAt(clientPort, limits, confirmationMs)).map((problem): Violation =>
+        violation("LimitsHold", `server ${id} ignores ${problem}`),
+      ),
     )
     return (await Promise.all(checks)).flat()
   })

@@ -2,6 +2,7 @@
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import type { LogEntry } from "./judging.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** Words of each sentence, and the file in `src` that has them. */
 export const sentences = {
@@ -36,12 +37,26 @@ export const hasLogged = (
 export const logProblems = (log: readonly LogEntry[], givenUpAtMs: number): readonly Violation[] =>
   log.flatMap((entry): readonly Violation[] => {
     const { server, atMs, text } = entry
-    if (says(entry, "anotherHistory")) return [`PacketsAreLegal: server ${server} refuses the fingerprint of its leader: ${text}`]
+    if (says(entry, "anotherHistory"))
+      return [violation("PacketsAreLegal", `server ${server} refuses the fingerprint of its leader: ${text}`)]
     return atMs < givenUpAtMs && says(entry, "committedLost")
-      ? [`WarnsOfLoss: server ${server} reports lost writes, although nobody has given up data: ${text}`]
+      ? [violation("WarnsOfLoss", `server ${server} reports lost writes, although nobody has given up data: ${text}`)]
       : []
   })
 
 /** The name under which the report counts a warning, if it does. */
 export const warningCounterOf = (entry: LogEntry): string | undefined =>
   says(entry, "treeSaved") ? "trees saved" : says(entry, "newestLogMissing") ? "starts without the newest log" : undefined
+
+/** True if a line has this path, or its beginning with a `*`. */
+const names = (line: string, path: string): boolean =>
+  (line.match(/\/[\w./-]*[\w*]/g) ?? []).some((named) => (named.endsWith("*") ? path.startsWith(named.slice(0, -1)) : path === named))
+
+/** The warnings of a server from this line of its log on. */
+export const warningsIn = ({ log }: { readonly log: readonly string[] }, from: number, isAnyLevel: boolean) => {
+  const lines = log.slice(from).filter((line) => isAnyLevel || / - (?:WARN|ERROR) /.test(line))
+  return {
+    concernData: lines.some((line) => !line.includes("zoo.cfg")),
+    name: (path: string): boolean => lines.some((line) => names(line, path)),
+  }
+}

@@ -11,6 +11,7 @@ import type { Voters } from "../voters.ts"
 import type { Durability } from "./durability.ts"
 import { hasLogged } from "./log.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export type OperatorAnswersOptions = {
   readonly random: Random
@@ -53,10 +54,13 @@ export const operatorAnswers = (world: World, { random, tree, durability, voters
     const begin = `server ${member.id} answers the question of ${seconds(askedAtMs)} with "${answer}"`
     if (answer.startsWith("yes") && 2 * fit.length <= ids.length)
       wrong.push(
-        `OkToStopIsTrue: ${begin}, but only ${fit.length} other voters have been running and intact since, and have all acknowledged writes`,
+        violation(
+          "OkToStopIsTrue",
+          `${begin}, but only ${fit.length} other voters have been running and intact since, and have all acknowledged writes`,
+        ),
       )
     if (!answer.startsWith("yes") && 2 * others.length > ids.length && written > 0 && isCalmSince(askedAtMs))
-      wrong.push(`OkToStopIsTrue: ${begin}, although there is no fault`)
+      wrong.push(violation("OkToStopIsTrue", `${begin}, although there is no fault`))
   }
 
   /** Sessions and paths divide the same requests. Only paths also get the bytes and the time of events. */
@@ -71,7 +75,7 @@ export const operatorAnswers = (world: World, { random, tree, durability, voters
       sum(sessions, "bytes") <= sum(paths, "bytes") &&
       sum(paths, "ms") <= duration + 1 &&
       [...sessions, ...paths].every(({ bytes, ms }) => bytes >= 0 && ms >= 0)
-    if (!isRight) wrong.push(`ReportsSucceed: server ${member.id} answers /load with wrong sums: ${JSON.stringify(report)}`)
+    if (!isRight) wrong.push(violation("ReportsSucceed", `server ${member.id} answers /load with wrong sums: ${JSON.stringify(report)}`))
   }
 
   /** Lets a disk report little space for a while. */
@@ -85,12 +89,15 @@ export const operatorAnswers = (world: World, { random, tree, durability, voters
     const reports = [await reportOf(member), await reportOf(member)]
     if (reports[0] !== undefined && (reports[1]?.free_bytes ?? 0) > 2 ** 30)
       wrong.push(
-        `FullDiskIsAnnounced: server ${id} does not warn of the disk that fills since ${seconds(fromMs)}, and still reports its former space`,
+        violation(
+          "FullDiskIsAnnounced",
+          `server ${id} does not warn of the disk that fills since ${seconds(fromMs)}, and still reports its former space`,
+        ),
       )
     await sleep(warnsWithinMs)
     const isWarned = hasLogged(ensemble, member, "diskFills", { sinceMs: fromMs })
     if (!isWarned && isCalmSince(fromMs))
-      wrong.push(`FullDiskIsAnnounced: server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`)
+      wrong.push(violation("FullDiskIsAnnounced", `server ${id} does not warn of the disk that fills since ${seconds(fromMs)}`))
     disk.isNearlyFull = false
   }
 

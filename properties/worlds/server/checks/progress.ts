@@ -16,6 +16,7 @@ import type { World } from "../system/world.ts"
 import { isTroubled, seconds, type Trouble } from "../troubles.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** All subsets of these servers with this size. */
 const subsetsOf = (ids: readonly number[], size: number): readonly (readonly number[])[] =>
@@ -57,7 +58,10 @@ export const writeProbe = (world: World, limits: TimeLimits, voters: Voters, has
     countJudged("QuorumCommits")
     if (now - changedAt > stallMaxMs(limits, ids.length - quorum.length) && wrong.length === 0) {
       wrong.push(
-        `QuorumCommits: no write was acknowledged from ${seconds(changedAt)} to ${seconds(now)}, although the servers ${quorum.join(", ")} are healthy and connected`,
+        violation(
+          "QuorumCommits",
+          `no write was acknowledged from ${seconds(changedAt)} to ${seconds(now)}, although the servers ${quorum.join(", ")} are healthy and connected`,
+        ),
       )
       note(wrong[0]!)
     }
@@ -102,7 +106,9 @@ export const stopProblems = (
       if (cause === "down") return untilMs >= atMs && untilMs <= endMs
       return cause !== "frozen" || servers.includes(server) || fromMs > atMs || untilMs < endMs
     })
-    return isExcused ? [] : [`StopIsBrief: server ${server} is stopped, and refuses writes from ${seconds(atMs)} to ${seconds(endMs)}`]
+    return isExcused
+      ? []
+      : [violation("StopIsBrief", `server ${server} is stopped, and refuses writes from ${seconds(atMs)} to ${seconds(endMs)}`)]
   })
 
 /** Checks `StalledFollowersLeave`: a leader does not go on sending proposals to a follower that acknowledges none. */
@@ -123,7 +129,10 @@ export const stalledFollowers = (world: World, { tickMs, syncLimitMs }: TimeLimi
       // A faulty link can delay the last ACK for syncLimit.
       if (world.now() - since > 2 * (syncLimitMs + tickMs) && wrong.length === 0)
         wrong.push(
-          `StalledFollowersLeave: server ${idOf(remote.address)} still follows, but has acknowledged nothing since ${seconds(since)}`,
+          violation(
+            "StalledFollowersLeave",
+            `server ${idOf(remote.address)} still follows, but has acknowledged nothing since ${seconds(since)}`,
+          ),
         )
     },
     wrong: (): readonly Violation[] => wrong,

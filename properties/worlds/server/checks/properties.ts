@@ -5,6 +5,7 @@ import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "
 import { type ChangeRule, changeRules, isChangeRule } from "../../traces/zab/changes.ts"
 import type { CampaignName } from "../campaign-name.ts"
 import { properties as ofRecipes } from "../recipes/judging.ts"
+import type { Violation as AnyViolation } from "../../../engine/violation.ts"
 
 /** The properties of the complete server. */
 const general = [
@@ -92,10 +93,7 @@ export type PropertyName =
   | ChangeRule
   | RepairRule
 
-/** A line of the report. The compiler refuses one without its property. */
-export type Violation = `${PropertyName}: ${string}`
-
-export const propertyOf = (violation: Violation): PropertyName => violation.slice(0, violation.indexOf(":")) as PropertyName
+export type Violation = AnyViolation<PropertyName>
 
 const names = [
   ...general,
@@ -146,7 +144,5 @@ export const propertyNamed = (campaign: CampaignName, name: string): GivenName =
 }
 
 /** Selects the violations of one property, and prints them with the given name. */
-export const violationsOf = (only: GivenName, wrong: readonly string[]): readonly string[] =>
-  presentNames(only).flatMap((present) =>
-    wrong.filter((line) => line.startsWith(`${present}: `)).map((line) => `${only}${line.slice(present.length)}`),
-  )
+export const violationsOf = (only: string, wrong: readonly AnyViolation[]): readonly AnyViolation[] =>
+  presentNames(only).flatMap((present) => wrong.flatMap((one) => (one.property === present ? { ...one, property: only } : [])))

@@ -14,6 +14,7 @@ import { type Endpoint, idOf } from "../system/network.ts"
 import type { Durability } from "./durability.ts"
 import type { Violation } from "./properties.ts"
 import type { Repairs } from "./repairs.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export type QuorumTrafficOptions = {
   readonly durability: Durability
@@ -26,7 +27,7 @@ export type QuorumTrafficOptions = {
   /** Undefined before the ensemble exists. */
   readonly repairs: () => Pick<Repairs, "isUnderRepair" | "isPossiblyNew" | "isEstablished"> | undefined
   /** Called with each wrong claim as soon as a server makes it. */
-  readonly found?: (what: string) => void
+  readonly found?: (what: Violation) => void
 }
 
 /** The participants after a reconfiguration, by their folders. `version` is its zxid, or 0 at the beginning. */
@@ -153,7 +154,10 @@ export const quorumTraffic = ({ durability, folderOf, participants, usedIn, repa
       if (packet._tag === "LEADERINFO" && packet.protocolVersion === fillerVersion) filled.add(endpoint)
       const why = wrong.has(host) ? undefined : problemOf(endpoint, folderOf(host), packet)
       if (why === undefined) return
-      const what: Violation = `AdvertisedIsDurable: server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`
+      const what: Violation = violation(
+        "AdvertisedIsDurable",
+        `server ${idOf(host)} sends ${packetText(packet)} to server ${idOf(endpoint.remote.address)}, ${why}`,
+      )
       wrong.set(host, what)
       found?.(what)
     },
@@ -162,7 +166,7 @@ export const quorumTraffic = ({ durability, folderOf, participants, usedIn, repa
       // If the members change, a leader without learners can have proposed a configuration that no packet contains.
       const why = wrong.size === 0 ? commitProblem(zxid, participants() ?? usedIn(Math.floor(zxid / counters))) : undefined
       if (why === undefined) return
-      const what: Violation = `CommittedIsDurable: a client was told that ${zxidText(zxid)} is done, ${why}`
+      const what: Violation = violation("CommittedIsDurable", `a client was told that ${zxidText(zxid)} is done, ${why}`)
       wrong.set("", what)
       found?.(what)
     },

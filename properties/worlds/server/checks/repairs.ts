@@ -8,6 +8,7 @@ import { bytesOf, type File } from "../system/disk.ts"
 import type { FileTree } from "../system/file-tree.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** A file of a server, with its folder and its name. */
 export type OwnFile = { readonly folder: string; readonly name: string; readonly file: File }
@@ -58,7 +59,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
     for (const [file, { name, bytes }] of files) {
       const now = present.find((one) => one.file === file)
       if (wrong.length === 0 && (now === undefined || !bytes.equals(bytesOf(file))))
-        wrong.push(`DamagedFilesStay: server ${member.id} has refused its files, and then deleted or changed ${name}`)
+        wrong.push(violation("DamagedFilesStay", `server ${member.id} has refused its files, and then deleted or changed ${name}`))
       if (now === undefined || now.name === name || tree.findDurable(`${now.folder}/${now.name}`) !== file) files.delete(file)
     }
   }
@@ -75,15 +76,16 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
       else if (event._tag === "DamageFound") {
         damaged.add(id)
         if (!flipped.has(event.path) && !victims.has(id) && !event.what.includes("EIO"))
-          wrong.push(`NoFalseAlarm: server ${id} reports damage in intact files: ${event.path}: ${event.what}`)
+          wrong.push(violation("NoFalseAlarm", `server ${id} reports damage in intact files: ${event.path}: ${event.what}`))
       } else if (event._tag === "RepairBegun") {
         setUnderRepair(id, true)
-        if (intact.delete(id)) wrong.push(`CrashIsNoLoss: server ${id} begins a repair, although no fault has taken its files`)
+        if (intact.delete(id)) wrong.push(violation("CrashIsNoLoss", `server ${id} begins a repair, although no fault has taken its files`))
       } else if (event._tag === "RepairCompleted") setUnderRepair(id, false)
       else if (event._tag === "RepairAbandoned") {
         setUnderRepair(id, false)
         possiblyNew.add(id)
-        if (!hasShortage) wrong.push(`ShortagesWait: server ${id} votes before its repair, although only a minority has lost files`)
+        if (!hasShortage)
+          wrong.push(violation("ShortagesWait", `server ${id} votes before its repair, although only a minority has lost files`))
       } else if (event._tag === "FilesRefused")
         for (const { name, file } of filesOf(tree, member).filter((one) => isLog(one) || isSnapshot(one)))
           kept.get(id)!.set(file, { name, bytes: Buffer.from(bytesOf(file)) })

@@ -5,6 +5,7 @@
 import type { Observed } from "../events.ts"
 import { isTroubled, seconds, type Trouble } from "../troubles.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The time in which a server leads or follows in an established epoch. `ending` is the reason that it gives for the end. */
 type Term = {
@@ -107,14 +108,17 @@ export const stabilityProblems = (
       server === leader
         ? `stops leading epoch ${epoch} at ${seconds(untilMs)}, although it and a quorum of followers are healthy`
         : `leaves server ${leader} in epoch ${epoch} at ${seconds(untilMs)}, although both and their link are healthy`
-    return [`LeaderStays: server ${server} ${what}: ${ending}`]
+    return [violation("LeaderStays", `server ${server} ${what}: ${ending}`)]
   })
   for (const server of servers) {
     const times = elections.filter((one) => one.server === server).map(({ atMs }) => atMs)
     const first = times.find((atMs, index) => index + electionsMax < times.length && isHealthy(servers, atMs, times[index + electionsMax]))
     if (first !== undefined)
       wrong.push(
-        `LeaderStays: server ${server} begins ${electionsMax + 1} elections from ${seconds(first)} on, while all servers are healthy`,
+        violation(
+          "LeaderStays",
+          `server ${server} begins ${electionsMax + 1} elections from ${seconds(first)} on, while all servers are healthy`,
+        ),
       )
   }
   return wrong.slice(0, 1)
@@ -142,7 +146,10 @@ export const synchronizationProblems = (events: readonly Observed[], troubles: r
     if (join?.isSynchronizing !== true || join.leader !== server || established.has(learner) || !established.has(server)) continue
     if (!isTroubled(troubles, [server, learner], join.fromMs, atMs))
       return [
-        `LinksStay: server ${learner} follows server ${server} from ${seconds(join.fromMs)} on, and falls silent during its synchronization`,
+        violation(
+          "LinksStay",
+          `server ${learner} follows server ${server} from ${seconds(join.fromMs)} on, and falls silent during its synchronization`,
+        ),
       ]
   }
   return []

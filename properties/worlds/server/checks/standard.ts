@@ -20,6 +20,7 @@ import { type Repairs, repairsOf } from "./repairs.ts"
 import { stabilityProblems, synchronizationProblems } from "./stability.ts"
 import { wireChecks } from "./wire-checks.ts"
 import { nameOf } from "../system/names.ts"
+import type { Violation as AnyViolation } from "../../../engine/violation.ts"
 
 /**
  * The time after the end of a fault in which it can still have effects, in ticks. Late data arrives for up to three ticks, and a server needs up to
@@ -37,7 +38,7 @@ export type Facts = ReturnType<typeof standardChecks>["facts"]
 /** `faults` gets the faults of the run as they begin. */
 export const standardChecks = (
   { world, tree }: Omit<Simulation, "network">,
-  { seed, skipsSyncs }: { readonly seed: number; readonly skipsSyncs: boolean },
+  { seed, skipsSyncs = false }: { readonly seed: number; readonly skipsSyncs?: boolean },
   shape: Shape,
   faults: readonly FaultTime[],
 ) => {
@@ -144,7 +145,7 @@ export const standardChecks = (
     /** True if servers answer each other endlessly, which would keep the thread busy for minutes. */
     isFlooded: notifications.isExceeded,
     /** Returns all violations. Causes usually come before their effects, so those of the conditions and the clients have their places. */
-    wrong: (ofParts: readonly Violation[], ofRound: readonly string[]): readonly string[] => {
+    wrong: (ofParts: readonly Violation[], ofRound: readonly AnyViolation[]): readonly AnyViolation[] => {
       const { events, entries, blockingCalls, troubles } = ensemble!
       return [
         ...[traffic, notifications, claims, followers, repairs!].flatMap((check) => check.wrong()),

@@ -7,6 +7,7 @@ import type { WirePacket } from "../../../../src/wire/quorum-packet-contents.ts"
 import { countOmitted } from "../../../engine/exemptions.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Violation } from "./properties.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export type WireChecksOptions = {
   /** The number of participants at the beginning, which have the ids from 1 on. */
@@ -38,7 +39,7 @@ export const wireChecks = ({ participants, skipsFlushes, acknowledgesEarly, firs
       onViolation: ({ from, to, packet, what, rule }) => {
         const id = Number(from.split(" ").at(-1))
         if (!isVoter(id) && isUnderRepair(id) && lossRules.includes(rule)) return countOmitted("WireOfEmptiedObserver")
-        wrong.push(`PacketsAreLegal: a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`)
+        wrong.push(violation("PacketsAreLegal", `a packet breaks the rule ${rule}: ${from} sends ${packet} to ${to}: ${what}`))
       },
     })
   let checker = newChecker()

@@ -7,6 +7,7 @@ import type { ConditionDefinition } from "../condition.ts"
 import type { SimulatedMember } from "../ensemble.ts"
 import { apacheAcknowledgements } from "../faults/acknowledgements.ts"
 import type { SimulatedFault } from "../faults/faults.ts"
+import { violation } from "../../../engine/violation.ts"
 
 const lateDataName = "late data of a follower"
 
@@ -43,7 +44,7 @@ export const acknowledgements = {
         now: simulation.world.now,
         // Apache's servers have no repair.
         isLikeApache: (host) => learners.some((id) => host === hostOf(id) && !isUnderRepair(id)),
-        found: (what) => void wrong.push(`PacketsAreLegal: a packet breaks the rule packet-legal: ${what}`),
+        found: (what) => void wrong.push(violation("PacketsAreLegal", `a packet breaks the rule packet-legal: ${what}`)),
       }),
       wrong: () => wrong,
     }

@@ -21,6 +21,7 @@ import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import type { Endpoint } from "../system/network.ts"
 import { isTroubled } from "../troubles.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export const [adminPort, metricsPort] = [8080, 7000]
 const configPath = "/zookeeper/config"
@@ -140,7 +141,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     if (answer === undefined || (answer.zxid === undefined && isNotServing(errorIn(answer)))) return undefined
     const backup = answer.zxid === undefined ? `is refused: ${errorIn(answer)}` : backupIn(answer.body, answer.zxid)
     if (typeof backup !== "string") return backup
-    wrong.push(`BackupsAreExact: the backup of server ${member.id} up to ${answer.zxid ?? "now"} ${backup}`)
+    wrong.push(violation("BackupsAreExact", `the backup of server ${member.id} up to ${answer.zxid ?? "now"} ${backup}`))
     return undefined
   }
 
@@ -159,7 +160,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     if (answer?.status === 503 && path.endsWith("/ruok") && isTroubled(troubles.all, [member.id], askedAtMs, performance.now())) return
     if (answer === undefined || (answer.status === 200 && (path === "/metrics" || errorIn(answer)?.startsWith("invalid JSON") !== true)))
       return
-    wrong.push(`ReportsSucceed: server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`)
+    wrong.push(violation("ReportsSucceed", `server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`))
   }
 
   /** Sends the backup to a server. Returns the error, or null after a success. A machine that has lost power does not end the connection. */
@@ -215,7 +216,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
         // Only a leader of Apache ZooKeeper or of an earlier release cannot restore a backup for a learner.
         if (error !== null && (isLate() || /leader cannot restore/.test(error))) {
           await disturbed
-          return [`BackupsAreRestored: server ${member.id} does not restore the backup up to ${backup.zxid}: ${error}`]
+          return [violation("BackupsAreRestored", `server ${member.id} does not restore the backup up to ${backup.zxid}: ${error}`)]
         }
       }
       await disturbed
@@ -227,7 +228,8 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
         // An epoch can end at any time, and then no server answers for a moment.
         while (last === undefined && wrong.length === 0 && (await untilConverged()) === undefined) last = await readBackup(member)
         const [first] = restoreProblems(backup.nodes, last?.nodes ?? [])
-        if (first !== undefined) problems.push(`BackupsAreRestored: after the restore of ${backup.zxid}, on server ${member.id} ${first}`)
+        if (first !== undefined)
+          problems.push(violation("BackupsAreRestored", `after the restore of ${backup.zxid}, on server ${member.id} ${first}`))
       }
       return problems
     }

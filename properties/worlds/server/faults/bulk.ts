@@ -12,6 +12,7 @@ import { send } from "./administration.ts"
 import { serveAll } from "./fail-over.ts"
 import { until } from "./growth.ts"
 import { ephemeral, openWithNode, type Scene, sceneFaults } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 const timeoutMs = 20_000
 const turnMsMax = silenceMinMs / 2
@@ -38,7 +39,9 @@ const withLargeTree =
     for (const { id, machine } of scene.ensemble.members) {
       const { ms, atMs } = machine.longestTurn
       if (ms > turnMsMax)
-        scene.found(`TurnsAreShort: server ${id} computes for ${Math.round(ms)} ms in one turn of its event loop, at ${seconds(atMs)}`)
+        scene.found(
+          violation("TurnsAreShort", `server ${id} computes for ${Math.round(ms)} ms in one turn of its event loop, at ${seconds(atMs)}`),
+        )
     }
   }
 

@@ -18,6 +18,7 @@ import { isTroubled } from "../troubles.ts"
 import { type Authority, authorityCertificate, keyStoreOf, revocationList } from "./certificates.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { isAccepted, secureClientPort, type Visit, visitKinds, visitorHost } from "./visits.ts"
+import { violation } from "../../../engine/violation.ts"
 
 // A real import would end at a moment that the seed does not determine.
 decoder.load = () => Promise.resolve(revocationData)
@@ -164,7 +165,7 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const why = result ? `succeeds, although ${forbidding} should prevent it` : "fails, although the files allow it"
     const what = `a visit of server ${id} (${drawn.kind}) ${why}`
     ensemble.note(what)
-    if (wrong.length === 0) wrong.push(`CredentialsApply: ${what}`)
+    if (wrong.length === 0) wrong.push(violation("CredentialsApply", what))
   }
   const visitAll = (ensemble: SimulatedEnsemble, members: readonly SimulatedMember[], isCalm: boolean): Promise<unknown> =>
     world.callOn(visitorHost, () => Promise.all(members.map((member) => visit(ensemble, member, isCalm))))

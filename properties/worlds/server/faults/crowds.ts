@@ -13,6 +13,7 @@ import type { SimulatedEnsemble, Simulation } from "../ensemble.ts"
 import type { Handle } from "../service/clients/handle.ts"
 import type { World } from "../system/world.ts"
 import { expectAnswer, type Scene, sceneFaults } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The CPU time for each access to the path or data of a node, and for the removal of a watch, in ms. */
 const accessMs = 1
@@ -57,7 +58,7 @@ const accesses = 1600
 
 const ask = async (scene: Scene, handle: Handle, request: Request): Promise<void> => {
   if ((await expectAnswer(scene, handle, request, errorCode.ok)) === undefined)
-    scene.found(`EverybodyIsServed: a client with many nodes or watches is disconnected during ${request._tag}`)
+    scene.found(violation("EverybodyIsServed", `a client with many nodes or watches is disconnected during ${request._tag}`))
 }
 
 const creation = (path: string, flags: number): Operation & Request => ({ _tag: "create", path, data: null, acl: openAcl, flags, ttl: -1n })
@@ -77,7 +78,7 @@ const crowd =
     const handles: Handle[] = []
     for (const member of [pick(random, [leader, pick(random, ensemble.members)]), ...ensemble.members]) {
       const handle = await scene.open(member, timeoutMs)
-      if (typeof handle !== "object") return scene.found(`EverybodyIsServed: a client gets no session at server ${member.id}`)
+      if (typeof handle !== "object") return scene.found(violation("EverybodyIsServed", `a client gets no session at server ${member.id}`))
       handles.push(handle)
     }
     const [owner, ...others] = handles as [Handle, Handle, ...Handle[]]

@@ -18,6 +18,7 @@ import { type Handle, libraries, type Library } from "../service/clients/handle.
 import { seconds } from "../troubles.ts"
 import { setDirections } from "./hangs.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, stallDisks } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Client = {
   readonly name: string
@@ -92,7 +93,7 @@ const clientsAt = async (scene: Scene, member: SimulatedMember, shortestMs: numb
     const [path, timeoutMs] = [scene.newPath(), pick(scene.random, [1, 1, 1.25]) * shortestMs]
     const name = `the ${kind} of server ${member.id} (${library}, timeout ${timeoutMs} ms)`
     const handle = await openWithNode(scene, member, timeoutMs, path, library)
-    if (handle === undefined) scene.found(`EverybodyIsServed: ${name} gets no session at ${seconds(now())}, without a fault`)
+    if (handle === undefined) scene.found(violation("EverybodyIsServed", `${name} gets no session at ${seconds(now())}, without a fault`))
     return handle && { name, member, handle, timeoutMs, path, onlyReads: kind !== "writer", lateEvents: [], changes: 0 }
   }
   const all = await Promise.all([
@@ -111,7 +112,7 @@ const clientsAt = async (scene: Scene, member: SimulatedMember, shortestMs: numb
 /** Checks `ReadsDoNotWait` for the time until now. */
 const checkReads = ({ found }: Scene, clients: readonly Client[]): void => {
   for (const { name, handle, onlyReads, lateEvents } of clients) {
-    const report = (what: string): void => found(`ReadsDoNotWait: ${name} ${what}, although it needs no other server`)
+    const report = (what: string): void => found(violation("ReadsDoNotWait", `${name} ${what}, although it needs no other server`))
     if (!handle.isOpen()) report("is disconnected")
     for (const atMs of lateEvents) report(`waits for an event at ${seconds(atMs)}`)
     for (const { tag, fromMs, untilMs = now() } of onlyReads ? handle.waits : [])
@@ -199,7 +200,7 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       const closedAtMs = handle.isOpen() ? undefined : await handle.ended
       if (closedAtMs !== undefined && sentAtMs.some((atMs, index) => (sentAtMs[index + 1] ?? closedAtMs) - atMs >= timeoutMs)) continue
       const report = (what: string): void =>
-        found(`DisturbancesCostOnlyTime: after a disturbance until ${seconds(endedAtMs)}, ${name} ${what}`)
+        found(violation("DisturbancesCostOnlyTime", `after a disturbance until ${seconds(endedAtMs)}, ${name} ${what}`))
       if (!handle.isOpen()) report(`is disconnected at ${seconds(await handle.ended)}`)
       for (const { tag, fromMs, untilMs = now() } of handle.waits)
         if (untilMs > Math.max(fromMs, endedAtMs) + recoveryOf(member))
@@ -228,7 +229,8 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
   /** Checks `ClientsMoveInTime` for a client whose server is cut off from now on. */
   const checkMove = async (scene: Busy, { name, member, handle, timeoutMs, path }: Client): Promise<void> => {
     const cutAtMs = now()
-    const report = (what: string): void => scene.found(`ClientsMoveInTime: after a cut at ${seconds(cutAtMs)}, ${name} ${what}`)
+    const report = (what: string): void =>
+      scene.found(violation("ClientsMoveInTime", `after a cut at ${seconds(cutAtMs)}, ${name} ${what}`))
     // A commit can still be on its way, and the last lease has begun up to six packets earlier.
     const endedAtMs = await Promise.race([handle.ended, sleep((2 * timeoutMs) / 3 + latencyOf(member))])
     if (endedAtMs === undefined) return report("is still connected after two thirds of its timeout")
@@ -293,7 +295,10 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       for (const { name, member, handle } of clients)
         if (handle.isOpen() === (member === victim))
           scene.found(
-            `ClientsMoveInTime: after a cut with a reset at server ${victim.id}, ${name} ${handle.isOpen() ? "stays" : "is sent away"}`,
+            violation(
+              "ClientsMoveInTime",
+              `after a cut with a reset at server ${victim.id}, ${name} ${handle.isOpen() ? "stays" : "is sent away"}`,
+            ),
           )
       await end()
       // The sessions of these clients must end before the run does.

@@ -18,6 +18,7 @@ import { seconds } from "../troubles.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
 import { setDirections } from "./hangs.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
@@ -201,7 +202,7 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     if (row.line !== undefined && !hasLogged(ensemble, victim, row.line, { sinceMs: beganAt }))
       problems.push(`server ${victim.id} logs no line with "${sentences[row.line][0]}"`)
     for (const problem of problems.slice(0, wrong.length === 0 ? 1 : 0)) {
-      wrong.push(`FailOverIsBrief: after "${name}" of server ${victim.id} at ${seconds(beganAt)}, ${problem}`)
+      wrong.push(violation("FailOverIsBrief", `after "${name}" of server ${victim.id} at ${seconds(beganAt)}, ${problem}`))
       ensemble.note(wrong[0]!)
     }
     await endFault()

@@ -14,6 +14,7 @@ import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble
 import type { ServerEvent } from "../events.ts"
 import { someOf } from "../shape.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 
@@ -92,7 +93,7 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     const { random, ensemble, work, count } = steps
     const { members, note } = ensemble
     const kept = shrinks ? await shrink(steps) : pick(random, members.slice(0, participants))
-    if (kept === undefined) return [`Converges: the servers have no common leader after ${stepMaxMs / 1000} s without faults`]
+    if (kept === undefined) return [violation("Converges", `the servers have no common leader after ${stepMaxMs / 1000} s without faults`)]
     beginAgain()
     const others = members.filter((member) => member !== kept)
     const wrong: Violation[] = []
@@ -154,14 +155,16 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
           )
     }
     if (!(await until(() => aloneNow() === undefined || silent() === undefined)))
-      wrong.push(`NewServersWait: server ${silent()?.id} does not report the standalone server ${kept.id} within ${stepMaxMs / 1000} s`)
+      wrong.push(
+        violation("NewServersWait", `server ${silent()?.id} does not report the standalone server ${kept.id} within ${stepMaxMs / 1000} s`),
+      )
     // From now on, the new servers have only old answers of the standalone server, which continues to write, fails, or stays away.
     await disturb(1, ofServers, [kept])
     await disturb(1, withoutRestart, others)
     await becomeMember()
     await sleep(random.chance(0.5) ? 0 : random.between(0, absentMaxMs))
     if (aloneNow() === undefined)
-      wrong.push(`NewServersWait: the new servers have established an epoch without server ${kept.id} and its data`)
+      wrong.push(violation("NewServersWait", `the new servers have established an epoch without server ${kept.id} and its data`))
     kept.process.start()
     if (random.chance(0.3)) {
       count("standalone servers killed in their first election")

@@ -18,6 +18,7 @@ import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble
 import { frauds, realm, simulatedKerberos } from "../system/gss.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { visitorHost } from "./visits.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The time limit for a visit, in ms. */
 const visitMs = 3000
@@ -117,7 +118,7 @@ export const kerberosOf = ({ world, tree }: Simulation, { random, servesAlways, 
   const visit = async (ensemble: SimulatedEnsemble, member: SimulatedMember, isCalm: boolean): Promise<void> => {
     const report = (what: string): void => {
       ensemble.note(`at server ${member.id}, ${what}`)
-      if (wrong.length === 0) wrong.push(`TicketsDecide: at server ${member.id}, ${what}`)
+      if (wrong.length === 0) wrong.push(violation("TicketsDecide", `at server ${member.id}, ${what}`))
     }
     if (!hasTls && random.chance(0.3)) {
       const stranger = pick(random, [

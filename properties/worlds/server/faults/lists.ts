@@ -1,12 +1,16 @@
-/** Puts together the faults of a run from those of its parts. The order in each list decides which faults a seed draws. */
+/** Puts together the faults of a run from those of its parts. */
 import { setTimeout as sleep } from "node:timers/promises"
-import { Random } from "../../../../src/base/random.ts"
+import type { Random } from "../../../../src/base/random.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { changingKinds, faultKinds, faultsOf, noEnd, threatened } from "../../rounds/faults.ts"
-import type { FaultLists, Part, Run } from "../condition.ts"
+import type { FaultLists, Part } from "../condition.ts"
 import { handOverFault } from "./fail-over.ts"
 import { drawFaults, longFaults, type SimulatedFault, simulatedFaults } from "./faults.ts"
 import { memberFault } from "./member-faults.ts"
+import type { DrawnRun } from "../drawing.ts"
+import type { Simulation } from "../ensemble.ts"
+import type { Scenario } from "../scenario.ts"
+import type { Shape } from "../shape.ts"
 
 /** The most faults during one script, and the longest pause before each and duration of each, in ms. Most scripts first wait for five seconds. */
 const companionsMax = 3
@@ -48,13 +52,12 @@ const amid = ({ name, start }: SimulatedFault, others: readonly SimulatedFault[]
   },
 })
 
-/** `all` has the faults of the run, the frequent ones several times. */
-export const faultListsOf = (
-  { simulation, shape, seed, isMixed }: Run,
-  parts: readonly Part[],
-): FaultLists & { readonly all: readonly SimulatedFault[] } => {
+type Catalog = Scenario["catalog"]
+
+/** The faults from which a run can draw. */
+const usualFaultsOf = (simulation: Simulation, shape: Shape, parts: readonly Part[]): readonly SimulatedFault[] => {
   const changes = shape.reconfigures && shape.keepsMostVoters !== true
-  const usual = [
+  return [
     ...faultsOf(changes ? [...changingKinds, ...faultKinds.filter((kind) => !changingKinds.includes(kind))] : faultKinds),
     ...simulatedFaults(simulation, shape.tickTimeMs),
     handOverFault,
@@ -62,16 +65,52 @@ export const faultListsOf = (
     ...parts.flatMap((part) => part.usualFaults ?? []),
     ...(shape.membersAtFirst === undefined ? [] : [memberFault(simulation.tree, shape.membersAtFirst)]),
   ]
-  const drawn = parts.reduce<readonly SimulatedFault[]>(
-    (some, part) => part.drawnFaults?.(some, usual) ?? some,
-    [...drawFaults(new Random(seed), usual, shape.faultKinds), ...usual.filter(({ name }) => name === shape.certainFault)],
-  )
-  const scripts = parts.flatMap((part) => part.scripts ?? [])
+}
+
+/** `all` has the faults of the run, the frequent ones several times. `among` selects those that exist in this run. */
+const listsOf = (
+  usual: readonly SimulatedFault[],
+  catalog: Catalog,
+  parts: readonly Part[],
+  isMixed: boolean,
+  among: (faults: readonly SimulatedFault[]) => readonly SimulatedFault[],
+) => {
+  const weighted = Object.entries(catalog).flatMap(([name, weight]) => {
+    const fault = usual.find((one) => one.name === name)
+    return fault === undefined ? [] : Array.from({ length: weight }, () => fault)
+  })
+  const drawn = among(parts.reduce<readonly SimulatedFault[]>((some, part) => part.drawnFaults?.(some, usual) ?? some, weighted))
+  const scripts = among(parts.flatMap((part) => part.scripts ?? []))
   const lists = { usual, drawn, isScripted: scripts.length > 0 && !isMixed }
-  const added = parts.flatMap((part) => part.faults?.(lists) ?? [])
-  const frequent = parts.flatMap((part) => part.frequentFaults?.(usual, [...new Set(added)]) ?? [])
+  const added = among(parts.flatMap((part) => part.faults?.(lists) ?? []))
+  const frequent = among(parts.flatMap((part) => part.frequentFaults?.(usual, [...new Set(added)]) ?? []))
   const single = [...(lists.isScripted ? scripts : drawn), ...added]
   const all = [...single, ...single.flatMap(() => frequent)]
   const budget = { scripts: scriptsMax }
-  return { ...lists, all: isMixed && scripts.length > 0 ? scripts.map((script) => amid(script, all, budget)) : all }
+  return { ...lists, scripts, all: isMixed && scripts.length > 0 ? scripts.map((script) => amid(script, all, budget)) : all }
+}
+
+/** The faults of a run with this catalog, in the order of the catalog. */
+export const faultListsOf = (
+  { shape, isMixed }: DrawnRun,
+  simulation: Simulation,
+  parts: readonly Part[],
+  catalog: Catalog,
+): FaultLists & { readonly all: readonly SimulatedFault[] } => {
+  const among = (faults: readonly SimulatedFault[]): readonly SimulatedFault[] =>
+    Object.keys(catalog).flatMap((name) => faults.filter((one) => one.name === name))
+  return listsOf(among(usualFaultsOf(simulation, shape, parts)), catalog, parts, isMixed, among)
+}
+
+/** Draws the catalog of a new run. `names` has the faults for its schedule, the frequent ones several times. */
+export const drawCatalog = ({ shape, isMixed }: DrawnRun, simulation: Simulation, parts: readonly Part[], random: Random) => {
+  const usual = usualFaultsOf(simulation, shape, parts)
+  const catalog: Record<string, number> = Object.fromEntries(usual.map(({ name }) => [name, 0]))
+  for (const { name } of drawFaults(random, usual, shape.faultKinds)) catalog[name]! += 1
+  if (shape.certainFault !== undefined && shape.certainFault in catalog) catalog[shape.certainFault]! += 1
+  const { all, scripts } = listsOf(usual, catalog, parts, isMixed, (faults) => {
+    for (const { name } of faults) catalog[name] ??= 0
+    return faults
+  })
+  return { catalog: catalog as Catalog, names: all.map(({ name }) => name), hasScripts: scripts.length > 0 }
 }

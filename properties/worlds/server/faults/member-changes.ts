@@ -12,6 +12,7 @@ import { seconds } from "../troubles.ts"
 import { calmMs, serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 type Members = readonly SimulatedMember[]
@@ -75,7 +76,10 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     if (answer !== undefined || (await statusOf(clientPort)) === undefined) return
     found(
       ensemble,
-      `HealthyServersAnswer: server ${id} calls itself ${before.mode} at ${seconds(askedAt)}, and answers no read of a new client`,
+      violation(
+        "HealthyServersAnswer",
+        `server ${id} calls itself ${before.mode} at ${seconds(askedAt)}, and answers no read of a new client`,
+      ),
     )
   }
 
@@ -105,14 +109,20 @@ export const memberChanges = ({ world }: Simulation, { tickMs, syncLimitMs }: Ti
     frozenLeaders += 1
     const cutOff = ensemble.events.find(({ atMs, _tag }) => atMs > changedAt && _tag === "CutOff")
     if (cutOff !== undefined)
-      found(ensemble, `HealthyServersAnswer: server ${cutOff.server} takes itself for cut off at ${seconds(cutOff.atMs)}, without a fault`)
+      found(
+        ensemble,
+        violation("HealthyServersAnswer", `server ${cutOff.server} takes itself for cut off at ${seconds(cutOff.atMs)}, without a fault`),
+      )
     const [beganAt, firstEvent] = [world.now(), ensemble.events.length]
     leader.process.pause()
     // Earlier delays lengthen the limit of silence. Without a quorum that agrees, the followers would wait for syncLimit.
     const replacedMs = syncLimitMs / 2
     await sleep(replacedMs)
     if (!ensemble.events.slice(firstEvent).some(({ _tag }) => _tag === "Established"))
-      found(ensemble, `FailOverIsBrief: after "freeze" of server ${leader.id} at ${seconds(beganAt)}, no epoch begins in ${replacedMs} ms`)
+      found(
+        ensemble,
+        violation("FailOverIsBrief", `after "freeze" of server ${leader.id} at ${seconds(beganAt)}, no epoch begins in ${replacedMs} ms`),
+      )
     await sleep(syncLimitMs)
     leader.process.resume()
     for (const { process } of removed) process.start()

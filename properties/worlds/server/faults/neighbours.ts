@@ -12,6 +12,7 @@ import type { Handle } from "../service/clients/handle.ts"
 import { largeValueBytes } from "../system/constants.ts"
 import { seconds } from "../troubles.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The processor time of a server for bytes that it sends to a client, in ms. A large value stands for a long list. */
 export const answerCostMs = (bytes: number): number => (bytes > largeValueBytes ? 4 : 0)
@@ -38,7 +39,7 @@ const startClients = (scene: Scene, perServer: number, work: (client: Client) =>
   const live = async (member: SimulatedMember): Promise<void> => {
     const path = scene.newPath()
     const handle = await openWithNode(scene, member, timeoutMs, path, "Java")
-    if (handle === undefined) scene.found(`WritesAreFair: among many clients, one gets no session at server ${member.id}`)
+    if (handle === undefined) scene.found(violation("WritesAreFair", `among many clients, one gets no session at server ${member.id}`))
     else await work({ handle, path })
     await handle?.ask({ _tag: "closeSession" })
     running -= 1
@@ -49,7 +50,8 @@ const startClients = (scene: Scene, perServer: number, work: (client: Client) =>
 
 const ask = async (scene: Scene, { handle }: Client, request: Request) => {
   const answer = await expectAnswer(scene, handle, request, errorCode.ok)
-  if (answer === undefined) scene.found(`WritesAreFair: among many clients, one is disconnected at ${seconds(performance.now())}`)
+  if (answer === undefined)
+    scene.found(violation("WritesAreFair", `among many clients, one is disconnected at ${seconds(performance.now())}`))
   return answer?.reply
 }
 
@@ -64,7 +66,12 @@ const keepWriting = async (scene: Scene, writer: Client, isActive: () => boolean
     const { counter } = reply.stat.mzxid
     const [others, waitedMs] = [counter - (last ?? counter - 1) - 1, Math.round(performance.now() - sentAtMs)]
     if (others > transactionsPerServerMax * scene.ensemble.members.length || waitedMs > waitMaxMs)
-      scene.found(`WritesAreFair: among many clients, a write of ${seconds(sentAtMs)} waits ${waitedMs} ms, behind ${others} transactions`)
+      scene.found(
+        violation(
+          "WritesAreFair",
+          `among many clients, a write of ${seconds(sentAtMs)} waits ${waitedMs} ms, behind ${others} transactions`,
+        ),
+      )
     last = counter
   }
 }

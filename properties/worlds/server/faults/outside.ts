@@ -13,6 +13,7 @@ import { seconds } from "../troubles.ts"
 import { askToHandOver, failOverRows, type Row, type Rows, serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The time that a silent name service may add to a fail-over, in ms: a server waits for the names of the former leader and of the next one. */
 const lookupsMs = 200
@@ -67,7 +68,12 @@ export const addressChanges = ({ world }: Simulation, { state, move }: Simulated
     const publishedAt = world.now()
     await until(() => serveAll(members.filter((one) => one !== killed)))
     if (world.now() - publishedAt > foundMs && wrong.length === 0) {
-      wrong.push(`NewAddressIsFound: the name of server ${moved.id} is right from ${seconds(publishedAt)} on, but not all servers serve`)
+      wrong.push(
+        violation(
+          "NewAddressIsFound",
+          `the name of server ${moved.id} is right from ${seconds(publishedAt)} on, but not all servers serve`,
+        ),
+      )
       ensemble.note(wrong[0]!)
     }
     state.delayMs = 1

@@ -17,6 +17,7 @@ import { overloadValueBytes } from "../system/constants.ts"
 import { scarceBytesPerMs } from "../system/speeds.ts"
 import { seconds } from "../troubles.ts"
 import { openWithNode, type Scene, sceneFaults } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 const timeoutMs = 10_000
 
@@ -30,7 +31,7 @@ const drainMs = (4 * burstBytes) / (scarceBytesPerMs / 3)
 /** Draws the memory of a server's container. Unlike the other amounts, it has its real size. */
 export const containerBytesOf = (seed: number, id: number): number => pick(new Random(seed * 10_000 + 9900 + id), [192, 224, 256]) * 2 ** 20
 
-const found = (scene: Scene, what: string): void => scene.found(`LoadOnlySlows: under load, ${what}`)
+const found = (scene: Scene, what: string): void => scene.found(violation("LoadOnlySlows", `under load, ${what}`))
 
 /** Resolves to false if the work takes longer than `ms`. */
 const endsWithin = (ms: number, work: Promise<unknown>): Promise<boolean> => Promise.race([work.then(() => true), sleep(ms, false)])

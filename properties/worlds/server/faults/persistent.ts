@@ -20,6 +20,7 @@ import { seconds } from "../troubles.ts"
 import { calmMs, serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
@@ -37,7 +38,7 @@ export const persistentFaults = ({ simulation: { world, network }, shape: { part
 
   const report = ({ note }: SimulatedEnsemble, problem: string): void => {
     if (wrong.length > 0) return
-    wrong.push(`EnsembleRecovers: ${problem}`)
+    wrong.push(violation("EnsembleRecovers", problem))
     note(wrong[0]!)
   }
 

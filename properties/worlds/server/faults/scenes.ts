@@ -7,7 +7,7 @@ import { type Acl, openAcl } from "../../../../src/store/tree/acl.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
 import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
-import { propertyOf, type Violation } from "../checks/properties.ts"
+import type { Violation } from "../checks/properties.ts"
 import type { Listener, SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { Identity } from "../service/clients/connection.ts"
 import { type Answer, type Handle, type Library, openHandle } from "../service/clients/handle.ts"
@@ -17,6 +17,7 @@ import { serveAll } from "./fail-over.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
 import { hang } from "./hangs.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The surroundings of one fault. */
 export type Scene = {
@@ -50,7 +51,8 @@ export const ephemeral = (path: string, acl: readonly Acl[] = openAcl): Request 
 export const expectAnswer = async ({ found }: Scene, handle: Handle, request: Request, err: number): Promise<Answer | undefined> => {
   const answer = await handle.ask(request)
   if (answer === undefined || answer.err === errorCode.sessionExpired) return undefined
-  if (answer.err !== err) found(`AnswersFitRequests: a client gets the error code ${answer.err} for ${request._tag}, instead of ${err}`)
+  if (answer.err !== err)
+    found(violation("AnswersFitRequests", `a client gets the error code ${answer.err} for ${request._tag}, instead of ${err}`))
   return answer
 }
 
@@ -125,7 +127,7 @@ export const sceneFaults = (simulation: Simulation, condition: string, scenes: S
       isOver: () => isOver,
       count,
       found: (what) => {
-        if (wrong.some((known) => propertyOf(known) === propertyOf(what))) return
+        if (wrong.some((known) => known.property === what.property)) return
         wrong.push(what)
         ensemble.note(what)
       },

@@ -16,6 +16,7 @@ import { idOf } from "../service/clients/users.ts"
 import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
 import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
+import { violation } from "../../../engine/violation.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
@@ -61,10 +62,10 @@ const shortSessions = async (scene: Scene, member: SimulatedMember): Promise<voi
     handle.logIn(late)
     const [, , read] = await answers
     if (read?.err === errorCode.ok)
-      found(`IdentitiesOfTheirTime: server ${member.id} permits a read to an identity that was added after it`)
+      found(violation("IdentitiesOfTheirTime", `server ${member.id} permits a read to an identity that was added after it`))
     const reply = (await handle.ask({ _tag: "getACL", path: own }))?.reply
     if (reply !== undefined && "acl" in reply && reply.acl.some(({ id }) => id !== idOf(early)))
-      found(`IdentitiesOfTheirTime: a create on server ${member.id} gives rights to an identity that was added after it`)
+      found(violation("IdentitiesOfTheirTime", `a create on server ${member.id} gives rights to an identity that was added after it`))
     await handle.ask({ _tag: "closeSession" })
     handle.close()
   }
@@ -130,7 +131,8 @@ const election = async (scene: Scene): Promise<void> => {
   for (const [index, member] of learners.entries()) {
     if ((await idle[index]?.ask({ _tag: "closeSession" })) === undefined) continue
     scene.count("servers that keep their clients during an election")
-    if (unanswered.has(member)) scene.found(`CloseIsAnswered: server ${member.id} keeps its clients, but does not answer a closeSession`)
+    if (unanswered.has(member))
+      scene.found(violation("CloseIsAnswered", `server ${member.id} keeps its clients, but does not answer a closeSession`))
   }
   leader.process.start()
 }
@@ -144,9 +146,9 @@ const secondHandle = async (scene: Scene): Promise<void> => {
   if (first === undefined) return
   const second = await scene.open(to, timeoutMs, first.session)
   const passing = `a session passes from server ${from.id} to server ${to.id}`
-  if (typeof second !== "object") return found(`SessionsCanBePassed: ${passing}, and the second handle does not get it`)
+  if (typeof second !== "object") return found(violation("SessionsCanBePassed", `${passing}, and the second handle does not get it`))
   await sleep(random.between(tickMs, 2 * timeoutMs))
-  if (!first.isOpen()) found(`SessionsCanBePassed: ${passing}, and the idle first handle is disconnected`)
+  if (!first.isOpen()) found(violation("SessionsCanBePassed", `${passing}, and the idle first handle is disconnected`))
   const [own, other] = failingWrites
   await expectAnswer(scene, second, own.request, own.err)
   // The next requests of both handles have the same number.
@@ -154,8 +156,9 @@ const secondHandle = async (scene: Scene): Promise<void> => {
     expectAnswer(scene, second, own.request, own.err),
     random.chance(0.5) && first.ask(other.request),
   ])
-  if (isStillServed) found(`AnswersFitRequests: ${passing}, and the first handle still gets the answer to a write`)
-  if (!isServed || !(await second.ask({ _tag: "closeSession" }))) found(`SessionsCanBePassed: ${passing}, and the second handle fails`)
+  if (isStillServed) found(violation("AnswersFitRequests", `${passing}, and the first handle still gets the answer to a write`))
+  if (!isServed || !(await second.ask({ _tag: "closeSession" })))
+    found(violation("SessionsCanBePassed", `${passing}, and the second handle fails`))
   scene.count("sessions passed to a second handle")
 }
 
@@ -219,7 +222,10 @@ const deadClients = async (scene: Scene): Promise<void> => {
     scene.count("dead clients")
     if (answer.err === errorCode.ok)
       scene.found(
-        `DeadSessionsEnd: a client of server ${victim.id} with a timeout of ${timeoutMs} ms has died at ${seconds(diedAtMs)}, and still has its node at ${seconds(performance.now())}`,
+        violation(
+          "DeadSessionsEnd",
+          `a client of server ${victim.id} with a timeout of ${timeoutMs} ms has died at ${seconds(diedAtMs)}, and still has its node at ${seconds(performance.now())}`,
+        ),
       )
   })
   const disturb = async (): Promise<void> => {

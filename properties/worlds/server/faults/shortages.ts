@@ -18,6 +18,7 @@ import { bytesOf } from "../system/disk.ts"
 import { serveAll } from "./fail-over.ts"
 import { until } from "./growth.ts"
 import type { Lose, LossKind } from "./losses.ts"
+import { violation } from "../../../engine/violation.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 
@@ -90,21 +91,23 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     const { ensemble, count, untilConverged } = steps
     const path = "/before-the-loss-of-a-majority"
     const written = await writeWithoutSome(steps, path)
-    if (written === undefined) return `EverybodyIsServed: a quorum does not create ${path}`
+    if (written === undefined) return violation("EverybodyIsServed", `a quorum does not create ${path}`)
     const { first, followers } = written
     await loseMajority(steps, followers)
     const differing = await untilConverged()
     if (differing !== undefined) return differing
     count("losses of a majority that need no operator")
     const isKept = await withClient(ensemble.members, (client) => exists(client, path))
-    return isKept ? undefined : `NewestDataWins: ${path} is lost, although server ${first.id} had it, and no server was missing`
+    return isKept
+      ? undefined
+      : violation("NewestDataWins", `${path} is lost, although server ${first.id} had it, and no server was missing`)
   }
 
   const leaderIsMissing = async (steps: Steps): Promise<Violation | undefined> => {
     const { random, ensemble, count, untilConverged } = steps
     const [path, later] = ["/before-the-operator", "/after-the-operator"]
     const written = await writeWithoutSome(steps, path)
-    if (written === undefined) return `EverybodyIsServed: a quorum does not create ${path}`
+    if (written === undefined) return violation("EverybodyIsServed", `a quorum does not create ${path}`)
     const { first: missing, followers } = written
     // A stop completes the leader's log.
     await missing.process.stop()
@@ -116,8 +119,9 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     await sleep(random.between(0, waitMaxMs))
     const chosen = pick(random, victims)
     if (!(await until(() => hasLogged(ensemble, chosen, "shortage"))))
-      return `ShortagesWait: server ${chosen.id} does not report that too few intact servers exist`
-    for (const one of followers) if (await isServing(one)) return `ShortagesWait: server ${one.id} serves without server ${missing.id}`
+      return violation("ShortagesWait", `server ${chosen.id} does not report that too few intact servers exist`)
+    for (const one of followers)
+      if (await isServing(one)) return violation("ShortagesWait", `server ${one.id} serves without server ${missing.id}`)
 
     continues()
     const lacking = quorum - (followers.length - victims.length)
@@ -125,12 +129,14 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
       ensemble.note(`an operator continues on server ${id} without server ${missing.id}`)
       tree.replace(`/${machine.host}/data/${continueFile}`, "", world.now())
     }
-    if (!(await create(followers, later))) return `ShortagesWait: the servers acknowledge no write after the operator's command`
+    if (!(await create(followers, later)))
+      return violation("ShortagesWait", `the servers acknowledge no write after the operator's command`)
     count("shortages ended by an operator")
     missing.process.start()
     const differing = await untilConverged()
     if (differing !== undefined) return differing
-    if (!(await withClient([missing], (client) => exists(client, later)))) return `AcknowledgedIsKept: server ${missing.id} lacks ${later}`
+    if (!(await withClient([missing], (client) => exists(client, later))))
+      return violation("AcknowledgedIsKept", `server ${missing.id} lacks ${later}`)
     let isKept = false
     await withClient([missing], async (client) => ((isKept = await exists(client, path)), true))
     if (isKept) return undefined
@@ -140,7 +146,7 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     )
     return isSaved && hasLogged(ensemble, missing, "treeSaved")
       ? undefined
-      : `DiscardedIsSaved: server ${missing.id} has discarded ${path} without saving and reporting it`
+      : violation("DiscardedIsSaved", `server ${missing.id} has discarded ${path} without saving and reporting it`)
   }
 
   const opening: Stage<SimulatedEnsemble, Violation> = async (steps) => {
@@ -154,7 +160,9 @@ export const shortagesOf = ({ world, tree }: Simulation, { lose, participants, c
     const followers = voters.filter(({ id }) => id !== leading)
     await loseMajority(steps, someOf(random, followers, participants))
     count("losses of a majority while clients work")
-    return (await until(() => serveAll(voters))) ? [] : ["Converges: after the loss of a majority, not all servers serve again"]
+    return (await until(() => serveAll(voters)))
+      ? []
+      : [violation("Converges", "after the loss of a majority, not all servers serve again")]
   }
 
   const closing: Stage<SimulatedEnsemble, Violation> = async (steps) => {

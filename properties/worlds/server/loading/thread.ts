@@ -6,14 +6,15 @@ import { workerData } from "node:worker_threads"
 import { type Functions, serveCalls } from "../../../engine/threads.ts"
 import { openArchive } from "./archive.ts"
 import type { EnterWorld } from "../system/install.ts"
-import { plant } from "./plant.ts"
+import { type Mutation, plant } from "../../../engine/mutants/loader.ts"
+import { sourceMutants } from "../../mutants/sources.ts"
 
 /** The arguments of the thread. */
 export type ThreadData = {
   /** The URL of a module. Its function `functionsOf` returns the functions that can be called in this thread. */
   readonly program: string
-  /** The name of the server's seeded fault; undefined if it has none. */
-  readonly mutant: string | undefined
+  /** The server's seeded fault, or its name. An installed package has only those with names. */
+  readonly mutant: string | Mutation | undefined
 }
 
 type Installation = { readonly install: () => EnterWorld }
@@ -25,8 +26,12 @@ const start = async ({ program, mutant }: ThreadData): Promise<void> => {
   const enableCompileCache = Reflect.get(nodeModule, "enableCompileCache") as ((folder: string) => void) | undefined
   enableCompileCache?.(join(tmpdir(), "zoocheck-compile-cache"))
   // An installed package has no source files. Its archive contains the changed server, also with each seeded fault.
-  const load = program.endsWith(".ts") ? undefined : openArchive(mutant)
-  if (load === undefined) plant(mutant)
+  const load = program.endsWith(".ts") ? undefined : openArchive(mutant as string | undefined)
+  if (load === undefined && mutant !== undefined) {
+    const mutation = typeof mutant === "string" ? sourceMutants[mutant] : mutant
+    if (mutation === undefined) throw new RangeError(`there is no mutant ${JSON.stringify(mutant)}`)
+    plant(mutation.edits)
+  }
   // The simulated world needs the real functions of Node.js, so its modules must be loaded before `install` replaces these functions.
   const [installation] = load
     ? [load("properties-worlds-server-system-install"), load("properties-worlds-server-system-world")]

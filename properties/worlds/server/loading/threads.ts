@@ -1,13 +1,22 @@
 /** Starts threads in which functions of Node.js are simulated. */
 import { type Functions, startThreads, type Threads } from "../../../engine/threads.ts"
 import type { ThreadData } from "./thread.ts"
+import type { Simulator } from "../../../engine/scenarios/definition.ts"
 
 /** The file that each thread executes first. In an installed package, this file is a part of the bundle. */
 const thread = new URL("thread.ts", import.meta.url)
 
 /**
  * Starts threads that load `program`, a module whose function `functionsOf` returns the functions that can be called in the threads.
- * `mutant` is the name of a seeded fault of the server.
  */
-export const simulationThreads = <Program extends Functions>(program: URL, count: number, mutant?: string): Threads<Program> =>
-  startThreads(thread, count, { program: program.href, mutant } satisfies ThreadData)
+export const simulationThreads = <Program extends Functions>(
+  program: URL,
+  count: number,
+  mutant?: ThreadData["mutant"],
+): Threads<Program> => startThreads(thread, count, { program: program.href, mutant } satisfies ThreadData)
+
+/** The simulator of a campaign. */
+export const simulatorOf =
+  <Program extends Functions>(program: URL): Simulator<Program> =>
+  (mutant) =>
+    simulationThreads(program, 1, mutant)

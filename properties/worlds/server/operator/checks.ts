@@ -10,10 +10,15 @@ import type { PropertyName } from "../checks/properties.ts"
 import { becomes } from "../events.ts"
 import { type Installation, namesOf, type Server, type Site } from "./site.ts"
 import { filesOf, isHistory, nodeOf, nodesIn } from "./volumes.ts"
+import { warningsIn } from "../checks/log.ts"
 
-export class Violation extends Error {
-  constructor(property: PropertyName, what: string) {
-    super(`${property}: ${what}`)
+/** Ends a procedure. */
+export class Violated extends Error {
+  readonly property: PropertyName
+
+  constructor(property: PropertyName, message: string) {
+    super(message)
+    this.property = property
   }
 }
 
@@ -22,14 +27,8 @@ const soonMs = 10_000
 const pollMs = 200
 const clientOptions = { sessionTimeoutMs: 4000, connectTimeoutMs: 1000 }
 
-const warning = / - (?:WARN|ERROR) /
-
 /** Some of many nodes, for a message. */
 const listOf = (nodes: readonly string[]): string => `${nodes[0]}${nodes.length > 1 ? ` and ${nodes.length - 1} more` : ""}`
-
-/** True if a line has this path, or its beginning with a `*`. */
-const names = (line: string, path: string): boolean =>
-  (line.match(/\/[\w./-]*[\w*]/g) ?? []).some((named) => (named.endsWith("*") ? path.startsWith(named.slice(0, -1)) : path === named))
 
 const isUp = async ({ clientPort }: Server): Promise<boolean> => /^Mode: (?:leader|follower)$/m.test(await ask(clientPort, "srvr"))
 
@@ -102,7 +101,7 @@ export const checksOf = (site: Site) => {
         return `server ${number}: ${/^Mode: .*/m.exec(text)?.[0] ?? (text.trim().split("\n").at(-1) || "no answer")}`
       }),
     )
-    throw new Violation("ServesWhenSafe", `${namesOf(servers)} should serve within ${soonMs / 1000} s; ${states.join("; ")}`)
+    throw new Violated("ServesWhenSafe", `${namesOf(servers)} should serve within ${soonMs / 1000} s; ${states.join("; ")}`)
   }
 
   /** Waits until the servers lead or follow. Opens no session, so the ensemble gets no transaction. */
@@ -116,14 +115,14 @@ export const checksOf = (site: Site) => {
 
   const judge = ({ nodes }: Installation, { number }: Server, served: ReadonlySet<string>, expected: readonly string[]): void => {
     const foreign = [...served].filter((node) => !nodes.requested.has(node))
-    if (foreign.length > 0) throw new Violation("NoForeignNodes", `server ${number} serves ${listOf(foreign)} of another history`)
+    if (foreign.length > 0) throw new Violated("NoForeignNodes", `server ${number} serves ${listOf(foreign)} of another history`)
     const lost = expected.filter((node) => !served.has(node))
-    if (lost.length > 0) throw new Violation("WritesAreServed", `server ${number} serves a tree without ${listOf(lost)}`)
+    if (lost.length > 0) throw new Violated("WritesAreServed", `server ${number} serves a tree without ${listOf(lost)}`)
   }
 
   const expectRightDigests = async ({ number, clientPort }: Server): Promise<void> => {
     if (((await statusOf(clientPort))?.differing ?? 0) > 0)
-      throw new Violation("EqualZxidEqualTree", `server ${number} has another tree than its leader`)
+      throw new Violated("EqualZxidEqualTree", `server ${number} has another tree than its leader`)
   }
 
   /** Checks that the servers soon serve all acknowledged nodes and no foreign one, and acknowledge `count` further writes. */
@@ -153,7 +152,7 @@ export const checksOf = (site: Site) => {
         firsts.set(epoch, first)
         const differing = [...nodes, ...first.nodes].filter((node) => nodes.has(node) !== first.nodes.has(node))
         if (differing.length > 0)
-          throw new Violation(
+          throw new Violated(
             "EqualZxidEqualTree",
             `servers ${first.number} and ${server.number} serve epoch ${epoch}, and only one has ${listOf(differing)}`,
           )
@@ -191,32 +190,32 @@ export const checksOf = (site: Site) => {
       const lengths = servers.map(({ events }) => events.length)
       await steps()
       const disturbed = servers.filter(({ events }, at) => events.slice(lengths[at]).some((event) => becomes(event, "LOOKING")))
-      if (disturbed.length > 0) throw new Violation("LeaderStays", `a mistake on other servers causes an election on ${namesOf(disturbed)}`)
+      if (disturbed.length > 0) throw new Violated("LeaderStays", `a mistake on other servers causes an election on ${namesOf(disturbed)}`)
     },
 
     /**
      * Notes the acknowledged writes in the logs and snapshots of these servers, when the operator has finished with their files. The returned
      * function checks that each of these writes is served, or is in a file that a warning names. A server that stays outside the ensemble and
-     * warns need not name files that are still in their places. `level` selects the lines that count as warnings.
+     * warns need not name files that are still in their places. With `isAnyLevel`, each line counts as a warning.
      */
-    noteFiles: (servers: readonly Server[], level = warning): (() => Promise<void>) => {
+    noteFiles: (servers: readonly Server[], isAnyLevel = false): (() => Promise<void>) => {
       const held = servers.map((server) => ({ server, from: server.log.length, nodes: nodesIn(filesOf(site, server).filter(isHistory)) }))
       return async () => {
         const traceable = new Set<string>()
         for (const { server, from } of held) {
-          const warnings = server.log.slice(from).filter((line) => level.test(line))
+          const warnings = warningsIn(server, from, isAnyLevel)
           const serves = await isUp(server)
           if (serves) for (const node of await servedBy(server)) traceable.add(node)
-          const staysOutside = !serves && warnings.some((line) => !line.includes("zoo.cfg"))
+          const staysOutside = !serves && warnings.concernData
           const named = filesOf(site, server).filter((file) =>
-            isHistory(file) ? staysOutside : warnings.some((line) => names(line, `${server.home}/${file.path}`)),
+            isHistory(file) ? staysOutside : warnings.name(`${server.home}/${file.path}`),
           )
           for (const node of nodesIn(named)) traceable.add(node)
         }
         for (const { server, nodes } of held) {
           const lost = [...nodes].filter((node) => acknowledged.has(node) && !traceable.has(node))
           if (lost.length > 0)
-            throw new Violation(
+            throw new Violated(
               "WritesAreTraceable",
               `the files of server ${server.number} had ${listOf(lost)}, which the ensemble does not serve, and no file in a warning has`,
             )

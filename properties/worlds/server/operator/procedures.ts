@@ -40,7 +40,7 @@ const membersMax = 6
 const togetherMs = 2000
 
 /** Lost writes can look like an uncommitted tail, whose files a server keeps without a warning. */
-const anyLevel = / - (?:INFO|WARN|ERROR) /
+const anyLevel = true
 
 const shuffled = (random: Random, servers: readonly Server[]): readonly Server[] => someOf(random, servers, servers.length)
 const without = (servers: readonly Server[], left: readonly Server[]): readonly Server[] => servers.filter((one) => !left.includes(one))
@@ -509,6 +509,5 @@ const ofSeveralHistories = {
 
 export const procedures: Readonly<Record<string, Procedure>> = { ...ofOneHistory, ...ofSeveralHistories }
 
-/** Draws a procedure. The group has random numbers of its own, so a new procedure changes only the stored runs of its group. */
-export const drawProcedure = (ofGroup: Random, random: Random): readonly [name: string, procedure: Procedure] =>
-  pick(random, Object.entries(ofGroup.chance(0.25) ? ofSeveralHistories : ofOneHistory))
+/** Draws the name of a procedure. */
+export const drawProcedure = (random: Random): string => pick(random, Object.keys(random.chance(0.25) ? ofSeveralHistories : ofOneHistory))

@@ -7,7 +7,7 @@ import { pick } from "../../../engine/ensembles.ts"
 import { isElectionPort } from "../addresses.ts"
 import { conditionNamed } from "../campaigns.ts"
 import { notificationCount } from "../checks/judging.ts"
-import { failedOutcome, type Outcome } from "../plan.ts"
+import { emptyOutcome, type Outcome } from "../outcome.ts"
 import { beginRun, lineOf, type PlayedRun } from "../running.ts"
 import { drawSettings, linesOf } from "../settings.ts"
 import { serverSizesOf, setSocketBytes } from "../system/constants.ts"
@@ -15,12 +15,12 @@ import { fileTree } from "../system/file-tree.ts"
 import type { EnterWorld } from "../system/install.ts"
 import { networkOf } from "../system/network.ts"
 import { simulatedSystem } from "../system/services.ts"
-import { checksOf, Violation } from "./checks.ts"
-import { drawProcedure, type Operator, workAndBackUp } from "./procedures.ts"
+import { checksOf, Violated } from "./checks.ts"
+import { type Operator, procedures, workAndBackUp } from "./procedures.ts"
 import { routeAmong, type Server, siteOf } from "./site.ts"
-
-/** A run has one procedure, and a further one for each of these parts of `Plan.seconds`. Procedures take too long for a limit of time. */
-const secondsEach = 10
+import { type Violation, violation } from "../../../engine/violation.ts"
+import { conditionsIn } from "../scenario.ts"
+import { eventCountsIn } from "../events.ts"
 
 /** The simulated time after which a run is given up, in ms. */
 const endlessMs = 3_600_000
@@ -30,10 +30,10 @@ const choices = { preAllocSize: [0, 1, 16], snapCount: [20, 200, 100_000, 100_00
 
 export const playOperator = async (
   enterWorld: EnterWorld,
-  { plan, signs }: PlayedRun,
+  { scenario, signs, isRecorded }: PlayedRun,
   phase?: (hasFaults: boolean) => void,
 ): Promise<Outcome> => {
-  const { seed, seconds, leftOut, skipsSyncs, conditions = [], tickTimeMs = 2000 } = plan
+  const { seed, shapeSeed, skipsSyncs = false, tickTimeMs = 2000 } = scenario
   setSocketBytes()
   const servers = (): readonly Server[] => site.servers
   const { world, runUntil } = beginRun(seed, signs, servers)
@@ -46,34 +46,31 @@ export const playOperator = async (
     },
   })
   const system = simulatedSystem(enterWorld(world, tree, network), serverSizesOf())
-  const random = new Random(seed * 10_000)
+  const random = new Random(shapeSeed * 10_000)
   const settings = linesOf(drawSettings(random, choices))
   const site = siteOf({ world, tree, network }, { system, tickTimeMs, settings, hasLogDir: random.chance(0.3), skipsSyncs })
-  const sizes = [3, 4, 5].filter((voters) => conditions.some((name) => conditionNamed(name).voters === voters))
+  const sizes = [3, 4, 5].filter((voters) => conditionsIn(scenario).some((name) => conditionNamed(name).voters === voters))
   const size = pick(random, sizes.length > 0 ? sizes : [3, 3, 3, 3, 4, 5])
   const checks = checksOf(site)
   const counts: Record<string, number> = {}
   const count = (name: string): void => void (counts[name] = (counts[name] ?? 0) + 1)
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   let [faults, doing, isOver] = [0, "start the ensemble", false]
 
   const operate = async (): Promise<void> => {
     const operator: Operator = { site, checks, random, main: site.install(size), backups: [], count }
     for (const { process } of operator.main.members) process.start()
     await workAndBackUp(operator)
-    for (let number = 1; number <= 1 + seconds / secondsEach; number += 1) {
-      if (leftOut.includes(number)) continue
-      // With random numbers of its own, a procedure stays the same if an earlier one is left out.
-      const own = { ...operator, random: new Random(seed * 10_000 + number) }
-      const [name, procedure] = drawProcedure(new Random(seed * 10_000 + 4950 + number), own.random)
+    for (const { name, seed: ownSeed } of scenario.faults) {
+      const own = { ...operator, random: new Random(ownSeed) }
       doing = name
       faults += 1
-      site.note(`fault ${number}: ${name}`)
+      site.note(`fault ${faults}: ${name}`)
       phase?.(true)
-      await procedure(own)
+      await procedures[name]!(own)
       phase?.(false)
       await workAndBackUp(own)
-      site.note(`end of fault ${number}`)
+      site.note(`end of fault ${faults}`)
       count(name)
     }
   }
@@ -81,23 +78,24 @@ export const playOperator = async (
     void operate().then(
       () => (isOver = true),
       (error: unknown) => {
-        if (!(error instanceof Violation)) throw error
-        wrong.push(error.message)
+        if (!(error instanceof Violated)) throw error
+        wrong.push(violation(error.property, error.message))
       },
     )
   })
   await runUntil(() => isOver || wrong.length + site.wrong.length > 0 || notifications.isExceeded() || world.now() > endlessMs)
   wrong.push(...site.wrong, ...notifications.wrong())
-  if (!isOver && wrong.length === 0) wrong.push(`EverybodyIsServed: the operator still waits for a server after ${endlessMs / 1000} s`)
+  if (!isOver && wrong.length === 0)
+    wrong.push(violation("EverybodyIsServed", `the operator still waits for a server after ${endlessMs / 1000} s`))
   return {
-    ...failedOutcome(""),
+    ...emptyOutcome(),
     ...checks.totals,
-    wrong: wrong.map((what) => `${what} (procedure: ${doing})`),
-    counts,
+    wrong: wrong.map(({ property, message }) => violation(property, `${message} (procedure: ${doing})`)),
+    counts: { ...counts, ...eventCountsIn(site.servers.flatMap(({ events }) => events)) },
     faults,
     fingerprint: world.fingerprint(),
     steps: world.events(),
     simulatedMs: Math.round(world.now()),
-    log: wrong.length === 0 && plan.isRecorded !== true ? [] : site.entries.map(lineOf),
+    log: wrong.length === 0 && isRecorded !== true ? [] : site.entries.map(lineOf),
   }
 }

@@ -11,6 +11,7 @@ import type { ServerEvent } from "../events.ts"
 import { timeLimitsOf } from "../settings.ts"
 import type { Route } from "../system/network.ts"
 import type { Machine, SimulatedProcess } from "../system/world.ts"
+import { violation } from "../../../engine/violation.ts"
 
 export type Server = {
   readonly id: number
@@ -104,8 +105,8 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
         entries.push({ atMs: world.now(), server: number, text })
       },
       (event) => void events.push(event),
-      (code) => void wrong.push(`Restartable: server ${number} has ended with ${code}`),
-      (call, path) => void wrong.push(`MainThreadIsFree: server ${number} waits in its main thread for ${call} of ${path}`),
+      (code) => void wrong.push(violation("Restartable", `server ${number} has ended with ${code}`)),
+      (call, path) => void wrong.push(violation("MainThreadIsFree", `server ${number} waits in its main thread for ${call} of ${path}`)),
       () => undefined,
     )
     const server = { id, number, machine, clientPort: firstClientPort + number, home, process, log, events }

@@ -1,5 +1,6 @@
 /** Checks the promises of the client's recipes after a run. */
 import type { LastTree } from "../../../../src/audit/live/judging/evidence.ts"
+import { type Violation, violation } from "../../../engine/violation.ts"
 
 /** All properties of recipes by name. */
 export const properties = {
@@ -103,16 +104,16 @@ export const digitOf = (value: bigint, position: number): number => Number((valu
 
 type Nodes = LastTree["nodes"]
 
-const wrong = (property: PropertyName, what: string): string => `${property}: ${what}`
+const wrong = violation<PropertyName>
 
-const usesProblems = (uses: readonly Use[]): readonly string[] =>
+const usesProblems = (uses: readonly Use[]): readonly Violation[] =>
   uses.flatMap((use) => {
     const together = uses.filter(({ resource, from, to }) => resource === use.resource && from <= use.from && use.from <= to)
     if (together.reduce((sum, { share }) => sum + share, 0) <= 1) return []
     return [wrong("LeasesExclude", `${together.map(({ client }) => client).join(" and ")} use ${use.resource} at the same time`)]
   })
 
-const counterProblems = (additions: readonly Addition[], last: bigint): readonly string[] => {
+const counterProblems = (additions: readonly Addition[], last: bigint): readonly Violation[] => {
   const sum = (some: readonly Addition[]): bigint => some.reduce((total, { number }) => total + number, 0n)
   const known = additions.flatMap(({ after, ...addition }) => (after === undefined ? [] : [{ ...addition, after }]))
   const [least, most] = [sum(known), sum(additions)]
@@ -128,7 +129,7 @@ const counterProblems = (additions: readonly Addition[], last: bigint): readonly
   ]
 }
 
-const elementProblems = ({ put, removed, unclear }: Elements, left: ReadonlySet<string>): readonly string[] => {
+const elementProblems = ({ put, removed, unclear }: Elements, left: ReadonlySet<string>): readonly Violation[] => {
   const seen = new Set<string>()
   const twice = removed.filter((element) => seen.has(element) || !seen.add(element))
   const lost = [...put].flatMap(([element, isKnown]) =>
@@ -151,7 +152,7 @@ const dataBelow = (nodes: Nodes, parent: string): readonly string[] =>
     .toSorted()
     .map((path) => nodes.get(path)?.data ?? "")
 
-const burstProblems = ({ client, path, calls }: Burst, nodes: Nodes): readonly string[] => {
+const burstProblems = ({ client, path, calls }: Burst, nodes: Nodes): readonly Violation[] => {
   const elements = dataBelow(nodes, path).map((data) => data.trimEnd())
   const timesOf = ({ change }: SharedCall): number =>
     typeof change === "string" ? elements.filter((one) => one === change).length : digitOf(BigInt(nodes.get(path)?.data ?? 0), change)
@@ -176,7 +177,7 @@ const burstProblems = ({ client, path, calls }: Burst, nodes: Nodes): readonly s
   })
 }
 
-const partProblems = (orders: readonly string[], nodes: Nodes): readonly string[] => {
+const partProblems = (orders: readonly string[], nodes: Nodes): readonly Violation[] => {
   const parcels = dataBelow(nodes, paths.parcels)
   const all = [...dataBelow(nodes, paths.orders), ...parcels]
   const packed = Number(nodes.get(paths.packed)?.data ?? 0)
@@ -193,7 +194,7 @@ const partProblems = (orders: readonly string[], nodes: Nodes): readonly string[
 export const problemsOf = (
   { uses, additions, elements, bursts, orders, stored }: Results,
   { nodes }: Pick<LastTree, "nodes">,
-): readonly string[] => {
+): readonly Violation[] => {
   // All calls have ended, but the sessions still exist. So clients must have deleted their claims and places in lines themselves.
   const remaining = [...nodes.keys()]
     .filter(

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { History } from "../../../../src/audit/live/clients/history.ts"
-import { countHistories, type Population, type PopulationOptions } from "../../../../src/audit/live/clients/population.ts"
+import { countHistories, type PopulationOptions } from "../../../../src/audit/live/clients/population.ts"
 import { type Common, recordingOf, sessionText } from "../../../../src/audit/live/clients/recorder.ts"
 import { Random } from "../../../../src/base/random.ts"
 import type { Client } from "../../../../src/client/client.ts"
@@ -22,6 +22,8 @@ import { parentActivities } from "./parents.ts"
 import { requestBytesMax, transactionActivities } from "./transactions.ts"
 import { watchActivities } from "./watches.ts"
 import { isLegal, type Worker } from "./worker.ts"
+import { type Violation, violation } from "../../../engine/violation.ts"
+import type { Clients } from "../../rounds/round.ts"
 
 /** The simulated processes of the clients. */
 export type ClientProcesses = {
@@ -83,7 +85,7 @@ export const recipePopulation = ({
   has,
   isMixed,
   transport = () => nodeTransport(undefined),
-}: RecipePopulationOptions): Population => {
+}: RecipePopulationOptions): Clients => {
   const common: Common = { newest: 0, acknowledged }
   const hasRaces = has("races")
   const hasLongPauses = has("pauses")
@@ -94,7 +96,7 @@ export const recipePopulation = ({
   ]
   const results = noResults()
   const trees = new Set<string>()
-  const wrong: string[] = []
+  const wrong: Violation[] = []
   /** `isQuiet` is true when all clients have paused. */
   const now = { isPaused: false, isQuiet: false }
   const clients: Seen[] = []
@@ -122,8 +124,8 @@ export const recipePopulation = ({
     await sleep(catchUpMs)
     const [path, owner] = [await checkCache(), await ownerOfMember(client, seen)]
     if (lost() !== before) return
-    if (path !== undefined) wrong.push(`CachesCatchUp: the cache of ${seen.name} does not have the last state of ${path}`)
-    if (owner !== client.session.id) wrong.push(`MembersStay: the node of ${seen.name} is missing`)
+    if (path !== undefined) wrong.push(violation("CachesCatchUp", `the cache of ${seen.name} does not have the last state of ${path}`))
+    if (owner !== client.session.id) wrong.push(violation("MembersStay", `the node of ${seen.name} is missing`))
     seen.isChecked = true
   }
 
@@ -141,7 +143,7 @@ export const recipePopulation = ({
       try {
         await activity(worker)
       } catch (error) {
-        if (!isLegal(error)) wrong.push(`RecipesSucceed: ${name} waited for ${what}, and got ${String(error)}`)
+        if (!isLegal(error)) wrong.push(violation("RecipesSucceed", `${name} waited for ${what}, and got ${String(error)}`))
       }
       seen.doing.delete(own)
     }
@@ -205,7 +207,7 @@ export const recipePopulation = ({
         return work().finally(() => (checks -= 1))
       }
       const violated: Worker["violated"] = (property, what) => {
-        if (!isMixed || property !== "LostInTime") wrong.push(`${property}: ${what}`)
+        if (!isMixed || property !== "LostInTime") wrong.push(violation(property, what))
       }
       const worker: Worker = { client, name, random, results, data, recording, undisturbed, violated, trees }
       void run(client, seen, worker)
@@ -233,12 +235,12 @@ export const recipePopulation = ({
       const busy = await untilAll(({ isIdle }) => isIdle, untilMs)
       if (busy !== undefined) {
         const what = [...busy.doing].join(", ") || "a connection"
-        return `RecipesFinish: ${busy.name} still waits for ${what} after ${timeoutMs} ms without faults`
+        return violation("RecipesFinish", `${busy.name} still waits for ${what} after ${timeoutMs} ms without faults`)
       }
       now.isQuiet = true
       const unchecked = await untilAll(({ isChecked }) => isChecked, untilMs)
       if (unchecked !== undefined)
-        return `EverybodyIsServed: ${unchecked.name} still waits for a connection after ${timeoutMs} ms without faults`
+        return violation("EverybodyIsServed", `${unchecked.name} still waits for a connection after ${timeoutMs} ms without faults`)
       return wrong[0]
     },
     resume: () => {

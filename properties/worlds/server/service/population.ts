@@ -6,7 +6,7 @@ import type { ClientSizes } from "../../../../src/base/sizes.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { setTimeout as sleep } from "node:timers/promises"
 import { type Entry, epochOf, type History } from "../../../../src/audit/live/clients/history.ts"
-import { countHistories, type Population, type PopulationOptions } from "../../../../src/audit/live/clients/population.ts"
+import { countHistories, type PopulationOptions } from "../../../../src/audit/live/clients/population.ts"
 import { sessionText } from "../../../../src/audit/live/clients/recorder.ts"
 import { Random } from "../../../../src/base/random.ts"
 import { type Client, clientOf } from "./clients/client.ts"
@@ -14,6 +14,8 @@ import { knownNodes } from "./clients/known-nodes.ts"
 import { identitiesOf, usersOf } from "./clients/users.ts"
 import { type Habits, requestIn } from "./clients/workload.ts"
 import { checkRun } from "./verdict.ts"
+import { type Violation, violation } from "../../../engine/violation.ts"
+import type { Clients } from "../../rounds/round.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3
@@ -80,7 +82,7 @@ export const servicePopulation = ({
   hasZones,
   undamaged,
   silenceMs,
-}: ServiceOptions): Population => {
+}: ServiceOptions): Clients => {
   // The seed itself determines the servers and faults. Other numbers for the clients make all combinations possible.
   const random = new Random(seed * 10_000 + 1)
   const scenario = { ...scenarioIn(random), restricts, hasRemovableNodes }
@@ -96,7 +98,7 @@ export const servicePopulation = ({
   let safe = new Set<string>()
   /** Until this time, a server that has lost its leader or its quorum in the last fault can still answer clients. */
   let staleUntilMs = 0
-  const endedSafe: string[] = []
+  const endedSafe: Violation[] = []
 
   const tell = (history: Recorded, entry: Entry): void => {
     history.entries.push(entry)
@@ -109,7 +111,7 @@ export const servicePopulation = ({
       // A client that was silent before the pause can lose its session during it.
       const wasSilent = (entry.silentMs ?? 0) >= (opened?.timeoutMs ?? 0)
       if (safe.has(opened?.session ?? "") && !wasSilent)
-        endedSafe.push(`LivingSessionsStay: the session of ${history.client} has ended without a fault`)
+        endedSafe.push(violation("LivingSessionsStay", `the session of ${history.client} has ended without a fault`))
     }
     if (entry._tag !== "answered") return
     const { asked, err, zxid, reply, sent } = entry
@@ -200,7 +202,7 @@ export const servicePopulation = ({
         const busy = Date.now() > until ? clients.find((client) => !isIdle(client)) : undefined
         if (busy === undefined) continue
         const what = busy.isConnected() ? `${busy.waiting()} replies` : "a session"
-        return `EverybodyIsServed: client ${busy.number} still waits for ${what} after ${timeoutMs} ms without faults`
+        return violation("EverybodyIsServed", `client ${busy.number} still waits for ${what} after ${timeoutMs} ms without faults`)
       }
       // A local session ends with its server's role.
       if (!hasLocalSessions) safe = new Set(clients.flatMap((client) => sessionText(client.session() ?? 0n)))

@@ -12,6 +12,7 @@ import type { TxnRecord } from "../../../../src/store/tree/txn.ts"
 import { decodeTxn } from "../../../../src/store/tree/txn-codec.ts"
 import { isMalformed } from "../../../../src/wire/jute.ts"
 import { situationsIn } from "./sometimes.ts"
+import { type Violation, violation } from "../../../engine/violation.ts"
 
 /** The transactions in the logs of a server. */
 const transactionsIn = (folder: string): readonly TxnRecord[] => {
@@ -36,7 +37,7 @@ const hasAll = ({ folder }: { readonly folder: string }): boolean => existsSync(
  */
 export const silenceMsOf = (tickMs: number): number => 6.5 * tickMs
 
-export type ServiceVerdict = { readonly wrong: readonly string[]; readonly seen: Readonly<Record<string, number>> }
+export type ServiceVerdict = { readonly wrong: readonly Violation[]; readonly seen: Readonly<Record<string, number>> }
 
 /**
  * Checks a run, and counts the situations in it. A server that was synchronized by a snapshot lacks the earlier transactions in its logs. If this applies to
@@ -60,7 +61,7 @@ export const checkRun = (
     hasLeases: isStrict,
   })
   return {
-    wrong: firstOfEach(violations).map(({ guarantee, what }) => `${guarantee}: ${what}`),
+    wrong: firstOfEach(violations).map(({ guarantee, what }) => violation(guarantee, what)),
     seen: records === undefined ? { "run without a complete log": 1 } : situationsIn(histories, records),
   }
 }

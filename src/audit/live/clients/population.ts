@@ -98,7 +98,10 @@ export type Population = {
   readonly verdict: (
     members: readonly { readonly folder: string }[],
     last: LastTree,
-  ) => { readonly wrong: readonly string[]; readonly seen?: Readonly<Record<string, number>> }
+  ) => {
+    readonly wrong: readonly { readonly property: string; readonly message: string }[]
+    readonly seen?: Readonly<Record<string, number>>
+  }
 }
 
 export type RecordedPopulation = Population & {
@@ -313,7 +316,7 @@ export const populate = ({
     verdict: (_, last) => {
       const { violations, undecided } = judge(histories(), last, { living, linearizableSync: isStrict, hasLeases: isStrict })
       return {
-        wrong: violations.map(({ guarantee, what }) => `${guarantee}: ${what}`),
+        wrong: violations.map(({ guarantee, what }) => ({ property: guarantee, message: what })),
         ...(undecided.length > 0 && { seen: { "undecided searches for an order": undecided.length } }),
       }
     },

@@ -1,9 +1,9 @@
 /** Crashes a server at every point of a sequence of storage operations. */
 import { expect } from "vitest"
 import type { Tried } from "../../../../properties/worlds/disk/crashes.ts"
-import { run, type Test, testers } from "../../../../properties/campaigns/disk/main.ts"
+import { run, type Test, simulator } from "../../../../properties/campaigns/disk/tests.ts"
 
-export const threads = testers(1)
+export const threads = simulator(undefined)
 
 export const crashed = async (script: Test["script"], kind: "one crash" | "two crashes", seed = 1): Promise<Tried> =>
   (await run(threads, { kind, script, seed })) as Tried

@@ -1,6 +1,6 @@
 /** A server recovers from two crashes in all further sequences of storage operations. */
 import { afterAll, describe, expect, it } from "vitest"
-import { run, scriptNames } from "../../../../properties/campaigns/disk/main.ts"
+import { run, scriptNames } from "../../../../properties/campaigns/disk/tests.ts"
 import { expectRecoversTwice, threads } from "./crash-checks.ts"
 
 afterAll(threads.close)

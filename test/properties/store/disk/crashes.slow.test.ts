@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { recoveries } from "../../../../properties/worlds/disk/crashes.ts"
 import { judge, nothing } from "../../../../properties/worlds/disk/judging.ts"
-import { scriptNames } from "../../../../properties/campaigns/disk/main.ts"
+import { scriptNames } from "../../../../properties/campaigns/disk/tests.ts"
 import { type Machine, Stuck } from "../../../../properties/worlds/disk/machine.ts"
 import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
 import { fileTree } from "../../../../properties/worlds/server/system/file-tree.ts"

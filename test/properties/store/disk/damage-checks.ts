@@ -1,10 +1,10 @@
 /** Damages the files that a sequence of storage operations leaves. */
 import { expect } from "vitest"
 import { type Damaged, damages } from "../../../../properties/worlds/disk/damage.ts"
-import { run, type Test, testers } from "../../../../properties/campaigns/disk/main.ts"
+import { run, type Test, simulator } from "../../../../properties/campaigns/disk/tests.ts"
 import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
 
-export const threads = testers(1)
+export const threads = simulator(undefined)
 
 export const damaged = async (script: Test["script"], seed = 1): Promise<Damaged> =>
   (await run(threads, { kind: "damage", script, seed })) as Damaged

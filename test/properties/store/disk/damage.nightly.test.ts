@@ -1,6 +1,6 @@
 /** Recovery refuses damaged files, or finds all flushed transactions, in all further sequences. */
 import { afterAll, describe, expect, it } from "vitest"
-import { scriptNames } from "../../../../properties/campaigns/disk/main.ts"
+import { scriptNames } from "../../../../properties/campaigns/disk/tests.ts"
 import { damaged, expectNoFailure, expectRefusedOrComplete, threads } from "./damage-checks.ts"
 
 afterAll(threads.close)

@@ -1,5 +1,5 @@
 import { afterAll, describe, it } from "vitest"
-import { scriptNames } from "../../../../properties/campaigns/disk/main.ts"
+import { scriptNames } from "../../../../properties/campaigns/disk/tests.ts"
 import { expectNoFailure, expectRefusedOrComplete, threads } from "./damage-checks.ts"
 
 afterAll(threads.close)

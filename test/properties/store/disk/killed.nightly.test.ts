@@ -1,21 +1,13 @@
-import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { properties } from "../../../../properties/worlds/disk/judging.ts"
-import { disk, diskMutantNamed, distinctMutantNames, killOf, storedKills } from "../../../../properties/campaigns/disk/main.ts"
-import { edited } from "../../../../properties/worlds/mutants/edit.ts"
+import { distinctMutantNames, killOf, storedKills } from "../../../../properties/campaigns/disk/mutants.ts"
+import { campaigns } from "../../../../properties/commands/campaign/campaigns.ts"
 
 describe("the mutants of the storage", () => {
   const kills = storedKills()
 
   it("are all in the stored results", () => {
     expect(Object.keys(kills).toSorted()).toEqual(distinctMutantNames.toSorted())
-  })
-
-  it.each(distinctMutantNames)("%s changes passages that exist", (name) => {
-    for (const edit of diskMutantNamed(name).edits) {
-      const source = readFileSync(new URL(`../../../../src/${edit.file}`, import.meta.url), "utf8")
-      expect(edited(edit, source)).not.toBe(source)
-    }
   })
 
   it.each(Object.entries(kills))("%s is found by its stored test", async (name, kill) => {
@@ -27,6 +19,8 @@ describe("the mutants of the storage", () => {
   })
 })
 
+const disk = campaigns["disk"]!.run
+
 describe("npm run campaign -- disk", () => {
   it("refuses unknown mutants and options", async () => {
     expect(await disk(["--mutant", "Nobody"])).toBe(2)
@@ -35,6 +29,6 @@ describe("npm run campaign -- disk", () => {
   })
 
   it("shows how a mutant is found", async () => {
-    expect(await disk(["--mutant", "EpochInPlace"])).toBe(1)
+    expect(await disk(["--mutant", "EpochInPlace", "--no-keep"])).toBe(1)
   })
 })

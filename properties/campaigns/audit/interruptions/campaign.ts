@@ -1,0 +1,57 @@
+/** The campaign `interruptions`: interrupts the connections between clients and healthy servers. The audit must not accuse the servers. */
+import * as fc from "fast-check"
+import { saveHistory } from "../../../../src/audit/live/history-file.ts"
+import { integer, oneOf, text } from "../../../engine/options.ts"
+import { count } from "../../../engine/report/table.ts"
+import { defineCampaign, type Played } from "../../../engine/scenarios/definition.ts"
+import { violation } from "../../../engine/violation.ts"
+import { exitOnSignals } from "../../processes/signals.ts"
+import { lyingThreads } from "../lies/lies.ts"
+import type { Lying } from "../lies/run.ts"
+import { startReal } from "./real.ts"
+
+const options = {
+  servers: oneOf("the servers", ["simulated", "zoocheck", "apache"], "simulated"),
+  size: integer("with --servers zoocheck or apache: the number of servers, which all threads share", 1, 3),
+  save: text("FILE", "saves the history of a run with a violation, for zoocheck audit live --check"),
+}
+
+let real: ReturnType<typeof startReal> | undefined
+
+export const campaign = defineCampaign<{ readonly seed: number }, Played, typeof options, Lying>({
+  name: "interruptions",
+  about: `Audits healthy ensembles while the connections of the clients are closed between any two packets or within a packet, and packets are
+delayed or delivered in pieces. zoocheck audit live must report no violation.`,
+  options,
+  simulator: () => lyingThreads(1),
+  limits: { runs: 20, seed: 1 },
+  scenarios: () => fc.record({ seed: fc.noShrink(fc.nat()) }),
+  play: async ({ seed }, { call, options: { servers, size, save } }) => {
+    if (servers !== "simulated" && real === undefined) {
+      exitOnSignals()
+      real = startReal(servers, size)
+    }
+    const {
+      violations: found,
+      undecided,
+      histories,
+      last,
+      totals,
+    } = await ((await real)?.play(seed) ?? call("play", { seed, isInterrupted: true }))
+    const violations = [
+      ...found.map(({ guarantee, what }) => violation(guarantee, what)),
+      ...undecided.map((reason) => violation("undecided", reason)),
+    ]
+    if (violations.length > 0 && save !== undefined) await saveHistory(save, { histories, last, living: last?.sessions })
+    const lost = histories.flatMap(({ entries }) => entries).filter(({ _tag }) => _tag === "lost").length
+    return { violations, reached: { "lost connections": lost }, amounts: { replies: totals.answers, events: totals.events } }
+  },
+  // A seed does not repeat a run with real processes.
+  witnessOf: () => (real === undefined ? ["lost connections"] : undefined),
+  close: async () => {
+    const started = await real?.catch(() => undefined)
+    real = undefined
+    await started?.stop()
+  },
+  summary: ({ runs, amounts: { replies = 0, events = 0 } }) => [`${count(runs)} runs, ${count(replies)} replies, ${count(events)} events`],
+})

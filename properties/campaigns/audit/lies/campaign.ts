@@ -1,0 +1,49 @@
+/** The campaign `lies`: tells clients of a healthy ensemble lies that a correct server never tells. The audit must find each of them. */
+import { saveHistory } from "../../../../src/audit/live/history-file.ts"
+import { flag, integer, someOf, text } from "../../../engine/options.ts"
+import { defineCampaign, type Played } from "../../../engine/scenarios/definition.ts"
+import { violation } from "../../../engine/violation.ts"
+import { type LieName, lieNames, lies, lyingThreads, missesMax, tell } from "./lies.ts"
+import type { Lying } from "./run.ts"
+
+/** The lie is told in the first run from this seed on that has an opportunity. */
+type Scenario = { readonly lie: LieName; readonly seed: number }
+
+const options = {
+  lie: someOf("only these lies", lieNames),
+  runs: integer("number of runs with each lie. A run in which there was no opportunity for the lie does not count", 1, 1),
+  verbose: flag("prints all violations"),
+  save: text("FILE", "saves the history of the last run, for zoocheck audit live --check"),
+}
+
+export const campaign = defineCampaign<Scenario, Played, typeof options, Lying>({
+  name: "lies",
+  about: `Runs simulated healthy ensembles. Proxies between clients and servers change the replies or events in one way, which is called a lie.
+The checks of zoocheck audit live must report each lie with the right guarantee.`,
+  options,
+  simulator: () => lyingThreads(1),
+  limits: { seed: 1 },
+  directed: ({ lie: wanted = lieNames, runs }, { seed }) =>
+    Object.fromEntries(
+      wanted.flatMap((lie) => Array.from({ length: runs }, (_, at) => [`${lie}/${at + 1}`, { lie, seed: seed + at * (missesMax + 1) }])),
+    ),
+  play: async ({ lie, seed: first }, { call, options: { verbose, save } }) => {
+    const told = await tell({ call }, lie, first)
+    if (told === undefined)
+      return { violations: [violation("LiesAreTold", `${lie}: there was no opportunity from seed ${first} on`)], reached: {} }
+    const { seed, heard, processorMs } = told
+    if (save !== undefined) await saveHistory(save, { ...heard, living: heard.last?.sessions })
+    const [reported = "NOTHING", ...others] = new Set<string>(heard.violations.map(({ guarantee }) => guarantee))
+    const result = `${lie}, seed ${seed}, ${(processorMs / 1000).toFixed(1)} s: ${reported}${others.length > 0 ? ` (and ${others.join(", ")})` : ""}`
+    const { violates } = lies[lie]
+    return {
+      violations: reported === violates ? [] : [violation("LiesAreFound", `${result}; expected ${violates}`)],
+      reached: { [reported]: 1 },
+      notes: [
+        result,
+        ...(verbose || reported !== violates ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : []),
+      ],
+    }
+  },
+  summary: ({ runs }) => [`${runs} lies`],
+})

@@ -1,0 +1,81 @@
+/** The campaign `disk`: crashes the database of a server at every change of its disk, damages its files, and checks its recovery. */
+import * as fc from "fast-check"
+import { flag } from "../../engine/options.ts"
+import { count } from "../../engine/report/table.ts"
+import { defineCampaign, type Played } from "../../engine/scenarios/definition.ts"
+import { violation } from "../../engine/violation.ts"
+import type { Tried } from "../../worlds/disk/crashes.ts"
+import { type Damaged, damages, type Tests } from "../../worlds/disk/damage.ts"
+import { operationText, randomScript } from "../../worlds/disk/script.ts"
+import { diskMutantNames, distinctMutantNames, recordKills, testsFor } from "./mutants.ts"
+import { fixedTests, operationsOf, run, simulator, type Test } from "./tests.ts"
+
+const titleOf = ({ script, kind }: Test): string => `${script === "random" ? "a random sequence" : script}, ${kind}`
+
+const resultText = (test: Test, result: Tried | Damaged): string => {
+  if ("points" in result) return `${titleOf(test)}: ${count(result.points)} crash points, ${count(result.images)} disk images`
+  const numbers = damages.map((kind) => {
+    const { all, refused, unseen } = result.tried[kind]
+    return `${kind} ${all} (${refused} refused${unseen === 0 ? "" : `, ${unseen} undetectable`})`
+  })
+  return `${titleOf(test)}: ${numbers.join(", ")}`
+}
+
+/** Two crashes take much longer than one. Most operations depend on earlier ones, so a sequence is not shrunk. */
+const randomTests = fc.noShrink(
+  fc
+    .record({
+      kind: fc.oneof(
+        { weight: 7, arbitrary: fc.constant("one crash" as const) },
+        { weight: 1, arbitrary: fc.constant("two crashes" as const) },
+        { weight: 8, arbitrary: fc.constant("damage" as const) },
+      ),
+      seed: fc.nat(),
+    })
+    .map(({ kind, seed }): Test => ({ kind, script: "random", seed, operations: randomScript(seed) })),
+)
+
+const options = {
+  record: flag("tests the mutant of --mutant, or all mutants, and stores the results, which npm run campaign -- faults prints"),
+}
+
+export const campaign = defineCampaign<Test, Played & { readonly causes: readonly string[] }, typeof options, Tests>({
+  name: "disk",
+  about: `Runs the database of a server on simulated disks. First, in fixed sequences of operations, the server crashes once or twice at every
+possible point, its files are damaged, and its disk reports errors. Random sequences follow until the time is over, but at least 16.
+A mutant gets only the fixed sequences, with several seeds.`,
+  options,
+  mutants: diskMutantNames,
+  simulator,
+  limits: { seconds: 30, runsMin: 16, mutantSeed: 1 },
+  directed: (_, { seed, mutant }) =>
+    Object.fromEntries(
+      (mutant === undefined ? fixedTests(seed) : testsFor(mutant, seed)).map((test) => [
+        `${test.script}/${test.kind.replace(" ", "-")}/${test.seed}`,
+        test,
+      ]),
+    ),
+  scenarios: (_, { mutant }) => (mutant === undefined ? randomTests : undefined),
+  play: async (test, threads) => {
+    const result = await run(threads, test)
+    const { failure } = result
+    const isRandom = test.script === "random"
+    return {
+      violations: failure === undefined ? [] : [violation(failure.property, failure.what)],
+      reached:
+        "images" in result ? { [test.kind]: result.points } : Object.fromEntries(damages.map((kind) => [kind, result.tried[kind].all])),
+      amounts: isRandom ? { sequences: 1, images: "images" in result ? result.images : 0 } : {},
+      notes: isRandom ? [] : [resultText(test, result)],
+      details: { ...test, ...failure },
+      causes: failure?.causes ?? [],
+    }
+  },
+  explain: (test, { causes }) => ({
+    lines: [`${titleOf(test)}, seed ${test.seed}`, `operations: ${operationsOf(test).map(operationText).join(", ")}`, ...causes].map(
+      (line) => `  ${line}`,
+    ),
+  }),
+  summary: ({ amounts: { sequences = 0, images = 0 } }) => [`${count(sequences)} random sequences, ${count(images)} disk images`],
+  instead: ({ record, seed }: { readonly record: boolean; readonly seed?: number }, { mutant }) =>
+    record ? recordKills(mutant === undefined ? distinctMutantNames : [mutant], seed ?? 1) : undefined,
+})

@@ -1,0 +1,40 @@
+/** The tests of the campaign `disk`: a sequence of operations, and the kind of harm that it meets. */
+import type { Threads } from "../../engine/threads.ts"
+import type { Tried } from "../../worlds/disk/crashes.ts"
+import type { Damaged, Tests } from "../../worlds/disk/damage.ts"
+import { type Operation, randomScript, type ScriptName, scripts } from "../../worlds/disk/script.ts"
+import { simulatorOf } from "../../worlds/server/loading/threads.ts"
+
+export const scriptNames = Object.keys(scripts) as readonly ScriptName[]
+
+/** Distance in bytes between the bits that are flipped, one at a time, after fixed and after random sequences. */
+const strideUsual = 3
+const strideRandom = 13
+
+export const simulator = simulatorOf<Tests>(new URL("../../worlds/disk/damage.ts", import.meta.url))
+
+/** The kinds of tests for a sequence of operations, the fastest first. */
+export const kinds = ["one crash", "damage", "two crashes"] as const
+
+/** A test of one sequence: a fixed one, or a random one from the seed. A stored test has its operations, because the generator can change. */
+export type Test = {
+  readonly kind: (typeof kinds)[number]
+  readonly script: ScriptName | "random"
+  readonly seed: number
+  readonly operations?: readonly Operation[]
+}
+
+export const operationsOf = ({ script, seed, operations }: Test): readonly Operation[] =>
+  operations ?? (script === "random" ? randomScript(seed) : scripts[script])
+
+export const run = (threads: Pick<Threads<Tests>, "call">, test: Test): Promise<Tried | Damaged> => {
+  const { kind, script, seed } = test
+  const operations = operationsOf(test)
+  return kind === "damage"
+    ? threads.call("damage", { script: operations, seed, stride: script === "random" ? strideRandom : strideUsual })
+    : threads.call("crashes", { script: operations, crashes: kind === "one crash" ? 1 : 2, seed })
+}
+
+/** All tests of the fixed sequences with a seed. */
+export const fixedTests = (seed: number): readonly Test[] =>
+  kinds.flatMap((kind) => scriptNames.map((script): Test => ({ kind, script, seed })))

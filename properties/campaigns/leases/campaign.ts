@@ -1,0 +1,37 @@
+/** The campaign `leases`: short runs of complete servers, whose leases, holds and syncs the specification judges. */
+import { defineCampaign, type Played } from "../../engine/scenarios/definition.ts"
+import { violation } from "../../engine/violation.ts"
+import { leasesMutants } from "../../worlds/mutants/leases.ts"
+import { serviceMutants } from "../../worlds/mutants/service.ts"
+import { simulatorOf } from "../../worlds/server/loading/threads.ts"
+import { openJudge, propertyNames } from "./judge.ts"
+import { situations, timelineOf } from "./report.ts"
+import type { Recording, Runs } from "./run.ts"
+import { type Scenario, scenarios } from "./scenarios.ts"
+
+/** Loading the specification takes longer than a run. */
+let judge: ReturnType<typeof openJudge> | undefined
+
+export const campaign = defineCampaign<Scenario, Played & { readonly recording: Recording }, {}, Runs>({
+  name: "leases",
+  about: `Lets fast-check draw short runs of complete servers with two or three clients, late packets, partitions, deposed leaders and lost
+files. The specification judges each step of leases and holds, and the replies to the clients.`,
+  properties: propertyNames,
+  mutants: Object.keys({ ...leasesMutants, ...serviceMutants }),
+  simulator: simulatorOf(new URL("run.ts", import.meta.url)),
+  limits: { threads: 1, neededSeconds: 120, attempts: 60 },
+  expected: Object.fromEntries(Object.keys(situations).map((name) => [name, ""])),
+  scenarios: () => scenarios,
+  play: async (scenario, { call, only }) => {
+    const [recording, judged] = await Promise.all([call("play", scenario), (judge ??= openJudge())])
+    const verdict = await judged(scenario, recording, only)
+    return {
+      violations: verdict === undefined ? [] : [violation(verdict.property, verdict.explain().join("\n"))],
+      reached: Object.fromEntries(Object.entries(situations).flatMap(([name, occurs]) => (occurs(recording) ? [[name, 1]] : []))),
+      recording,
+    }
+  },
+  reseeded: (scenario, seed) => ({ ...scenario, seed }),
+  explain: (scenario, { recording }) => ({ lines: timelineOf(scenario, recording) }),
+  json: ({ reached }) => ({ sometimes: Object.fromEntries(Object.keys(situations).map((name) => [name, reached[name] ?? 0])) }),
+})

@@ -1,0 +1,112 @@
+/** The campaigns `server`, `service`, `members` and `soak`: the real server in a simulation, as ensembles with clients and faults. */
+import { flag, option } from "../../engine/options.ts"
+import { count, rate } from "../../engine/report/table.ts"
+import { type AnyCampaign, defineCampaign, type Played, type Totals } from "../../engine/scenarios/definition.ts"
+import { type CampaignName, conditionLines, readConditions } from "../../worlds/server/campaigns.ts"
+import { propertyNamed, propertyNamesOf, violationsOf } from "../../worlds/server/checks/properties.ts"
+import { simulatorOf } from "../../worlds/server/loading/threads.ts"
+import { mutantNamesOf } from "../../worlds/mutants/sources.ts"
+import type { Outcome } from "../../worlds/server/outcome.ts"
+import type { Runs } from "../../worlds/server/runs.ts"
+import type { Scenario } from "../../worlds/server/scenario.ts"
+import { sometimes } from "../../worlds/server/service/sometimes.ts"
+import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
+import { causesOf } from "./causes.ts"
+import { formerFieldsOf, planOf } from "./former-runs.ts"
+import { pictureOf } from "./pages.ts"
+import { readScenario, scenarioOf, scenariosOf } from "./scenarios.ts"
+
+const about: Readonly<Record<CampaignName, string>> = {
+  server: "The clients use the library zoocheck/client.",
+  service: `The clients send several requests without waiting for the replies, move their sessions between servers, and fall silent. Each reply,
+watch event and transaction is compared with a simple model of ZooKeeper.`,
+  soak: "Each run is long: phases with and without faults alternate for two simulated minutes.",
+  members: `Each run begins with one to three members, and the members change while leaders fail and connections are interrupted. A majority of
+former members is often separated from a majority of the present ones.`,
+}
+
+/** The maximum number of log lines in the report of a violation. */
+const linesMax = 60
+
+/** Log lines that seldom explain a violation. */
+const minor =
+  / INFO (?:clients are served|binding to port|ZooKeeper audit|server \d+, |listening for|connected to server|(?:election|quorum) port: |wrote snapshot|stopped)/
+
+const optionsOf = (campaign: CampaignName) => ({
+  property: option("NAME", `reports only violations of this property: ${propertyNamesOf(campaign).join(", ")}`, (name) =>
+    name === undefined ? undefined : propertyNamed(campaign, name),
+  ),
+  "lying-disks": flag("disks report a sync without doing it; the campaign must find the lost data"),
+  with: option("NAMES", "gives all runs these conditions, separated by commas, or none (default: each run draws its own)", (names) =>
+    names === undefined ? undefined : readConditions(campaign, names),
+  ),
+  // Accepted without effect, so that old scripts work.
+  ...(campaign === "members" && { storm: flag("has no effect"), singly: flag("has no effect") }),
+})
+
+const summary = ({ runs, processorSeconds: seconds, amounts }: Totals): readonly string[] => {
+  const { faults = 0, steps = 0, simulatedMs = 0, answers = 0, acknowledged = 0 } = amounts
+  const speed = `${(runs / Math.max(0.001, seconds)).toFixed(1)} runs and ${count(rate(simulatedMs / 1000, seconds))} simulated seconds per second`
+  return [
+    `${count(runs)} runs, ${count(faults)} faults, ${count(steps)} events, ${count(simulatedMs / 1000)} s of simulated time`,
+    `each processor: ${speed}, ${count(60 * rate(faults, seconds))} faults per minute`,
+    `${count(answers)} replies to clients, ${count(acknowledged)} acknowledged writes`,
+  ]
+}
+
+export type Result = Played & { readonly outcome: Outcome }
+
+export const simulator = simulatorOf<Runs>(new URL("../../worlds/server/runs.ts", import.meta.url))
+
+const campaignOf = (name: CampaignName): AnyCampaign =>
+  defineCampaign<Scenario, Result, ReturnType<typeof optionsOf>, Runs>({
+    name,
+    folder: "server",
+    about: `Runs the real server in a simulation: 3 to 5 servers in one process, with simulated files, connections and clocks. Servers are killed at
+any point, lose power, are paused, and meet errors of their disks and connections. At the end, all replies and events that clients
+received must agree with each other and with the files of every server.
+${about[name]}`,
+    notes: `Conditions:\n${conditionLines(name)}`,
+    options: optionsOf(name),
+    mutants: mutantNamesOf(name),
+    simulator,
+    limits: { neededSeconds: 400, attempts: 60 },
+    expected: name === "service" ? sometimes : {},
+    scenarios: (options) => scenariosOf(name, options.with, options["lying-disks"]),
+    play: async (scenario, { call, only, without, isRecorded }) => {
+      const played = await withSignsOfLife((signs) => call("play", { scenario, signs, without, isRecorded }))
+      const outcome = only === undefined ? played : { ...played, wrong: violationsOf(only, played.wrong) }
+      const { wrong, counts, coverage, faults, steps, simulatedMs, answers, acknowledged } = outcome
+      return { violations: wrong, reached: counts, coverage, amounts: { faults, steps, simulatedMs, answers, acknowledged }, outcome }
+    },
+    reseeded: (scenario, seed) => ({ ...scenario, seed }),
+    // Runs with lying disks always fail, so no test could expect that they pass.
+    witnessOf: ({ skipsSyncs }, { reached }) => (skipsSyncs === true ? undefined : Object.keys(reached)),
+    read: (scenario) => readScenario(name, scenario),
+    former: (given, { with: conditions, "lying-disks": skipsSyncs }) => {
+      const plan = planOf(given, { subject: name, skipsSyncs, ...(conditions && { conditions }) })
+      return plan && scenarioOf(plan)
+    },
+    explain: async ({ faults }, { outcome }, unmutated) => {
+      const causes = causesOf(outcome, (await unmutated?.())?.outcome)
+      const lines = [
+        `faults: ${faults.map((fault) => fault.name).join(", ") || "none"}`,
+        `the run takes ${count(outcome.simulatedMs / 1000)} s of simulated time; its log ends with:`,
+        ...outcome.log.filter((line) => !minor.test(line)).slice(-linesMax),
+        ...(causes.length === 0 ? [] : ["", ...causes]),
+      ]
+      return { lines: lines.map((line) => `  ${line}`), picture: () => pictureOf(outcome), json: { causes } }
+    },
+    summary,
+    json: ({ reached }, last) => ({
+      counts: reached,
+      ...(last && formerFieldsOf(last.scenario, last.result.outcome, last.mutant, last.isReplay)),
+    }),
+  })
+
+export const serverCampaigns: Readonly<Record<CampaignName, AnyCampaign>> = {
+  server: campaignOf("server"),
+  service: campaignOf("service"),
+  members: campaignOf("members"),
+  soak: campaignOf("soak"),
+}

@@ -1,0 +1,167 @@
+/** Generates and shrinks the scenarios of complete servers. */
+import * as fc from "fast-check"
+import { Random } from "../../../src/base/random.ts"
+import { known, UsageError } from "../../engine/options.ts"
+import { drawCycle, groupsOf, type ScheduledFault } from "../../worlds/rounds/schedule.ts"
+import { type CampaignName, type Condition, conditionsOf, drawConditions, runSecondsOf } from "../../worlds/server/campaigns.ts"
+import { catalogOf } from "../../worlds/server/catalog.ts"
+import { drawProcedure } from "../../worlds/server/operator/procedures.ts"
+import { conditionsIn, type Scenario, type Setup } from "../../worlds/server/scenario.ts"
+
+/** The arguments from which a scenario is generated. Another version can generate another one from them. */
+export type Plan = {
+  readonly seed: number
+  /** The simulated time after which no further cycle of faults begins. A run has at least one cycle. */
+  readonly seconds: number
+  /** The faults that are left out, as their numbers in the run, counted from 1. */
+  readonly leftOut?: readonly number[]
+  readonly skipsSyncs?: boolean
+  /** The campaign; `server` if omitted. `--json` has it under this key, which has nothing to do with `--subject`. */
+  readonly subject?: CampaignName
+  readonly conditions?: readonly Condition[]
+  readonly tickTimeMs?: number
+}
+
+/** Estimates of the time that clients work before a fault, that servers need to converge, and that a script or a procedure takes, in ms. */
+const [workMs, convergenceMs, scriptMs] = [1500, 1500, 10_000]
+
+const drawSchedule = (random: Random, { names, maxMs, hasScripts }: ReturnType<typeof catalogOf>, untilMs: number) => {
+  const faults: ScheduledFault[] = []
+  let atMs = convergenceMs
+  do {
+    const cycle = drawCycle(random, names, maxMs)
+    faults.push(...cycle)
+    for (const [{ ms, pauseMs }] of groupsOf(cycle)) atMs += workMs + ms + pauseMs + (hasScripts ? scriptMs : 0)
+    atMs += convergenceMs
+  } while (atMs < untilMs)
+  return faults
+}
+
+/** An operator's procedure takes the time that it needs. */
+const drawProcedures = (random: Random, untilMs: number): readonly ScheduledFault[] =>
+  Array.from({ length: 1 + Math.floor(untilMs / scriptMs) }, () => ({
+    name: drawProcedure(random),
+    seed: random.bits() >>> 1,
+    begins: "after work",
+    ms: 0,
+    pauseMs: 0,
+    thenConverges: true,
+  }))
+
+export const scenarioOf = ({
+  seed,
+  seconds,
+  leftOut = [],
+  subject = "server",
+  conditions = [],
+  skipsSyncs,
+  tickTimeMs,
+}: Plan): Scenario => {
+  const setup: Setup = {
+    campaign: subject,
+    seed,
+    shapeSeed: seed,
+    conditions: Object.fromEntries(conditions.map((name) => [name, seed])),
+    ...(skipsSyncs === true && { skipsSyncs }),
+    ...(tickTimeMs !== undefined && { tickTimeMs }),
+  }
+  const [possible, random] = [catalogOf(setup), new Random(seed * 10_000 + 1)]
+  const faults = "operator" in setup.conditions ? drawProcedures(random, 1000 * seconds) : drawSchedule(random, possible, 1000 * seconds)
+  return { ...setup, catalog: possible.catalog, faults: faults.filter((_, at) => !leftOut.includes(at + 1)) }
+}
+
+const withoutCondition = (scenario: Scenario, condition: Condition): Scenario => {
+  const { [condition]: _, ...conditions } = scenario.conditions
+  const { catalog: present } = catalogOf({ ...scenario, conditions })
+  const catalog = Object.fromEntries(Object.entries(scenario.catalog).filter(([name]) => name in present))
+  return { ...scenario, conditions, catalog, faults: scenario.faults.filter(({ name }) => name in present) }
+}
+
+/**
+ * The place in the series of attempts, so that a success does not begin it again. First, parts of `size` faults are removed, the next of which
+ * ends at `end`. Then single conditions, from the one at the position `condition` on.
+ */
+type Progress = { readonly size: number; readonly end: number; readonly condition: number }
+
+/** A schedule with more faults is hard to read, and worth further attempts. */
+const readableFaults = 3
+const otherTimings = 3
+
+function* smaller(scenario: Scenario, from: Progress): Generator<readonly [Scenario, Progress]> {
+  const { faults } = scenario
+  for (let { size, end } = from; size > 0; [size, end] = [size === 1 ? 0 : Math.ceil(size / 2), faults.length])
+    for (; end > 0; end -= size) {
+      const begin = Math.max(0, end - size)
+      // The first attempt has shown that some fault is needed.
+      if (end - begin === faults.length && size !== from.size) continue
+      yield [
+        { ...scenario, faults: faults.toSpliced(begin, end - begin) },
+        { ...from, size, end: begin },
+      ]
+    }
+  for (const [at, name] of conditionsIn(scenario).entries())
+    if (at >= from.condition) yield [withoutCondition(scenario, name), { size: 0, end: 0, condition: at }]
+  // A fault may be needed only because it shifts the times of the others.
+  for (let timing = 1; timing <= otherTimings && faults.length > readableFaults; timing += 1)
+    for (const at of faults.keys()) {
+      const shorter = { ...scenario, seed: scenario.seed + timing, faults: faults.toSpliced(at, 1) }
+      yield [shorter, { size: 1, end: faults.length - 1, condition: Number.POSITIVE_INFINITY }]
+    }
+}
+
+class Scenarios extends fc.Arbitrary<Scenario> {
+  readonly #planOf: (seed: number) => Plan
+
+  constructor(planOf: (seed: number) => Plan) {
+    super()
+    this.#planOf = planOf
+  }
+
+  generate(random: fc.Random): fc.Value<Scenario> {
+    return new fc.Value(scenarioOf(this.#planOf(random.nextInt(0, 2 ** 31 - 1))), undefined)
+  }
+
+  canShrinkWithoutContext(_value: unknown): _value is Scenario {
+    return false
+  }
+
+  shrink(scenario: Scenario, progress: unknown): fc.Stream<fc.Value<Scenario>> {
+    const { length } = scenario.faults
+    const from = (progress as Progress | undefined) ?? { size: length, end: length, condition: 0 }
+    return fc.stream(smaller(scenario, from)).map(([value, next]) => new fc.Value(value, next))
+  }
+}
+
+/** Without `conditions`, each run draws its own. */
+export const scenariosOf = (subject: CampaignName, conditions?: readonly Condition[], skipsSyncs = false): fc.Arbitrary<Scenario> =>
+  new Scenarios((seed) => ({
+    seed,
+    seconds: runSecondsOf(subject),
+    subject,
+    skipsSyncs,
+    conditions: conditions ?? drawConditions(subject, seed),
+  }))
+
+/** Checks the scenario of a file, which people also write by hand. @throws UsageError if it is invalid */
+export const readScenario = (campaign: CampaignName, given: unknown): Scenario => {
+  const need = (holds: boolean, what: string): void => {
+    if (!holds) throw new UsageError(`the scenario needs ${what}`)
+  }
+  const isTable = (value: unknown): boolean =>
+    typeof value === "object" && value !== null && Object.values(value).every(Number.isSafeInteger)
+  const scenario = { campaign, ...(given as object) } as Scenario
+  need(scenario.campaign === campaign, `"campaign": "${campaign}"`)
+  for (const key of ["seed", "shapeSeed"] as const) need(Number.isSafeInteger(scenario[key]), `an integer as "${key}"`)
+  for (const key of ["conditions", "catalog"] as const) need(isTable(scenario[key]), `names with integers as "${key}"`)
+  need(Array.isArray(scenario.faults), 'a list as "faults"')
+  for (const name of conditionsIn(scenario)) known("condition", name, conditionsOf(campaign))
+  const present = Object.keys(catalogOf(scenario).catalog)
+  for (const [at, fault] of scenario.faults.entries()) {
+    for (const key of ["seed", "ms", "pauseMs"] as const)
+      need(Number.isSafeInteger(fault?.[key]), `an integer as "${key}" of fault ${at + 1}`)
+    known("fault", String(fault.name), present)
+    known(`"begins" of fault ${at + 1}:`, String(fault.begins), ["together", "at once", "after work"])
+    need(fault.name in scenario.catalog, `the fault "${fault.name}" in its "catalog"`)
+  }
+  return scenario
+}

@@ -1,0 +1,170 @@
+/** The command of a campaign with scenarios: its search, its replay, and its part of the report. */
+import { setImmediate as nextTurn } from "node:timers/promises"
+import { type Campaign, campaignCommand } from "../campaign.ts"
+import { countersOf } from "../counters.ts"
+import type { Origin } from "../falsify.ts"
+import { helpOf } from "../options.ts"
+import { replayCommandOf } from "../replay.ts"
+import { count } from "../report/table.ts"
+import { runSeedOf } from "../run-seed.ts"
+import type { Find } from "../search.ts"
+import { textOf } from "../violation.ts"
+import { type AnyCampaign, type Explanation, limitsOf, type Played, type Totals } from "./definition.ts"
+import { commandOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
+import { type Player, withPlayer } from "./player.ts"
+import { type Failure, playSeed, scenarioAt } from "./runs.ts"
+import { fileOfFinding, missingIn, storeRun } from "./stored.ts"
+
+const counters = countersOf(["runs", "steps", "cpuMs"], [], { amounts: [] as readonly string[], reached: [] as readonly string[] })
+
+type Tally = ReturnType<typeof counters.empty>
+
+/** `origin` is fast-check's, or the argument of `--replay`. */
+type Finding = Failure & { readonly mutant: string | undefined; readonly origin: Origin | string; readonly explanation: Explanation }
+
+const totalsOf = ({ runs, cpuMs, amounts, reached }: Tally): Totals => ({ runs, processorSeconds: cpuMs / 1000, amounts, reached })
+
+const noPicture = { lanes: [], initial: [], steps: [], messages: [] }
+
+const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Finding> => {
+  const { attempts, runsMin, neededSeconds } = limitsOf(campaign)
+  const notes: string[] = []
+  /** The violating or the replayed run. */
+  let last: Omit<Failure, "property"> | undefined
+  let explanationJson: object | undefined
+  let [next, isViolated] = [0, false]
+
+  const add = (tally: Tally, { amounts = {}, reached, notes: more = [] }: Played): void => {
+    counters.add(tally, { runs: 1, steps: amounts["steps"] ?? 0, cpuMs: 0, amounts, reached })
+    notes.push(...more)
+  }
+  const testedIn = ({ own, mutant, only }: ScenarioOptions) => ({ options: own, mutant, only })
+
+  const explained = async (player: Player, options: ScenarioOptions, failure: Failure, origin: Finding["origin"]): Promise<Finding> => {
+    const { scenario } = (last = failure)
+    const { mutant } = options
+    const unmutated = () => withPlayer(campaign, { options: options.own }, (correct) => correct.play(scenario, true))
+    const result = campaign.explain === undefined || failure.result.hasThrown === true ? undefined : await player.play(scenario, true)
+    const explanation = result && (await campaign.explain?.(scenario, result, mutant === undefined ? undefined : unmutated))
+    explanationJson = explanation?.json
+    return { ...failure, mutant, origin, explanation: explanation ?? { lines: [`  scenario: ${JSON.stringify(scenario)}`] } }
+  }
+
+  const playKnown = async (player: Player, scenario: unknown, tally: () => Tally): Promise<Failure | Omit<Failure, "property">> => {
+    const result = await player.play(scenario)
+    add(tally(), result)
+    const [first] = result.violations
+    return first === undefined ? { scenario, result } : { scenario, result, property: first.property }
+  }
+
+  /** All threads take their runs from one series. Only the first that finds a violation shrinks it. */
+  const find: Find<ScenarioOptions, Tally, Finding> = ({ options, tally, isOver, isStopped, violated }) =>
+    withPlayer(campaign, testedIn(options), async (player) => {
+      const directed = Object.entries(campaign.directed?.(options.own, options) ?? {})
+      const scenarios = campaign.scenarios?.(options.own, options)
+      const claims = (property: string, seed: number): boolean => {
+        if (isViolated) return false
+        violated(property, seed)
+        return (isViolated = true)
+      }
+      // Without a simulator, nothing else would let the event loop deliver Ctrl+C.
+      for (; !isStopped(); await nextTurn()) {
+        const [isLate, number] = [isOver(), next++ - directed.length]
+        if (number < 0) {
+          const [name, scenario] = directed.at(number)!
+          const run = await playKnown(player, scenario, tally)
+          if ("property" in run && claims(run.property, options.seed)) return explained(player, options, run, name)
+          continue
+        }
+        if (scenarios === undefined || number >= options.runs || (isLate && number >= runsMin)) break
+        const seed = runSeedOf(options.seed, number)
+        const played = (result: Played): void => add(tally(), result)
+        const found = await playSeed(player, { seed, scenarios, attempts, played, claims: ({ property }) => claims(property, seed) })
+        if (found !== undefined) return explained(player, options, found, { seed, path: found.path })
+      }
+      return undefined
+    })
+
+  const replay = (options: ScenarioOptions, run: Replay, tally: Tally) =>
+    withPlayer(campaign, testedIn(options), async (player) => {
+      const scenario = "scenario" in run ? run.scenario : await scenarioAt(campaign.scenarios?.(options.own, options), run)
+      const played = (last = await playKnown(player, scenario, () => tally))
+      const origin = "scenario" in run ? run.given : run
+      const finding = "property" in played ? await explained(player, options, played as Failure, origin) : undefined
+      const witness = "scenario" in run && finding === undefined ? run.witness : undefined
+      const { picture } =
+        options.html && finding === undefined
+          ? ((await campaign.explain?.(scenario, await player.play(scenario, true), undefined)) ?? {})
+          : {}
+      return {
+        run: run.given,
+        finding,
+        picture,
+        missing: witness !== undefined && "reaches" in witness ? missingIn(witness.reaches, played.result) : [],
+      }
+    })
+
+  return {
+    help: helpOf(commandOf(campaign)),
+    read: (args) => readScenarioOptions(campaign, args),
+    nameOf: () => campaign.name,
+    program: find,
+    counters,
+    neededSeconds,
+    passed: "no violation",
+    progressOf: () => [],
+    missingIn: ({ reached }) => Object.keys(campaign.expected ?? {}).filter((point) => (reached[point] ?? 0) === 0),
+    instead: (options) => campaign.instead?.(options.own, options),
+    replay: (options, tally) => options.replay && replay(options, options.replay, tally),
+    keep: ({ scenario, result, property, mutant }) => {
+      const reaches = campaign.witnessOf === undefined ? Object.keys(result.reached) : campaign.witnessOf(scenario, result)
+      if (reaches === undefined) return undefined
+      const witness = mutant === undefined ? { reaches } : { mutant, property }
+      const about = textOf(result.violations.find((one) => one.property === property)!)
+      return storeRun(campaign, fileOfFinding(scenario, property, mutant), { campaign: campaign.name, about, witness, scenario })
+    },
+    violationOf: ({ origin, scenario, result, explanation, mutant }, options) => {
+      const isDirected = typeof origin === "string" && Object.hasOwn(campaign.directed?.(options.own, options) ?? {}, origin)
+      const command = replayCommandOf(campaign.name, origin, { mutant }, options.only)
+      const what = [...new Set(result.violations.map(textOf))]
+      const again = [command, ...(isDirected ? [`--seed ${options.seed}`] : []), ...ownArguments(campaign, options.own)].join(" ")
+      return {
+        again,
+        seed: typeof origin === "string" ? options.seed : origin.seed,
+        about: what,
+        lines: explanation.lines,
+        diagram: [],
+        explanation: [],
+        picture: explanation.picture ?? (() => noPicture),
+        json: { scenario, ...result.details },
+        entries: result.violations.map((one) => ({ property: one.property, what: textOf(one) })),
+      }
+    },
+    summaryOf: (tally, _, { mutant, replay: run }) => {
+      const totals = totalsOf(tally)
+      const points = Object.entries({
+        ...Object.fromEntries(Object.keys(campaign.expected ?? {}).map((point) => [point, 0])),
+        ...tally.reached,
+      })
+      const rows = points
+        .toSorted(([one], [other]) => (one < other ? -1 : 1))
+        .map(([point, times]) => [point, times, campaign.expected?.[point] ?? ""] as const)
+      const shown = last?.result.hasThrown === true ? undefined : last
+      return {
+        lines: [...(campaign.summary?.(totals) ?? [`${count(tally.runs)} runs`]), ...notes],
+        tables: rows.length === 0 ? {} : { "coverage points": rows },
+        json: {
+          runs: tally.runs,
+          ...tally.amounts,
+          reached: tally.reached,
+          ...explanationJson,
+          ...campaign.json?.(totals, shown && { ...shown, mutant, isReplay: run !== undefined }),
+        },
+      }
+    },
+  }
+}
+
+/** Runs a campaign with these arguments, and returns the exit code. */
+export const runScenarios = (campaign: AnyCampaign, args: readonly string[]): Promise<number> =>
+  campaignCommand(engineOf(campaign))(args).finally(campaign.close)

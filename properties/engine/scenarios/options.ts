@@ -1,0 +1,112 @@
+/** The command line of campaigns with scenarios. */
+import { existsSync } from "node:fs"
+import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../campaign.ts"
+import { storedIn } from "../corpus.ts"
+import {
+  type Command,
+  integer,
+  mutantOption,
+  type Options,
+  readOptions,
+  secondsOf,
+  shellWord,
+  text,
+  UsageError,
+  type Values,
+} from "../options.ts"
+import { pathOption } from "../replay.ts"
+import { type AnyCampaign, limitsOf } from "./definition.ts"
+import type { StoredRun, Witness } from "./stored.ts"
+
+/** A generated run, or a scenario that is known without fast-check. */
+export type Replay = { readonly given: string } & (
+  | { readonly seed: number; readonly path: string }
+  | { readonly scenario: unknown; readonly witness?: Witness }
+)
+
+export type ScenarioOptions = CampaignOptions & {
+  readonly own: Values<Options>
+  readonly runs: number
+  readonly replay: Replay | undefined
+}
+
+const engineOptions = (campaign: AnyCampaign) => {
+  const { properties, mutants } = campaign
+  const limits = limitsOf(campaign)
+  const { property, ...common } = commonOptions(limits.threads, properties ?? [])
+  return {
+    ...common,
+    seconds: integer(
+      `duration in seconds (default: ${Number.isFinite(limits.runs) ? `${limits.runs} runs` : limits.seconds})`,
+      1,
+      undefined,
+    ),
+    ...(limits.seed !== undefined && { seed: integer("seed of the random choices", 0, limits.seed) }),
+    runs: integer("limit of generated runs. Without --seconds and --minutes, it replaces the limit of time", 1, undefined),
+    ...(properties !== undefined && { property }),
+    ...(mutants !== undefined && { mutant: mutantOption("adds a seeded fault", mutants) }),
+    replay: text("RUN", "repeats one run: a file, or a seed; the report of a violation contains the complete command"),
+    path: pathOption,
+  }
+}
+
+export const commandOf = (campaign: AnyCampaign): Command => ({
+  usage: `npm run campaign -- ${campaign.name} [options]`,
+  about: campaign.about,
+  options: { ...engineOptions(campaign), ...campaign.options },
+  notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or
+invalid usage.`,
+})
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null
+
+const storedReplay = (campaign: AnyCampaign, file: string, own: Values<Options>): Replay & { readonly mutant?: unknown } => {
+  const stored = storedIn(file)
+  if (!isObject(stored)) throw new UsageError(`--replay: ${file} does not contain a run`)
+  const { campaign: name = campaign.name, witness, scenario = campaign.former?.(stored, own) } = stored as Partial<StoredRun>
+  if (name !== campaign.name) throw new UsageError(`--replay: ${file} is a run of another campaign; use npm run campaign -- ${name}`)
+  if (scenario === undefined) throw new UsageError(`--replay: ${file} does not contain a run of the campaign ${name}`)
+  try {
+    const mutant = isObject(witness) && "mutant" in witness ? witness.mutant : stored["mutant"]
+    return { given: file, scenario: campaign.read?.(scenario) ?? scenario, ...(isObject(witness) && { witness }), mutant }
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`--replay: ${file}: ${error.message}`) : error
+  }
+}
+
+export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string[]): ScenarioOptions => {
+  const own = readOptions(args, commandOf(campaign).options)
+  const values = own as Values<ReturnType<typeof commonOptions>> & Partial<Record<"replay" | "path" | "mutant", string>> & { runs?: number }
+  const limits = limitsOf(campaign)
+  const isTimed = (values.seconds ?? values.minutes) !== undefined
+  const runs = values.runs ?? (isTimed ? Number.POSITIVE_INFINITY : limits.runs)
+  const seconds = secondsOf(values, Number.isFinite(runs) ? Number.POSITIVE_INFINITY : limits.seconds)
+  const options = {
+    ...campaignOptionsIn({ ...values, seed: values.seed ?? (values.mutant === undefined ? undefined : limits.mutantSeed) }),
+    mutant: values.mutant,
+    seconds,
+    own,
+    runs,
+  }
+  const { replay: given, path } = values
+  if (path !== undefined && !/^\d{1,15}$/.test(given ?? "")) throw new UsageError("--path needs the seed of the run: add --replay SEED")
+  if (given === undefined) return { ...options, replay: undefined }
+  const scenario = path === undefined ? (campaign.former?.(given, own) ?? campaign.directed?.(own, options)[given]) : undefined
+  if (scenario !== undefined) return { ...options, replay: { given, scenario } }
+  if (/^\d{1,15}$/.test(given)) return { ...options, replay: { given, seed: Number(given), path: path ?? "0" } }
+  if (!given.endsWith(".json") && !existsSync(given))
+    throw new UsageError(`--replay needs a file, or a run from the report of a violation, not ${JSON.stringify(given)}`)
+  const { mutant, ...replay } = storedReplay(campaign, given, own)
+  const isKnown = campaign.mutants?.some((name) => name === mutant) === true
+  if (mutant !== undefined && options.mutant === undefined && !isKnown)
+    throw new UsageError(`--replay: ${given} names the mutant ${JSON.stringify(mutant)}, which the campaign ${campaign.name} does not have`)
+  return { ...options, mutant: options.mutant ?? (mutant as string | undefined), replay }
+}
+
+/** The campaign's own options that differ from their defaults, as a command line has them. An empty list is `none`. */
+export const ownArguments = (campaign: AnyCampaign, own: Values<Options>): readonly string[] =>
+  Object.entries(readOptions([], campaign.options ?? {})).flatMap(([name, usual]) => {
+    const value = own[name]
+    if (value === usual || name === "property") return []
+    return value === true ? `--${name}` : `--${name} ${shellWord(String(value) || "none")}`
+  })

@@ -1,0 +1,80 @@
+/**
+ * The stored runs of campaigns with scenarios. A change of the code can change the timing of a run, so that it passes without testing anything.
+ * So each names its witness, and fails without it.
+ */
+import { createHash } from "node:crypto"
+import { type Kept, readFindings, writeFinding } from "../corpus.ts"
+import type { ExemptionName } from "../exemptions.ts"
+import { textOf } from "../violation.ts"
+import type { AnyCampaign, Played } from "./definition.ts"
+import { type Player, type Tested, withPlayer } from "./player.ts"
+
+export type Witness =
+  /** The run reaches all these coverage points. */
+  | { readonly reaches: readonly string[] }
+  /** The run violates the property with the mutant, which restores the bug. */
+  | { readonly mutant: string; readonly property: string }
+  /** The run violates the property if the exemption does not apply. */
+  | { readonly without: ExemptionName; readonly property: string }
+
+export type StoredRun = {
+  readonly campaign: string
+  /** The bug, or the first violation. */
+  readonly about: string
+  readonly witness: Witness
+  /** The effort of the search that has found it: the number of runs, and their processor time. */
+  readonly search?: { readonly runs: number; readonly seconds: number }
+  readonly scenario: unknown
+}
+
+export const folderOf = ({ name, folder = name }: AnyCampaign): string => folder
+
+export const storedRunsOf = (campaign: AnyCampaign): readonly Kept<StoredRun>[] =>
+  readFindings<StoredRun>(folderOf(campaign)).filter(({ finding }) => finding.campaign === campaign.name)
+
+/** JSON with one line for each field of the scenario, and for each element of its lists. */
+const textOfRun = ({ scenario, ...head }: StoredRun): string => {
+  const valueText = (value: unknown): string =>
+    Array.isArray(value) && value.length > 0
+      ? `[\n${value.map((one) => `      ${JSON.stringify(one)}`).join(",\n")}\n    ]`
+      : JSON.stringify(value)
+  const fields = (object: object, indent: string, text: (value: unknown) => string): string =>
+    Object.entries(object)
+      .flatMap(([key, value]) => (value === undefined ? [] : `${indent}${JSON.stringify(key)}: ${text(value)}`))
+      .join(",\n")
+  const isRecord = typeof scenario === "object" && scenario !== null && !Array.isArray(scenario)
+  const body = isRecord ? `{\n${fields(scenario, "    ", valueText)}\n  }` : JSON.stringify(scenario)
+  return `{\n${fields(head, "  ", JSON.stringify)},\n  "scenario": ${body}\n}\n`
+}
+
+/** Writes a run to the corpus, and returns the path of its file. */
+export const storeRun = (campaign: AnyCampaign, file: string, run: StoredRun): string =>
+  writeFinding(`${folderOf(campaign)}/${file}`, textOfRun(run))
+
+/** The file name for a new finding. */
+export const fileOfFinding = (scenario: unknown, property: string, mutant = "protocol"): string =>
+  `${mutant}-${property}-${createHash("sha256").update(JSON.stringify(scenario)).digest("hex").slice(0, 8)}.json`
+
+/** The code with which a run must fail to show its witness. Undefined for coverage points. */
+export const testedFor = (witness: Witness): Tested | undefined =>
+  "reaches" in witness ? undefined : { ...witness, only: witness.property }
+
+export const missingIn = (points: readonly string[], { reached }: Played): readonly string[] =>
+  points.filter((point) => (reached[point] ?? 0) === 0)
+
+const missedBy = async (campaign: AnyCampaign, { witness, scenario }: StoredRun, result: Played): Promise<readonly string[]> => {
+  if ("reaches" in witness)
+    return witness.reaches.length === 0
+      ? ["the run has no witness"]
+      : missingIn(witness.reaches, result).map((point) => `the run does not reach "${point}"`)
+  const { violations } = await withPlayer(campaign, testedFor(witness)!, (player) => player.play(scenario))
+  if (violations.some(({ property }) => property === witness.property)) return []
+  const change = "mutant" in witness ? `with the mutant ${witness.mutant}` : `without the exemption ${witness.without}`
+  return [`the run does not violate ${witness.property} ${change}`, ...violations.map(textOf)]
+}
+
+/** Replays a stored run with the player of the unchanged code. It passes if it has no violation, and misses nothing of its witness. */
+export const replayStored = async (campaign: AnyCampaign, correct: Player, run: StoredRun) => {
+  const result = await correct.play(campaign.read?.(run.scenario) ?? run.scenario)
+  return { violations: result.violations.map(textOf), missed: result.violations.length > 0 ? [] : await missedBy(campaign, run, result) }
+}

@@ -1,0 +1,44 @@
+/** The stored scenarios are complete and valid. The nightly tests replay them. */
+import { readdirSync, readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { familyNames, searchedMutantsOf } from "../../../properties/campaigns/server/mutant-families.ts"
+import { exemptions } from "../../../properties/engine/exemptions.ts"
+import { edited } from "../../../properties/engine/mutants/loader.ts"
+import { folderOf } from "../../../properties/engine/scenarios/stored.ts"
+import { sourceMutants } from "../../../properties/worlds/mutants/sources.ts"
+import { storedRuns } from "./replays.ts"
+
+const witnesses = storedRuns.map(({ finding }) => finding.witness)
+const paths = storedRuns.map(({ campaign, file }) => `${folderOf(campaign)}/${file}`)
+
+it("each file of these campaigns is replayed", () => {
+  const files = ["server", "leases"].flatMap((folder) => readdirSync(`properties/corpus/${folder}`).map((file) => `${folder}/${file}`))
+  expect(paths).toEqual(expect.arrayContaining(files))
+})
+
+it("each run has a valid scenario, and names a witness", () => {
+  for (const { campaign, file, finding } of storedRuns) {
+    const { witness, scenario } = finding
+    expect(() => campaign.read?.(scenario), file).not.toThrow()
+    if ("mutant" in witness) expect(campaign.mutants, file).toContain(witness.mutant)
+    expect("reaches" in witness ? witness.reaches : witness.property, file).not.toHaveLength(0)
+  }
+})
+
+it("each mutant of complete servers has a run", () => {
+  const found = witnesses.flatMap((witness) => ("mutant" in witness ? witness.mutant : []))
+  expect(familyNames.flatMap(searchedMutantsOf).filter((name) => !found.includes(name))).toEqual([])
+})
+
+it("each exemption of complete servers has a run that needs it", () => {
+  for (const [name, { run }] of Object.entries(exemptions).filter(([, one]) => one.run.startsWith("server/")))
+    expect(witnesses[paths.indexOf(run)], run).toMatchObject({ without: name })
+})
+
+it.each(Object.entries(sourceMutants))("the mutant %s changes passages of the source", (_, { edits }) => {
+  expect(edits).not.toEqual([])
+  for (const edit of edits) {
+    const source = readFileSync(`src/${edit.file}`, "utf8")
+    expect(edited(edit, source)).not.toBe(source)
+  }
+})
