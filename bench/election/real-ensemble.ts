@@ -1,9 +1,10 @@
 /** Runs servers as processes on the loopback interface, and follows their roles in their logs. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { launch } from "../../properties/campaigns/processes/real/launch.ts"
-import { freePort } from "../../properties/campaigns/processes/real/ports.ts"
+import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
+import { createLauncher } from "../../src/testing/launcher.ts"
+import { assignPorts, idsUpTo } from "../../src/testing/ports.ts"
 
 /** The last role in a server's log, and the leader that the server names. */
 export type Role = { readonly state: string; readonly leader: string }
@@ -40,18 +41,13 @@ const listeningLine = / - INFO {2}\[\S+\] - listening /
 /** Creates an ensemble of `count` participants with empty disks. None of them runs yet. */
 export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-bench-"))
-  const ids = Array.from({ length: count }, (_, index) => index + 1)
-  const addresses: string[] = []
-  for (const id of ids) addresses.push(`server.${id}=127.0.0.1:${await freePort()}:${await freePort()}`)
-  const folderOf = (id: number): string => join(folder, `server-${id}`)
-  for (const id of ids) {
-    mkdirSync(join(folderOf(id), "data"), { recursive: true })
-    writeFileSync(join(folderOf(id), "data", "myid"), `${id}\n`)
-    const lines = ["tickTime=2000", "initLimit=10", "syncLimit=5", `dataDir=${join(folderOf(id), "data")}`, ...addresses, ""]
-    writeFileSync(join(folderOf(id), "zoo.cfg"), lines.join("\n"))
-  }
+  const ids = idsUpTo(count)
+  const { server: localServer, killAll } = createLauncher({
+    folder,
+    ports: await assignPorts(ids, freePorts),
+    settings: () => ({ tickTime: 2000, initLimit: 10, syncLimit: 5, clientPort: undefined }),
+  })
 
-  const started: RealServer[] = []
   const log: string[] = []
   let checkCondition = (): void => undefined
   let failed: Error | undefined
@@ -60,8 +56,7 @@ export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
     let listeningAt: number | undefined
     let role: Role | undefined
     let serves = false
-    let isKilled = false
-    const child = launch(join(folderOf(id), "zoo.cfg"), {}, (line) => {
+    const onLine = (line: string): void => {
       log.push(`${id}: ${line}`)
       if (listeningLine.test(line)) listeningAt = performance.now()
       const [, state, leader] = roleLine.exec(line) ?? []
@@ -71,23 +66,19 @@ export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
       }
       if (establishedLine.test(line)) serves = true
       checkCondition()
-    })
+    }
+    const child = localServer(id).start({ onLine })
     void child.ended.finally(() => {
-      if (!isKilled) failed ??= new Error(`server ${id} ended`)
+      if (!child.wasEnded()) failed ??= new Error(`server ${id} ended`)
       checkCondition()
     })
-    const server: RealServer = {
+    return {
       id,
       listeningAt: () => listeningAt,
       role: () => role,
       serves: () => serves,
-      kill: async () => {
-        isKilled = true
-        await child.end("SIGKILL")
-      },
+      kill: async () => void (await child.end("SIGKILL")),
     }
-    started.push(server)
-    return server
   }
 
   const until = (goal: string, holds: () => boolean): Promise<void> =>
@@ -105,7 +96,7 @@ export const realEnsemble = async (count: number): Promise<RealEnsemble> => {
     })
 
   const end = async (): Promise<void> => {
-    await Promise.all(started.map(({ kill }) => kill()))
+    await killAll()
     rmSync(folder, { recursive: true, force: true })
   }
   return { ids, start, until, end }

@@ -1,8 +1,7 @@
 /** The large loads of the benchmark `service`: many sessions, servers, bytes or znodes. */
-import { readFileSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { percentile } from "../statistics.ts"
-import { type Cluster, type Reconfigure, startCluster, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { type Cluster, startCluster, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { sendWord } from "../../properties/campaigns/processes/tools/connection.ts"
 import { latencies, measure, prepare } from "./load.ts"
 import { type Measured, measureLoads, whileRunning } from "./measured.ts"
@@ -12,29 +11,15 @@ import type { Figures, LargePart } from "./rows.ts"
 import { dataWith } from "./snapshots.ts"
 import { pings, steadyWrites } from "./steady.ts"
 
-/** Changes the text of each configuration. The index is 0 for server 1. */
-const withConfigs =
-  (change: (text: string, index: number) => string): Reconfigure =>
-  async (configs) => {
-    for (const [index, config] of configs.entries()) writeFileSync(config, change(readFileSync(config, "utf8"), index))
-    return configs
-  }
-
 const startWithObserver = (product: Product): Promise<Cluster> =>
   startMixed(
     Array.from({ length: 6 }, () => product),
-    undefined,
-    withConfigs((text, index) => `${text.replace(/^server\.6=.*$/m, "$&:observer")}${index === 5 ? "peerType=observer\n" : ""}`),
+    { observers: [6] },
   )
 
 /** Two servers with data, and one that `start` starts without data. The default of initLimit is too short for a gigabyte. */
 const startWithAbsent = (product: Product, data: string): Promise<Cluster> =>
-  startMixed(
-    [product, product, product],
-    data,
-    withConfigs((text) => text.replace(/^initLimit=.*$/m, "initLimit=100")),
-    1,
-  )
+  startMixed([product, product, product], { data, settings: () => ({ initLimit: 100 }), absent: 1 })
 
 const measureValues = async (cluster: Cluster, count: number): Promise<Figures> => {
   await prepare(cluster)
@@ -91,11 +76,7 @@ const snapshotsOf = async (port: number): Promise<{ readonly count: number; read
 const snapCount = 2000
 
 const startLarge = async (product: Product, nodes: number): Promise<Cluster> =>
-  startMixed(
-    [product],
-    await dataWith(nodes),
-    withConfigs((text) => `${text}snapCount=${snapCount}\n4lw.commands.whitelist=srvr,mntr\n`),
-  )
+  startMixed([product], { data: await dataWith(nodes), settings: () => ({ snapCount, "4lw.commands.whitelist": "srvr,mntr" }) })
 
 const measureTree = async (cluster: Cluster): Promise<Figures> => {
   const resident = cluster.residentMiB()
@@ -146,8 +127,8 @@ export const measureLargePart = async (part: LargePart, product: Product, reques
     case "tree":
       return whileRunning(startLarge(product, sized(10_000_000)), measureTree)
     default: {
-      const limited = withConfigs((text) => `${text}maxSessionTimeout=${expiringTimeoutMs}\n`)
-      const starting = startMixed([product, product, product], undefined, part === "mass-expiry" ? limited : undefined)
+      const limited = { settings: () => ({ maxSessionTimeout: expiringTimeoutMs }) }
+      const starting = startMixed([product, product, product], part === "mass-expiry" ? limited : {})
       return whileRunning(starting, (cluster) => measureBeside(cluster, part, share))
     }
   }

@@ -6,7 +6,7 @@ import { cpus, loadavg, tmpdir } from "node:os"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
 import { freePortsInRow } from "../../properties/campaigns/processes/real/ports.ts"
-import { cpuOf, type Reconfigure, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { type ClusterOptions, cpuOf, startMixed } from "../../properties/campaigns/processes/tools/cluster.ts"
 import { measure, prepare } from "../service/load.ts"
 import { comparedApache, type Product, zoocheck } from "../../properties/campaigns/processes/tools/product.ts"
 import { median } from "../statistics.ts"
@@ -42,11 +42,11 @@ type Figures = { readonly perSecond: number; readonly ofServers: number; readonl
 const figuresOf = async (product: Product, isAudited: boolean, requests: number): Promise<Figures> => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-bench-wire-"))
   let proxy: ChildProcess | undefined
-  const reconfigure: Reconfigure | undefined = isAudited
+  const reconfigure: ClusterOptions["reconfigure"] = isAudited
     ? (configs) => withProxy(folder, (child) => void (proxy = child), configs)
     : undefined
   const products = Array.from({ length: servers }, () => product)
-  const cluster = await startMixed(products, undefined, reconfigure)
+  const cluster = await startMixed(products, { reconfigure })
   try {
     await prepare(cluster)
     await measure(cluster, "set", Math.ceil(requests / 2))

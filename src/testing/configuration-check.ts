@@ -1,8 +1,8 @@
 /** Checks the keys of a test's configuration. A server only logs a warning about an unknown key, and tests do not show that log. */
-import type { Configuration } from "./layout.ts"
 import { knownKeys, suggestedKey, supportOf } from "../server/config/keys.ts"
 import { isMembershipKey } from "../server/config/membership.ts"
 import { parseProperties } from "../server/config/properties.ts"
+import type { Configuration } from "./settings.ts"
 
 /** The key that a server reads from the line `key=value`. It can be shorter, because blanks around it do not count. */
 const writtenKey = (key: string): string => parseProperties(`${key}=1`).entries[0]?.key ?? ""

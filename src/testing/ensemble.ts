@@ -1,14 +1,13 @@
 /** Ensembles for tests, whose servers can be killed, restarted, paused and isolated. (Curator: TestingCluster.) */
-import { deferred } from "../base/deferred.ts"
-import { askWord } from "../server/administration/word-client.ts"
-import { processClock } from "../client/clock.ts"
-import { nodeSystem } from "../server/system/system.ts"
+import { compare, zero } from "../base/zxid.ts"
+import { leads } from "../server/administration/srvr.ts"
 import { checkIsolation, checkKeys } from "./configuration-check.ts"
+import { createLauncher, type Launcher, type LocalServer, until } from "./launcher.ts"
+import { peerPortsOf } from "./ports.ts"
 import { type Links, openLinks } from "./proxy/links.ts"
 import { formatAddress } from "../wire/address.ts"
 import { temporaryFolder } from "./cleanup.ts"
-import { choosePorts, type Configuration, type TestServerLayout, writeConfigurations } from "./layout.ts"
-import { type ServerProcess, serverProcess } from "./server-process.ts"
+import { choosePorts, type Configuration, planOf } from "./settings.ts"
 
 export type EnsembleOptions = {
   /**
@@ -63,150 +62,88 @@ export type TestEnsemble = AsyncDisposable & {
 }
 
 const defaultStartWithinMs = 60_000
-const pollIntervalMs = 20
-const statusTimeoutMs = 2000
-
-/** The turns of the event loop in which Node.js reads the end of a connection, ends its own direction, and closes the socket. */
-const closingTurns = 3
-
-const clock = processClock()
-const pause = (ms: number): Promise<void> => new Promise((resolve) => void clock.after(ms, resolve))
-
-type Status = { readonly id: number; readonly mode: string; readonly zxid: number }
-
-/** The answer of a server to `srvr`; undefined while it does not serve clients. */
-const statusOf = async ({ id, client }: TestServerLayout): Promise<Status | undefined> => {
-  const { promise: answer, resolve } = deferred<string>()
-  // If the test uses fake timers, the timeout of `askWord` never fires. `clock` uses real timers.
-  const cancel = clock.after(statusTimeoutMs, () => resolve(""))
-  askWord("srvr", client, statusTimeoutMs, nodeSystem).then(resolve, () => resolve(""))
-  const text = await answer
-  cancel()
-  const mode = /^Mode: (.*)$/m.exec(text)?.[1]
-  return mode === undefined ? undefined : { id, mode, zxid: Number(/^Zxid: (.*)$/m.exec(text)?.[1]) }
-}
-
-type Member = { readonly layout: TestServerLayout; readonly process: ServerProcess }
-
-/**
- * Calls `poll` until it returns a result. `goal` names the awaited event in error messages. `needed` returns the servers that must run
- * during the wait.
- *
- * @throws an error if one of these servers ends, with its exit reason, or if the time limit is exceeded, with the last log lines of all
- * these servers
- */
-const until = async <A>(
-  goal: string,
-  withinMs: number,
-  needed: () => readonly Member[],
-  poll: () => Promise<A | undefined>,
-): Promise<A> => {
-  const deadline = clock.elapsedMs() + withinMs
-  while (true) {
-    const result = await poll()
-    if (result !== undefined) return result
-    const members = needed()
-    const ended = members.find(({ process }) => !process.isRunning())
-    if (ended !== undefined) throw new Error(`waiting for ${goal}: server ${ended.layout.id} has ended: ${ended.process.exitReason()}`)
-    if (clock.elapsedMs() > deadline) {
-      const logs = members.map(({ layout, process }) => `server ${layout.id}:\n${process.exitReason()}`)
-      throw new Error(`timeout after ${withinMs} ms, waiting for ${goal}\n${logs.join("")}`)
-    }
-    await pause(pollIntervalMs)
-  }
-}
 
 const startEnsemble = async (size: number, { config, startWithinMs, isolation }: Required<EnsembleOptions>): Promise<TestEnsemble> => {
   const { folder, removeFolder } = temporaryFolder()
   let links: Links | undefined
-  let layouts: readonly TestServerLayout[]
+  let launcher: Launcher
   const release = async (): Promise<void> => {
     await links?.close()
     removeFolder()
   }
   try {
     const ports = await choosePorts(size)
-    if (isolation) links = await openLinks(ports)
-    layouts = writeConfigurations(folder, ports, config, links)
+    if (isolation) links = await openLinks(peerPortsOf(ports))
+    launcher = createLauncher(planOf(folder, ports, config, links))
   } catch (error) {
     await release()
     throw error
   }
-  const members = layouts.map((layout) => ({ layout, process: serverProcess(`server ${layout.id}`, layout.configFile, layout.folder) }))
+  const { servers, server, running } = launcher
 
   const stop = async (): Promise<void> => {
-    await Promise.all(members.map(({ process }) => process.kill()))
+    await launcher.killAll()
     await release()
   }
   const isolated = new Set<number>()
   const dropPackets = (): void => links?.drop((from, to) => isolated.has(from) || isolated.has(to))
-  const member = (id: number): Member => {
-    const found = members.find(({ layout }) => layout.id === id)
-    if (found === undefined) throw new RangeError(`unknown server ${id}: the servers have the ids 1 to ${size}`)
-    return found
-  }
-  const running = (): readonly Member[] => members.filter(({ process }) => process.isRunning())
   const leader = (): Promise<number> => {
     const before = running()
     // If the test kills a server during this wait, that is not an error.
-    const needed = (): readonly Member[] => before.filter(({ process }) => !process.wasKilled())
-    return until("a leader", startWithinMs, needed, async () => {
-      const statuses = await Promise.all(running().map(({ layout }) => statusOf(layout)))
-      const leaders = statuses
-        .filter((status) => status !== undefined)
-        .filter(({ id, mode }) => (mode === "leader" || mode === "standalone") && !isolated.has(id))
+    const needed = (): readonly LocalServer[] => before.filter(({ process }) => process()?.wasEnded() === false)
+    return until({ goal: "a leader", withinMs: startWithinMs, needed }, async () => {
+      const statuses = await Promise.all(running().map(async ({ id, status }) => ({ id, status: await status() })))
+      const leaders = statuses.filter(({ id, status }) => leads(status) && !isolated.has(id))
       // After `resume` or `rejoin`, a former leader can still believe that it leads.
-      return leaders.toSorted((a, b) => b.zxid - a.zxid)[0]?.id
+      return leaders.toSorted((a, b) => compare(b.status?.zxid ?? zero, a.status?.zxid ?? zero))[0]?.id
     })
   }
-  const idOf = async (selector: ServerSelector): Promise<number> => (selector === "leader" ? leader() : member(selector).layout.id)
-  const start = async (started: Member): Promise<void> => {
-    const { layout, process } = started
+  const idOf = async (selector: ServerSelector): Promise<number> => (selector === "leader" ? leader() : server(selector).id)
+  const start = async (started: LocalServer): Promise<void> => {
+    const child = started.start({ logFile: started.logFile })
     let isListening = false
-    const listening = process.start().then(() => {
+    void child.listening.then(() => {
       isListening = true
+      // A running server must not prevent the end of the tests.
+      if (!child.wasEnded()) child.unref()
+      return undefined
     })
-    const serving = until(
-      `server ${layout.id} to serve clients`,
-      startWithinMs,
-      () => [started],
-      async () => (isListening ? statusOf(layout) : undefined),
-    )
-    // If the server ends before it listens, `process.start` rejects before `serving`, and its error contains the exit reason.
-    await Promise.race([serving, listening.then(() => serving)])
+    await until({ goal: `${child.name} to serve clients`, withinMs: startWithinMs, needed: () => [started] }, async () => {
+      // Before the server listens, another process could answer on its port.
+      if (isListening) return started.status()
+      if (child.outcome() === null) return undefined
+      throw new Error(`${child.name} does not run: ${child.exitReason()}`)
+    })
   }
   const kill = async (selector: ServerSelector): Promise<number> => {
     const id = await idOf(selector)
-    await member(id).process.kill()
-    // A socket reports its end some turns of the event loop later. Until then, a client of this process would send its next request there.
-    for (let turn = 0; turn < closingTurns; turn += 1) await pause(1)
+    await server(id).kill()
     return id
   }
 
   try {
-    await Promise.all(members.map(start))
+    await Promise.all(servers.map(start))
   } catch (error) {
     await stop()
     throw error
   }
-  const addressOf = ({ client }: TestServerLayout): string => formatAddress(client)
   return {
-    connectString: layouts.map(addressOf).join(","),
-    servers: layouts.map((layout) => ({ id: layout.id, connectString: addressOf(layout) })),
+    connectString: servers.map(({ address }) => formatAddress(address)).join(","),
+    servers: servers.map(({ id, address }) => ({ id, connectString: formatAddress(address) })),
     leader,
     kill,
-    start: (id) => start(member(id)),
+    start: (id) => start(server(id)),
     restart: async (selector) => {
       const id = await kill(selector)
-      await start(member(id))
+      await start(server(id))
       return id
     },
     pause: async (selector) => {
       const id = await idOf(selector)
-      member(id).process.pause()
+      server(id).process()?.signal("SIGSTOP")
       return id
     },
-    resume: (id) => member(id).process.resume(),
+    resume: (id) => server(id).process()?.signal("SIGCONT"),
     isolate: async (selector) => {
       if (links === undefined) throw new Error("isolate needs an option: start the servers with ensemble(n, { isolation: true })")
       const id = await idOf(selector)
@@ -215,7 +152,7 @@ const startEnsemble = async (size: number, { config, startWithinMs, isolation }:
       return id
     },
     rejoin: (id) => {
-      isolated.delete(member(id).layout.id)
+      isolated.delete(server(id).id)
       dropPackets()
     },
     stop,

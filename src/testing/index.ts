@@ -10,4 +10,4 @@ export {
   type TestServer,
 } from "./ensemble.ts"
 export { expireSession } from "./expire-session.ts"
-export type { Configuration } from "./layout.ts"
+export type { Configuration } from "./settings.ts"

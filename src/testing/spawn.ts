@@ -1,18 +1,9 @@
-/** Runs a server as a child process. Commands, tests, campaigns and benchmarks use it, also for the servers of other programs. */
+/** Spawns the process of a server, and finds the reason for its end in its log. */
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process"
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs"
 import { delimiter, dirname } from "node:path"
-import { fileURLToPath } from "node:url"
 import type { Environment } from "../server/config/java-properties.ts"
-
-/** A command that runs a server in the foreground. The path of a `zoo.cfg` follows its arguments. */
-export type Program = { readonly command: string; readonly arguments: readonly string[] }
-
-/** The script `bin/zoocheck`, which selects the fastest way to start. Its relative path is the same from sources and bundles. */
-export const ownProgram: Program = {
-  command: fileURLToPath(new URL("../../bin/zoocheck", import.meta.url)),
-  arguments: ["server", "start-foreground"],
-}
+import { ownProgram, type Program } from "./programs.ts"
 
 /** The files to which a server appends its traces of elections and of Zab. */
 type TraceFiles = { readonly trace?: string | undefined; readonly traceZab?: string | undefined }

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { combinationsByServer, endOf, newCallers, untilServing } from "../server/accepted-connections.ts"
-import { writeEnsembleFiles } from "./ensemble-files.ts"
+import { testServers } from "./ensemble-files.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"
 
@@ -37,7 +37,7 @@ it("Apache's server accepts the connections in docs/security.md, and no others",
       "fips-mode=false",
       ...new Set(combinations.flatMap(({ keys }) => keys)),
     ]
-    const place = (await writeEnsembleFiles(newFolder(), [1], { more })).get(1) ?? expect.fail("no files")
+    const place = (await testServers(newFolder(), [1], { more })).get(1) ?? expect.fail("no files")
     const server = kept(place, startApache({ java, classPath: [classPath, ...jars].join(":") }, place))
     const numbers = {
       clientPort: place.clientPort,

@@ -2,12 +2,12 @@
 import { setTimeout as pause } from "node:timers/promises"
 import { format } from "../../src/base/zxid.ts"
 import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
-import type { ServerFiles } from "./ensemble-files.ts"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
+import type { Launched } from "../../src/testing/launch.ts"
 import { probe } from "./probe.ts"
-import type { ServerProcess } from "./server-process.ts"
 
 /** A server under test. */
-export type Running = { readonly place: ServerFiles; readonly process: ServerProcess }
+export type Running = { readonly place: ServerFiles; readonly process: Launched }
 
 /** The notification of a server, or the reason why there is none. */
 type Answer = Notification | string
@@ -36,8 +36,8 @@ export const agreedLeader = (answers: ReadonlyMap<number, Answer>): number | nul
 }
 
 /** The last output of a process, which usually contains the reason of a failure. */
-const tail = ({ name, output, ended }: ServerProcess): string =>
-  `--- ${name}${ended() === null ? "" : `, ended with ${ended()}`}\n${output().split("\n").slice(-25).join("\n")}`
+const tail = ({ name, output, outcome }: Launched): string =>
+  `--- ${name}${outcome() === null ? "" : `, ended with ${outcome()}`}\n${output().split("\n").slice(-25).join("\n")}`
 
 /**
  * Waits until a condition holds for the answers of all servers, and returns the answers. Fails if a server ends or the time limit is exceeded;
@@ -58,7 +58,7 @@ export const until = async (
     answers = new Map(
       await Promise.all(servers.map(async ({ place }): Promise<[number, Answer]> => [place.id, await probe(place.electionPort)])),
     )
-    const ended = servers.find(({ process: server }) => server.ended() !== null)
+    const ended = servers.find(({ process: server }) => server.outcome() !== null)
     if (ended !== undefined) return fail(`${ended.process.name} has ended`)
     if (holds(answers)) return new Map([...answers].flatMap(([id, answer]) => (typeof answer === "string" ? [] : [[id, answer]])))
     if (Date.now() > deadline) return fail(`not within ${timeoutMs} ms`)

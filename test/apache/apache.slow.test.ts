@@ -3,8 +3,9 @@ import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { configurationText } from "../../src/server/config/membership.ts"
 import { parseZooCfg } from "../../src/server/config/zoo-cfg.ts"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
 import { agreedLeader, type Running, until, untilAgreed } from "./agreement.ts"
-import { writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
+import { testServers } from "./ensemble-files.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"
 
@@ -23,7 +24,7 @@ describe("three servers of Apache ZooKeeper", () => {
     async (context) => {
       const apache = apacheFor(context)
       const root = newFolder()
-      const places = [...(await writeEnsembleFiles(root, [1, 2, 3])).values()]
+      const places = [...(await testServers(root, [1, 2, 3])).values()]
       const servers = new Map(places.map((place) => [place.id, kept(place, startApache(apache, place))]))
       const all = (): readonly Running[] => [...servers.values()]
 
@@ -58,7 +59,7 @@ describe("a server of Apache ZooKeeper", () => {
       "server.5=[::1]:9:10:participant;7",
       "server.4=127.0.0.2:1:2:observer",
     ]
-    const places = [...(await writeEnsembleFiles(root, [1, 2, 3], { more: groups })).values()]
+    const places = [...(await testServers(root, [1, 2, 3], { more: groups })).values()]
     const place = places[0] ?? expect.fail("no place")
     const server = kept(place, startApache(apache, place))
     const [answer] = (

@@ -1,41 +1,41 @@
 /** Starts Apache's server and zoocheck with each other's data directories. */
-import { cpSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, readdirSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { expect, type TestContext } from "vitest"
+import type { Launched } from "../../src/testing/launch.ts"
 import type { Client, ClientNode } from "./client.ts"
 import { clientsFor } from "./client.ts"
 import { comparable, recovered } from "./data-directory.ts"
+import { singleServer } from "./ensemble-files.ts"
 import { ensembleOf } from "./ensemble.ts"
 import { fourLetters } from "./four-letter-words.ts"
-import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { endAll } from "./remains.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"
-import type { ServerProcess } from "./server-process.ts"
 import { workload } from "./workload.ts"
 import { writeHistoryOf } from "./writes.ts"
 
 /** A standalone server of Apache with a data directory. */
-type Alone = { readonly port: number; readonly server: ServerProcess; readonly client: () => Promise<Client> }
+type Alone = { readonly port: number; readonly server: Launched; readonly client: () => Promise<Client> }
 
 const pollIntervalMs = 200
 
 const startAlone = async (context: TestContext, dataDir: string, properties: readonly string[] = []): Promise<Alone> => {
   const apache = apacheFor(context)
   const clients = clientsFor(context)
-  const [port = 0] = await freePorts(1)
-  const folder = newFolder()
-  const config = join(folder, "zoo.cfg")
-  const lines = ["tickTime=2000", `dataDir=${dataDir}`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "admin.enableServer=false"]
-  writeFileSync(
-    config,
-    [...lines, "4lw.commands.whitelist=*", "extendedTypesEnabled=true", "maxSessionTimeout=3600000", "preAllocSize=64", ""].join("\n"),
-  )
-  const place = { id: 1, folder, config, dataDir, quorumPort: 0, electionPort: 0, clientPort: port }
+  const place = await singleServer(newFolder(), {
+    dataDir,
+    tickTime: 2000,
+    "4lw.commands.whitelist": "*",
+    extendedTypesEnabled: true,
+    maxSessionTimeout: 3_600_000,
+    preAllocSize: 64,
+  })
+  const port = place.clientPort
   const server = kept(place, startApache(apache, place, properties)).process
   while ((await fourLetters(port, "ruok")) !== "imok") {
-    if (server.ended() !== null) expect.fail(`Apache does not start on ${dataDir}:\n${server.output()}`)
+    if (server.outcome() !== null) expect.fail(`Apache does not start on ${dataDir}:\n${server.output()}`)
     await pause(pollIntervalMs)
   }
   return {

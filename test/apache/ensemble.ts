@@ -1,13 +1,18 @@
 /** Runs ensembles with servers of both implementations. */
 import { join } from "node:path"
-import { setTimeout as pause } from "node:timers/promises"
 import { expect, type TestContext } from "vitest"
+import { stderr } from "node:process"
+import { format, zero } from "../../src/base/zxid.ts"
 import { connect } from "../../src/client/connect.ts"
+import { parseSrvr } from "../../src/server/administration/srvr.ts"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
+import type { Launched } from "../../src/testing/launch.ts"
+import { type LocalServer, until as pollUntil } from "../../src/testing/launcher.ts"
+import type { Installation } from "../../src/testing/programs.ts"
 import { type Client, clientsFor } from "./client.ts"
-import { type Layout, writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
+import { type Layout, testLauncher } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
-import { type ServerProcess, startApache, startZoocheck } from "./server-process.ts"
-import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
+import { apacheOptions, zoocheckOptions } from "./server-process.ts"
 import { apacheFor, kept, laterApacheFor, newFolder } from "./servers.ts"
 
 /** The implementation of a server. `later Apache` is the release that `npm run setup:apache` installs. */
@@ -26,7 +31,7 @@ export type Ensemble = {
   readonly kindOf: (id: number) => Kind
   /** The ids of the running servers. */
   readonly running: () => readonly number[]
-  readonly process: (id: number) => ServerProcess
+  readonly process: (id: number) => Launched
   readonly start: (...ids: readonly number[]) => void
   readonly kill: (...ids: readonly number[]) => Promise<void>
   /** Changes the implementation of a stopped server, which keeps its files. */
@@ -68,12 +73,10 @@ const roles: Readonly<Record<string, ServerStatus["role"]>> = {
 /** ZooKeeper counts the root twice, as "" and as "/". */
 const extraRoots = 1
 
-const statusAt = async ({ clientPort }: ServerFiles): Promise<ServerStatus | undefined> => {
-  const answer = await fourLetters(clientPort, "srvr")
-  const [, zxid = ""] = /^Zxid: (0x[0-9a-f]+)$/m.exec(answer ?? "") ?? []
-  const role = roles[/^Mode: (\w+)$/m.exec(answer ?? "")?.[1] ?? ""]
-  const nodes = Number(/^Node count: (\d+)$/m.exec(answer ?? "")?.[1]) - extraRoots
-  return role === undefined ? undefined : { role, zxid, nodes }
+const statusOf = async ({ clientPort }: ServerFiles): Promise<ServerStatus | undefined> => {
+  const { mode = "", zxid = zero, nodes = 0 } = parseSrvr(await fourLetters(clientPort, "srvr")) ?? {}
+  const role = roles[mode]
+  return role === undefined ? undefined : { role, zxid: format(zxid), nodes: nodes - extraRoots }
 }
 
 export type EnsembleOptions = Layout & {
@@ -94,19 +97,19 @@ export const ensembleOf = async (
   const client = clientsFor(context)
   const root = newFolder()
   const ids = Object.keys(kinds).map(Number)
-  const places = await writeEnsembleFiles(root, ids, layout)
-  const processes = new Map<number, ServerProcess>()
-  const place = (id: number): ServerFiles => places.get(id) ?? expect.fail(`no server ${id}`)
+  const { servers, server: place } = await testLauncher(root, ids, layout)
+  const places = new Map(servers.map((server) => [server.id, server]))
+  const processes = new Map<number, Launched>()
   const present = new Map(Object.entries(kinds).map(([id, kind]) => [Number(id), kind]))
   const kindOf = (id: number): Kind => present.get(id) ?? expect.fail(`no server ${id}`)
-  const process = (id: number): ServerProcess => processes.get(id) ?? expect.fail(`server ${id} does not run`)
+  const process = (id: number): Launched => processes.get(id) ?? expect.fail(`server ${id} does not run`)
   const traceOf = (id: number): string => join(root, `trace-of-${id}.ndjson`)
   const running = (): readonly number[] => [...processes.keys()].toSorted((a, b) => a - b)
   const start = (...started: readonly number[]): void => {
     for (const id of started) {
       const at = place(id)
       const installation = installations.get(kindOf(id))
-      const server = installation === undefined ? startZoocheck(at, traceOf(id)) : startApache(installation, at, properties)
+      const server = at.start(installation === undefined ? zoocheckOptions(id, traceOf(id)) : apacheOptions(installation, id, properties))
       processes.set(id, kept(at, server).process)
     }
   }
@@ -119,7 +122,7 @@ export const ensembleOf = async (
       }),
     )
   }
-  const status = (id: number): Promise<ServerStatus | undefined> => statusAt(place(id))
+  const status = (id: number): Promise<ServerStatus | undefined> => statusOf(place(id))
   const statusOfAll = (): Promise<readonly (readonly [number, ServerStatus | undefined])[]> =>
     Promise.all(running().map(async (id) => [id, await status(id)] as const))
 
@@ -138,20 +141,13 @@ export const ensembleOf = async (
   }
 
   const until: Ensemble["until"] = async (goal, holds) => {
-    const deadline = Date.now() + timeoutMs
-    const fail = async (reason: string): Promise<never> => {
-      // Apache's servers log each four-letter word with which this function asks them.
-      const linesOf = (output: string): readonly string[] =>
-        output.split("\n").filter((line) => !line.includes(" Processing srvr command "))
-      const tails = [...processes.values()].map(({ name, output }) => `--- ${name}\n${linesOf(output()).slice(-40).join("\n")}`)
-      throw new Error([`${goal}: ${reason}`, JSON.stringify(await statusOfAll()), ...tails].join("\n"))
-    }
-    for (;;) {
-      const ended = [...processes.values()].find((server) => server.ended() !== null)
-      if (ended !== undefined) return fail(`${ended.name} has ended with ${ended.ended()}`)
-      if (await holds()) return
-      if (Date.now() > deadline) return fail(`not within ${timeoutMs} ms`)
-      await pause(pollIntervalMs)
+    const needed = (): readonly LocalServer[] => running().map(place)
+    const wait = { goal: JSON.stringify(goal), withinMs: timeoutMs, needed, intervalMs: pollIntervalMs }
+    try {
+      await pollUntil(wait, async () => (needed().every(({ isRunning }) => isRunning()) && (await holds())) || undefined)
+    } catch (error) {
+      stderr.write(`the servers at this failure: ${JSON.stringify(await statusOfAll())}\n`)
+      throw error
     }
   }
   const untilServing: Ensemble["untilServing"] = async (goal) => {

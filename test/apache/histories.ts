@@ -3,6 +3,7 @@ import { expect } from "vitest"
 import { recovered } from "./data-directory.ts"
 import type { Ensemble } from "./ensemble.ts"
 import { untilLogged } from "./remains.ts"
+import { suspend } from "./server-process.ts"
 import { type WriteHistory, clientOf } from "./writes.ts"
 
 /** Kills a server during writes. Acknowledged writes are recorded in the history. */
@@ -51,7 +52,7 @@ export const logTail = async (ensemble: Ensemble, history: WriteHistory, away: n
   const client = await clientOf(ensemble, away)
   await untilLogged(ensemble)
   const before = recovered(dataDir).last
-  await Promise.all(others.map((id) => ensemble.process(id).pause()))
+  await Promise.all(others.map((id) => suspend(ensemble.process(id))))
   void client.ask("create", { path: tail, data: "text" }).catch(() => undefined)
   await ensemble.until("the leader has logged it", () => Promise.resolve(recovered(dataDir).last > before))
   await ensemble.kill(...ensemble.running())

@@ -4,9 +4,9 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
-import { type ServerFiles, writeEnsembleFiles } from "./ensemble-files.ts"
-import { fourLetters } from "./four-letter-words.ts"
+import { testServers } from "./ensemble-files.ts"
 import { startApache, startZoocheck } from "./server-process.ts"
 import { kept, laterApacheFor, newFolder } from "./servers.ts"
 import { skipWithout } from "../needs.ts"
@@ -37,9 +37,9 @@ it("watches, transactions and access control lists have the same results", { tim
     source,
   ])
   const outputOf = async (name: string, start: (place: ServerFiles) => ReturnType<typeof startApache>): Promise<string> => {
-    const [place = expect.fail("no server")] = (await writeEnsembleFiles(join(root, name), [1])).values()
+    const [place = expect.fail("no server")] = (await testServers(join(root, name), [1])).values()
     kept(place, start(place))
-    while (!/^Mode: /m.test((await fourLetters(place.clientPort, "srvr")) ?? "")) await pause(pollMs)
+    while ((await place.status()) === undefined) await pause(pollMs)
     const options = [
       "-XX:TieredStopAtLevel=1",
       "-XX:+UseSerialGC",

@@ -42,7 +42,7 @@ export const expectNoLostWrite = async ({ ours }: { readonly ours: readonly numb
   for (const id of ours) {
     const server = ensemble.process(id)
     await server.end("SIGTERM")
-    expect(`${server.name} ended with ${server.ended()}`).toBe(`zoocheck server ${id} ended with 0`)
+    expect(`${server.name} ended with ${server.outcome()}`).toBe(`zoocheck server ${id} ended with 0`)
   }
   expectSame(ids.map((id) => recovered(ensemble.place(id).dataDir)))
   const { code, output } = await checkTraces(ours.map(ensemble.traceOf))

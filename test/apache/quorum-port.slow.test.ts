@@ -9,12 +9,13 @@ import { configurationText } from "../../src/server/config/membership.ts"
 import { parseZooCfg } from "../../src/server/config/zoo-cfg.ts"
 import { open as openElectionPort } from "../../src/server/election-port/election-port.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
 import type { WirePacket } from "../../src/wire/quorum-packet-contents.ts"
 import { cut } from "../wire/arbitrary-messages.ts"
 import { quorumMessages } from "../wire/quorum-golden.ts"
 import { type OpenConnections, openConnections } from "../server/quorum-port/connections-harness.ts"
 import { until, untilAgreed } from "./agreement.ts"
-import { writeEnsembleFiles, type ServerFiles } from "./ensemble-files.ts"
+import { testServers } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
 import { self, type Talk, talkOf } from "./quorum-talk.ts"
 import { startApache } from "./server-process.ts"
@@ -56,7 +57,7 @@ const createSession = (number: bigint): WirePacket => ({
 describe("Apache's leader", () => {
   it("accepts zoocheck's packets as those of a follower and of an observer", async (context) => {
     const apache = apacheFor(context)
-    const places = await writeEnsembleFiles(newFolder(), [1, 2, self])
+    const places = await testServers(newFolder(), [1, 2, self])
     const theirs = [...places.values()].filter(({ id }) => id !== self)
     const servers = theirs.map((place) => kept(place, startApache(apache, place)))
     const leader = await untilAgreed("a leader", servers)
@@ -137,7 +138,7 @@ const sessionTxn = (zxid: Zxid, sessionId: bigint): Uint8Array => {
 describe("Apache's follower", () => {
   it("accepts zoocheck's packets as those of a leader, including a snapshot", async (context) => {
     const apache = apacheFor(context)
-    const places = [...(await writeEnsembleFiles(newFolder(), [1, 2, self])).values()]
+    const places = [...(await testServers(newFolder(), [1, 2, self])).values()]
     const follower = places[0] ?? expect.fail("no place")
     const config = textFor(follower)
     const scope = Scope.makeUnsafe()

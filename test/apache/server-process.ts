@@ -1,23 +1,9 @@
-/** Runs servers as child processes, and records their output. They are killed when the process of the tests ends. */
+/** The options with which tests launch both implementations. */
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { launch, type LaunchOptions } from "../../properties/campaigns/processes/real/launch.ts"
-import type { ServerFiles } from "./ensemble-files.ts"
-import { apacheWith, type Installation } from "../../properties/campaigns/processes/tools/installation.ts"
-
-/** A running process. */
-export type ServerProcess = {
-  /** The name in messages, such as "Apache server 3". */
-  readonly name: string
-  /** The complete output. */
-  readonly output: () => string
-  /** The exit code, or the signal that ended the process; null while it runs. */
-  readonly ended: () => number | NodeJS.Signals | null
-  /** Sends a signal, and waits until the process has ended. */
-  readonly end: (signal: NodeJS.Signals) => Promise<void>
-  /** Suspends the process, and waits until all its threads have stopped. */
-  readonly pause: () => Promise<void>
-}
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
+import { launch, type Launched, type LaunchOptions } from "../../src/testing/launch.ts"
+import { apacheWith, type Installation } from "../../src/testing/programs.ts"
 
 /**
  * True if all threads of a process are stopped. SIGSTOP stops the thread that receives it first, and the others a little later. On a busy machine,
@@ -33,20 +19,10 @@ const isStopped = (pid: number): boolean => {
   }
 }
 
-/** Starts a server, by default one of zoocheck. */
-export const startProcess = (name: string, config: string, options: LaunchOptions = {}): ServerProcess => {
-  let output = ""
-  const { pid = 0, outcome, signal, end } = launch(config, options, (line) => void (output += `${line}\n`))
-  return {
-    name,
-    output: () => output,
-    ended: outcome,
-    end: async (sent) => void (await end(sent)),
-    pause: async () => {
-      signal("SIGSTOP")
-      while (outcome() === null && !isStopped(pid)) await pause(1)
-    },
-  }
+/** Suspends a server, and waits until all its threads have stopped. */
+export const suspend = async ({ pid = 0, outcome, signal }: Launched): Promise<void> => {
+  signal("SIGSTOP")
+  while (outcome() === null && !isStopped(pid)) await pause(1)
 }
 
 /**
@@ -55,24 +31,26 @@ export const startProcess = (name: string, config: string, options: LaunchOption
  */
 export const connectPauseMs = 1000
 
-/** Starts Apache's server with these Java system properties. The options of the virtual machine are for a small heap and a fast start. */
-export const startApache = (
-  installation: Installation,
-  { id, config }: Pick<ServerFiles, "id" | "config">,
-  properties: readonly string[] = [],
-): ServerProcess =>
-  startProcess(`Apache server ${id}`, config, {
-    program: apacheWith(installation, [
-      ...properties.map((property) => `-D${property}`),
-      `-Dzookeeper.leaderConnectDelayDuringRetryMs=${connectPauseMs}`,
-      "-Xmx128m",
-      "-XX:+UseSerialGC",
-      "-XX:TieredStopAtLevel=1",
-      "-XX:CICompilerCount=1",
-      "-Dorg.slf4j.simpleLogger.showDateTime=true",
-    ]),
-  })
+/** Apache's server with these Java system properties. The options of the virtual machine are for a small heap and a fast start. */
+export const apacheOptions = (installation: Installation, id: number, properties: readonly string[] = []): LaunchOptions => ({
+  name: `Apache server ${id}`,
+  program: apacheWith(installation, [
+    ...properties.map((property) => `-D${property}`),
+    `-Dzookeeper.leaderConnectDelayDuringRetryMs=${connectPauseMs}`,
+    "-Xmx128m",
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:CICompilerCount=1",
+    "-Dorg.slf4j.simpleLogger.showDateTime=true",
+  ]),
+})
 
-/** Starts zoocheck's server, which appends to the trace. */
-export const startZoocheck = ({ id, config }: ServerFiles, trace: string): ServerProcess =>
-  startProcess(`zoocheck server ${id}`, config, { trace })
+/** zoocheck's server, which appends to the trace. */
+export const zoocheckOptions = (id: number, trace: string): LaunchOptions => ({ name: `zoocheck server ${id}`, trace })
+
+type Configured = Pick<ServerFiles, "id" | "config">
+
+export const startApache = (installation: Installation, { id, config }: Configured, properties?: readonly string[]): Launched =>
+  launch(config, apacheOptions(installation, id, properties))
+
+export const startZoocheck = ({ id, config }: Configured, trace: string): Launched => launch(config, zoocheckOptions(id, trace))

@@ -3,18 +3,14 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, expect, type TestContext } from "vitest"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
+import type { Launched } from "../../src/testing/launch.ts"
+import type { Installation } from "../../src/testing/programs.ts"
 import type { Running } from "./agreement.ts"
-import type { ServerFiles } from "./ensemble-files.ts"
-import {
-  apacheIsRequired,
-  findApache,
-  findLaterApache,
-  type Installation,
-} from "../../properties/campaigns/processes/tools/installation.ts"
-import type { ServerProcess } from "./server-process.ts"
+import { apacheIsRequired, findApache, findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
 import { skipWithout } from "../needs.ts"
 
-const started: ServerProcess[] = []
+const started: Launched[] = []
 const folders: string[] = []
 
 afterEach(async () => {
@@ -33,7 +29,7 @@ export const newFolder = (): string => {
 }
 
 /** Registers a server, so that it is killed after the test. */
-export const kept = (place: ServerFiles, server: ServerProcess): Running => {
+export const kept = (place: ServerFiles, server: Launched): Running => {
   started.push(server)
   return { place, process: server }
 }

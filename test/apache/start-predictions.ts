@@ -5,12 +5,12 @@ import { setTimeout as pause } from "node:timers/promises"
 import { expect, type TestContext } from "vitest"
 import { damages } from "../../properties/campaigns/audit/damages.ts"
 import type { Files } from "../../properties/worlds/disk/files.ts"
-import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { Random } from "../../src/base/random.ts"
 import { auditData } from "../../src/audit/data.ts"
 import type { StartReport } from "../../src/audit/report.ts"
 import { releases } from "../../src/audit/server-facts.ts"
 import { filesIn } from "../store/storage/recorded-directories.ts"
+import { singleServer } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
 import { startApache } from "./server-process.ts"
 import { apacheFor, kept, newFolder } from "./servers.ts"
@@ -21,7 +21,7 @@ const release = releases.find((one) => one === `Apache ${version}`) ?? expect.fa
 
 /** The last transaction of a server that serves, or undefined if it has ended. */
 const startedAt = async (port: number, server: ReturnType<typeof startApache>): Promise<string | undefined> => {
-  while (server.ended() === null) {
+  while (server.outcome() === null) {
     const zxid = /^Zxid: (0x[0-9a-f]+)$/m.exec((await fourLetters(port, "srvr")) ?? "")?.[1]
     if (zxid !== undefined) return zxid
     await pause(50)
@@ -60,15 +60,11 @@ export const expectPredicted = async (tried: readonly Case[], context: TestConte
     writeFileSync(join(dataDir, "myid"), "1")
     const { starts } = (await auditData([dataDir])).servers[0] ?? expect.fail("no server was audited")
     const start: StartReport = starts[release]
-    const [port = 0, quorumPort = 0, electionPort = 0] = await freePorts(3)
-    const config = join(folder, "zoo.cfg")
     // An ensemble of one server reads its epoch files.
-    const member = ["standaloneEnabled=false", "initLimit=10", "syncLimit=5", `server.1=127.0.0.1:${quorumPort}:${electionPort}`]
-    const lines = ["tickTime=2000", `dataDir=${dataDir}`, `clientPort=${port}`, "admin.enableServer=false", "4lw.commands.whitelist=*"]
-    writeFileSync(config, [...lines, ...(isMember ? member : []), ""].join("\n"))
-    const place = { id: 1, folder, config, dataDir, quorumPort, electionPort, clientPort: port }
+    const member = isMember && { standaloneEnabled: false, initLimit: 10, syncLimit: 5 }
+    const place = await singleServer(folder, { dataDir, tickTime: 2000, "4lw.commands.whitelist": "*", ...member }, !isMember)
     const { process: server } = kept(place, startApache(apache, place))
-    const zxid = await startedAt(port, server)
+    const zxid = await startedAt(place.clientPort, server)
     await server.end("SIGKILL")
     // A leader shows the beginning of its epoch until the first transaction.
     const isNewEpoch = isMember && zxid?.endsWith("00000000") === true

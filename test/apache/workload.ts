@@ -1,8 +1,8 @@
 /** Writes all kinds of data with Apache's clients, so that a data directory has every type of transaction. */
 import { spawn } from "node:child_process"
 import { expect } from "vitest"
+import type { Installation } from "../../src/testing/programs.ts"
 import type { Client } from "./client.ts"
-import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
 
 /** Runs commands in Apache's zkCli. It creates containers and TTL nodes, which kazoo does not support. */
 const shell = ({ java, classPath }: Installation, port: number, commands: readonly string[]): Promise<string> =>

@@ -4,7 +4,7 @@ import { search } from "../../bench/capacity/search.ts"
 import { tableOf } from "../../bench/capacity/table.ts"
 import { UsageError } from "../../properties/engine/options.ts"
 import { runTrial, type Trial, type TrialResult } from "../../properties/campaigns/processes/memory/trial.ts"
-import { ownProgram, type Program } from "../../src/testing/spawn.ts"
+import { ownProgram, type Program } from "../../src/testing/programs.ts"
 import { skipWithout } from "../needs.ts"
 
 const ceilings = [

@@ -1,11 +1,14 @@
 /** Runs an ensemble of three background servers with `bin/zkServer.sh`, for tests with other ZooKeeper clients. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { isServer, pidIn } from "../../src/cli/zk-server/running-process.ts"
-import { fourLetters } from "../apache/four-letter-words.ts"
+import { createLauncher } from "../../src/testing/launcher.ts"
+import { assignPorts } from "../../src/testing/ports.ts"
+import { formatAddress } from "../../src/wire/address.ts"
+import { settingsIn } from "../apache/ensemble-files.ts"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 
@@ -35,30 +38,24 @@ const pollMs = 50
 /** Writes the files of an ensemble, with additional lines in the configuration files. It starts no server. */
 export const writeEnsemble = async (...more: readonly string[]): Promise<Ensemble> => {
   const root = mkdtempSync(join(tmpdir(), "zoocheck-clients-"))
-  const ports = await freePorts(3 * ids.length)
-  const portOf = (id: number, index: 0 | 1 | 2): number => ports[3 * (id - 1) + index] ?? 0
-  const fileOf = (id: number): string => join(root, `${id}`, "zookeeper.properties")
-  const logsOf = (id: number): string => join(root, `${id}`, "logs")
-  const dataOf = (id: number): string => join(root, `${id}`, "data")
-  for (const id of ids) {
-    mkdirSync(dataOf(id), { recursive: true })
-    writeFileSync(join(dataOf(id), "myid"), `${id}\n`)
-    const lines = ["tickTime=2000", "initLimit=10", "syncLimit=5", `dataDir=${dataOf(id)}`, `clientPort=${portOf(id, 0)}`]
-    const servers = ids.map((one) => `server.${one}=127.0.0.1:${portOf(one, 1)}:${portOf(one, 2)}`)
-    writeFileSync(fileOf(id), [...lines, ...servers, "admin.enableServer=false", ...more, ""].join("\n"))
-  }
+  const { servers, server } = createLauncher({
+    folder: root,
+    ports: await assignPorts(ids, freePorts),
+    settings: () => ({ tickTime: 2000, initLimit: 10, syncLimit: 5, "admin.enableServer": false, ...settingsIn(more) }),
+  })
+  const logsOf = (id: number): string => join(server(id).folder, "logs")
   const runScript = async (subcommand: "start" | "stop", id: number): Promise<void> => {
-    const command = startCommand([subcommand, fileOf(id)], script, { ...process.env, ZOO_LOG_DIR: logsOf(id) })
+    const command = startCommand([subcommand, server(id).config], script, { ...process.env, ZOO_LOG_DIR: logsOf(id) })
     const code = await command.ended
     if (code !== 0) throw new Error(`zkServer.sh ${subcommand} of server ${id} ended with ${code}:\n${command.out()}${command.err()}`)
   }
   /** The script only waits until the server listens. A server accepts clients later, when it has a leader. */
   const untilServing = async (id: number): Promise<void> => {
-    while (!/^Mode: /m.test((await fourLetters(portOf(id, 0), "srvr")) ?? "")) await pause(pollMs)
+    while ((await server(id).status()) === undefined) await pause(pollMs)
   }
   return {
     folder: root,
-    hosts: ids.map((id) => `127.0.0.1:${portOf(id, 0)}`).join(","),
+    hosts: servers.map(({ address }) => formatAddress(address)).join(","),
     start: async (...started) => {
       await Promise.all(started.map((id) => runScript("start", id)))
       await Promise.all(started.map(untilServing))
@@ -67,7 +64,7 @@ export const writeEnsemble = async (...more: readonly string[]): Promise<Ensembl
     logs: () => ids.flatMap((id) => readdirSync(logsOf(id)).map((name) => readFileSync(join(logsOf(id), name), "utf8"))).join(""),
     remove: () => {
       for (const id of ids) {
-        const pid = pidIn(join(dataOf(id), "zookeeper_server.pid"))
+        const pid = pidIn(join(server(id).dataDir, "zookeeper_server.pid"))
         if (pid !== undefined && isServer(pid)) process.kill(pid, "SIGKILL")
       }
       rmSync(root, { recursive: true, force: true })

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { ask } from "../../src/audit/live/clients/status.ts"
 import { type Client, connect, NodeExists, retry } from "../../src/client/index.ts"
 import { forever } from "../../src/client/recipes/retry.ts"
+import { parseSrvr } from "../../src/server/administration/srvr.ts"
 import { root } from "../container/entrypoint.ts"
 import { createMachine, type Machine } from "./machine.ts"
 import { timeout, until } from "./service.ts"
@@ -28,8 +29,7 @@ describe("Docker", { timeout: 2 * timeout, ...needsEmulation("mvn") }, () => {
     return machine.close
   }, 2 * timeout)
 
-  const modeOf = async (id: number): Promise<string | undefined> =>
-    /Mode: (\w+)/.exec(await ask(machine.port(2180 + id), "srvr", 60_000))?.[1]
+  const modeOf = async (id: number): Promise<string | undefined> => parseSrvr(await ask(machine.port(2180 + id), "srvr", 60_000))?.mode
 
   /** A session can expire in a slow guest. */
   const clientOf = (...servers: readonly number[]): Promise<Client> =>

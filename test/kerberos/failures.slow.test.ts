@@ -272,7 +272,7 @@ describe("Kerberos", needs("kerberos", !skipsKerberos()), () => {
     ] as const
     for (const [settings, line] of cases) {
       const { process: server } = await launch(kdc, { settings })
-      await vi.waitFor(() => expect(server.ended()).toBe(2), waiting)
+      await vi.waitFor(() => expect(server.outcome()).toBe(2), waiting)
       expect(server.output()).toContain(line)
     }
   })

@@ -2,17 +2,19 @@
 import { join } from "node:path"
 import { expect, vi } from "vitest"
 import type { Client, KerberosOptions } from "../../src/client/index.ts"
-import { type ServerFiles, writeEnsembleFiles } from "../apache/ensemble-files.ts"
+import type { Launched } from "../../src/testing/launch.ts"
+import type { LocalServer } from "../../src/testing/launcher.ts"
+import type { Installation } from "../../src/testing/programs.ts"
+import { testServers } from "../apache/ensemble-files.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
-import type { Installation } from "../../properties/campaigns/processes/tools/installation.ts"
-import { type ServerProcess, startApache, startProcess } from "../apache/server-process.ts"
+import { startApache } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
 import { type Kdc, linesOf, realm, section } from "../../properties/campaigns/processes/tools/kdc.ts"
 
 /** The time limit of all waits. It only ends a failed test. */
 export const waiting = { timeout: 120_000, interval: 20 }
 
-export const untilLogged = (server: ServerProcess, text: string | RegExp): Promise<void> =>
+export const untilLogged = (server: Launched, text: string | RegExp): Promise<void> =>
   vi.waitFor(() => expect(server.output()).toMatch(text), waiting)
 
 type ServerOptions = {
@@ -31,10 +33,9 @@ export const launch = async (kdc: Kdc, { service = "zookeeper/localhost", settin
   const more = linesOf({ ...properties, "authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider", ...settings })
   // A local session would end with its server.
   const global = ["localSessionsEnabled=false"]
-  const [place] = (await writeEnsembleFiles(join(newFolder(), "servers"), [1], { more: [...more, ...global] })).values()
-  const files = place as ServerFiles
-  const start = (): ServerProcess =>
-    kept(files, apache === undefined ? startProcess("zoocheck", files.config) : startApache(apache, files, linesOf(properties))).process
+  const [place] = (await testServers(join(newFolder(), "servers"), [1], { more: [...more, ...global] })).values()
+  const files = place as LocalServer
+  const start = (): Launched => kept(files, apache === undefined ? files.start() : startApache(apache, files, linesOf(properties))).process
   const untilServing = (): Promise<void> =>
     vi.waitFor(async () => expect(await fourLetters(files.clientPort, "srvr"), server.process.output()).toMatch(/^Mode: /m), waiting)
   const server = { process: start(), start, untilServing, files, address: `localhost:${files.clientPort}` }

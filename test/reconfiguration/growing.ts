@@ -1,12 +1,14 @@
 /** Starts ensembles whose members change. Each server is a process with the configuration that an operator would write. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { type Client, connect } from "../../src/client/index.ts"
-import { askWord } from "../../src/server/administration/word-client.ts"
-import { type ServerProcess, serverProcess } from "../../src/testing/server-process.ts"
+import { memberLine } from "../../src/testing/ensemble-files.ts"
+import { createLauncher, until, type Wait } from "../../src/testing/launcher.ts"
+import { assignPorts, idsUpTo } from "../../src/testing/ports.ts"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
-import { nodeSystem } from "../../src/server/system/system.ts"
+import { formatAddress } from "../../src/wire/address.ts"
+import { settingsIn } from "../apache/ensemble-files.ts"
 
 type Role = "participant" | "observer"
 
@@ -40,85 +42,62 @@ export type Growing = {
   readonly stop: () => Promise<void>
 }
 
-const host = "127.0.0.1"
 const withinMs = 60_000
-const lookEveryMs = 25
+
+const settings = {
+  // The `server.N` lines have the client address.
+  clientPort: undefined,
+  tickTime: 500,
+  initLimit: 20,
+  syncLimit: 10,
+  reconfigEnabled: true,
+  skipACL: "yes",
+  "admin.enableServer": false,
+  "4lw.commands.whitelist": "*",
+}
 
 /** Prepares an ensemble of up to this number of servers, without starting one. */
 export const growing = async (most: number, more: readonly string[] = []): Promise<Growing> => {
   const root = mkdtempSync(join(tmpdir(), "zoocheck-growing-"))
-  const ports = await freePorts(3 * most)
-  const port = (id: number, at: number): number => ports[3 * (id - 1) + at] ?? 0
-  const processes = new Map<number, ServerProcess>()
+  const ports = await assignPorts(idsUpTo(most), freePorts)
+  const { server, killAll } = createLauncher({
+    folder: root,
+    ports,
+    settings: () => ({ ...settings, ...settingsIn(more) }),
+    isDynamic: true,
+  })
   const clients: Client[] = []
-  const folder = (id: number): string => join(root, String(id))
-  const configFile = (id: number): string => join(folder(id), "zoo.cfg")
-  const traceFile = (id: number): string => join(folder(id), "zab.ndjson")
-  const line = (id: number, role: Role = "participant", place = id): string =>
-    `server.${id}=${host}:${port(place, 1)}:${port(place, 2)}:${role};${host}:${port(place, 0)}`
-
-  const configure = (id: number, members: readonly (number | string)[]): void => {
-    mkdirSync(join(folder(id), "data"), { recursive: true })
-    writeFileSync(join(folder(id), "data", "myid"), String(id))
-    const lines = [
-      "tickTime=500",
-      "initLimit=20",
-      "syncLimit=10",
-      `dataDir=${join(folder(id), "data")}`,
-      "reconfigEnabled=true",
-      "skipACL=yes",
-      "admin.enableServer=false",
-      "4lw.commands.whitelist=*",
-      ...more,
-      ...members.map((member) => (typeof member === "string" ? member : line(member))),
-    ]
-    writeFileSync(configFile(id), `${lines.join("\n")}\n`)
-  }
-  const create = (id: number, members: readonly (number | string)[]): ServerProcess => {
-    configure(id, members)
-    const made = serverProcess(`server ${id}`, configFile(id), folder(id), traceFile(id))
-    processes.set(id, made)
-    return made
-  }
-  const modeOf = async (id: number): Promise<string | undefined> => {
-    const answer = await askWord("srvr", { host, port: port(id, 0) }, 2000, nodeSystem).catch(() => "")
-    return /^Mode: (.*)$/m.exec(answer)?.[1]
-  }
-  const until = async <A>(ids: readonly number[], what: string, look: () => Promise<A | undefined>): Promise<A> => {
-    const deadline = performance.now() + withinMs
-    while (true) {
-      const found = await look()
-      if (found !== undefined) return found
-      if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${what}:\n${ids.map(log).join("\n")}`)
-      await new Promise((resolve) => void setTimeout(resolve, lookEveryMs))
-    }
-  }
-  const log = (id: number): string => readFileSync(join(folder(id), "log"), "utf8")
+  const traceFile = (id: number): string => join(server(id).folder, "zab.ndjson")
+  const modeOf = async (id: number): Promise<string | undefined> => (await server(id).status())?.mode
+  /** Tests kill servers on purpose, so a wait only needs the other ones. */
+  const waitFor = (goal: string, ids: readonly number[]): Wait => ({
+    goal,
+    withinMs,
+    needed: () => ids.map(server).filter(({ process }) => process()?.wasEnded() === false),
+  })
   return {
-    line,
-    configFile,
-    log,
+    line: (id, role, place = id) => memberLine({ ...server(place), id }, role),
+    configFile: (id) => server(id).config,
+    log: (id) => readFileSync(server(id).logFile, "utf8"),
     modeOf,
-    start: (id, members) => (processes.get(id) ?? create(id, members)).start(),
-    configure,
-    kill: async (id) => {
-      await processes.get(id)?.kill()
-      // A socket reports its end some turns of the event loop later. Until then, a client would send its next request there.
-      for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => void setTimeout(resolve, 1))
+    start: async (id, members) => {
+      const { process, configure, start, logFile } = server(id)
+      if (process() === undefined) configure(members)
+      const { listening, ended, exitReason } = start({ logFile, traceZab: traceFile(id) })
+      if ((await Promise.race([listening, ended])) !== undefined) throw new Error(`server ${id} does not run: ${exitReason()}`)
     },
-    pause: (id) => processes.get(id)?.pause(),
+    configure: (id, members) => server(id).configure(members),
+    kill: (id) => server(id).kill(),
+    pause: (id) => server(id).process()?.signal("SIGSTOP"),
     traceFile,
     serves: async (id, mode) => {
       const isSo = (now: string | undefined): boolean => now !== undefined && (typeof mode === "string" ? now === mode : mode.test(now))
-      await until([id], `server ${id} serves as ${String(mode)}`, async () => isSo(await modeOf(id)) || undefined)
+      await until(waitFor(`server ${id} to serve as ${String(mode)}`, [id]), async () => isSo(await modeOf(id)) || undefined)
     },
     leads: (...ids) =>
-      until(ids, `one of ${ids.join()} leads`, async () => {
-        const modes = await Promise.all(ids.map(modeOf))
-        return ids[modes.indexOf("leader")]
-      }),
+      until(waitFor(`one of ${ids.join()} to lead`, ids), async () => ids[(await Promise.all(ids.map(modeOf))).indexOf("leader")]),
     client: async (...ids) => {
-      const client = await connect(ids.map((id) => `${host}:${port(id, 0)}`).join(","), { connectTimeoutMs: withinMs })
+      const client = await connect(ids.map((id) => formatAddress(server(id).address)).join(","), { connectTimeoutMs: withinMs })
       clients.push(client)
       return client
     },
@@ -135,7 +114,7 @@ export const growing = async (most: number, more: readonly string[] = []): Promi
     },
     stop: async () => {
       await Promise.all(clients.map((client) => client.close({ timeoutMs: 0 })))
-      await Promise.all([...processes.values()].map((one) => one.kill()))
+      await killAll()
       rmSync(root, { recursive: true, force: true })
     },
   }

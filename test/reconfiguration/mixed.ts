@@ -1,7 +1,7 @@
 /** Ensembles of Apache's and zoocheck's servers whose members change. */
-import { readFileSync, writeFileSync } from "node:fs"
 import type { TestContext } from "vitest"
 import { type Client, ConnectionLoss } from "../../src/client/index.ts"
+import { memberLine } from "../../src/testing/ensemble-files.ts"
 import { type Ensemble, ensembleOf, type Kind } from "../apache/ensemble.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 
@@ -32,24 +32,28 @@ export const write = async (client: Client): Promise<void> => {
 /** Allows every client to change the members. */
 const more = ["reconfigEnabled=true", "skipACL=yes"]
 
+/** The `server.N` lines have the client address. Local sessions would end when their server changes its role. */
+const removed = {
+  clientPort: undefined,
+  clientPortAddress: undefined,
+  localSessionsEnabled: undefined,
+  localSessionsUpgradingEnabled: undefined,
+}
+
 /** Prepares an ensemble. None of its servers runs yet. */
 export const mixedOf = async (context: TestContext, kinds: Readonly<Record<number, Kind>>): Promise<Mixed> => {
   const ensemble = await ensembleOf(context, kinds, { more, first: [] })
   const { place, running, until } = ensemble
-  const line: Mixed["line"] = (id, role = "participant") => {
-    const { quorumPort, electionPort, clientPort } = place(id)
-    return `server.${id}=127.0.0.1:${quorumPort}:${electionPort}:${role};127.0.0.1:${clientPort}`
-  }
+  const line: Mixed["line"] = (id, role) => memberLine(place(id), role)
   return {
     ...ensemble,
     line,
     join: (ids, members) => {
-      for (const id of ids) {
-        const { config } = place(id)
-        // Local sessions end when their server changes its role.
-        const others = readFileSync(config, "utf8").replaceAll(/^(?:server\.|clientPort|localSessions).*\n/gm, "")
-        writeFileSync(config, `${others}${[...new Set([...members, id])].map((member) => line(member)).join("\n")}\n`)
-      }
+      for (const id of ids)
+        place(id).configure(
+          [...new Set([...members, id])].map((member) => line(member)),
+          removed,
+        )
       ensemble.start(...ids)
     },
     untilMembers: async (what, lines) => {

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { connect } from "node:tls"
 import { afterEach, expect, it, vi } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
-import { writeEnsembleFiles } from "../apache/ensemble-files.ts"
+import { testServers } from "../apache/ensemble-files.ts"
 import { startZoocheck } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
 import { newAuthority } from "./client-port/authority.ts"
@@ -50,7 +50,7 @@ it("a server without a trust store accepts no certificates of clients, not even 
   vi.stubEnv("NODE_EXTRA_CA_CERTS", `${authority.folder}/ca.pem`)
   const [port = 0] = await freePorts(1)
   const more = [`secureClientPort=${port}`, "secureClientPortAddress=127.0.0.1", `ssl.keyStore.location=${server}`]
-  const place = (await writeEnsembleFiles(newFolder(), [1], { more })).get(1) ?? expect.fail("no files")
+  const place = (await testServers(newFolder(), [1], { more })).get(1) ?? expect.fail("no files")
   const running = kept(place, startZoocheck(place, `${place.folder}/trace`)).process
   await untilServing(place.clientPort, endOf(running))
   const keys = { cert: readFileSync(caller), key: readFileSync(caller) }

@@ -5,10 +5,11 @@ import { connect as connectSecurely } from "node:tls"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { expect, type TestContext } from "vitest"
+import { parseSrvr } from "../../src/server/administration/srvr.ts"
+import type { Launched } from "../../src/testing/launch.ts"
 import { encodePacket } from "../../src/wire/quorum-packet-contents.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 import { introduction } from "../apache/probe.ts"
-import type { ServerProcess } from "../apache/server-process.ts"
 import { newAuthority } from "./client-port/authority.ts"
 
 const page = readFileSync(fileURLToPath(new URL("../../docs/security.md", import.meta.url)), "utf8")
@@ -131,7 +132,7 @@ export const isAnswered = (port: Port, socket: Socket): Promise<boolean> =>
 export const untilServing = async (clientPort: number, ended: () => string | null = () => null): Promise<string> => {
   for (;;) {
     const answer = (await fourLetters(clientPort, "srvr")) ?? ""
-    if (/^Mode: /m.test(answer)) return answer
+    if (parseSrvr(answer) !== undefined) return answer
     expect(ended()).toBeNull()
     await pause(50)
   }
@@ -139,9 +140,9 @@ export const untilServing = async (clientPort: number, ended: () => string | nul
 
 /** The reason for `untilServing`: the output of a process that has ended. */
 export const endOf =
-  ({ ended, output }: ServerProcess) =>
+  ({ outcome, output }: Launched) =>
   (): string | null =>
-    ended() === null ? null : output()
+    outcome() === null ? null : output()
 
 export type Callers = {
   /** Settings with the server's keys and trusted certificates. */

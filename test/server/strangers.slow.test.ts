@@ -6,7 +6,9 @@ import { setTimeout as pause } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { connect } from "../../src/client/connect.ts"
-import { type ServerFiles, writeEnsembleFiles } from "../apache/ensemble-files.ts"
+import { parseSrvr } from "../../src/server/administration/srvr.ts"
+import type { ServerFiles } from "../../src/testing/ensemble-files.ts"
+import { testServers } from "../apache/ensemble-files.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 import { startZoocheck } from "../apache/server-process.ts"
 import { kept, newFolder } from "../apache/servers.ts"
@@ -35,17 +37,16 @@ it("are refused with one line each, and disturb nobody", { timeout: 600_000 }, a
   const keys = (prefix: string) => [`${prefix}keyStore.location=${server}`, `${prefix}trustStore.location=${trusted}`, `${prefix}crl=true`]
   const more = ["sslQuorum=true", "maxClientCnxns=0", "ssl.clientHostnameVerification=true", ...keys("ssl."), ...keys("ssl.quorum.")]
   const root = newFolder()
-  const places = [...(await writeEnsembleFiles(root, [1, 2, 3], { more })).values()]
+  const places = [...(await testServers(root, [1, 2, 3], { more })).values()]
   const [first = expect.fail("no server")] = places
   const [secureClientPort = 0] = await freePorts(1)
   appendFileSync(first.config, `secureClientPort=${secureClientPort}\n`)
   const started = places.map((place: ServerFiles) => kept(place, startZoocheck(place, `${place.folder}/trace`)).process)
-  for (const { clientPort } of places) while (!/^Mode: /m.test((await fourLetters(clientPort, "srvr")) ?? "")) await pause(50)
+  for (const { status } of places) while ((await status()) === undefined) await pause(50)
   await using client = await connect(places.map(({ clientPort }) => `${host}:${clientPort}`).join())
   await client.create("/a", "x")
   const log = (): string => started[0]?.output() ?? ""
-  const modes = () =>
-    Promise.all(places.map(async ({ clientPort }) => /^Mode: .*/m.exec((await fourLetters(clientPort, "srvr")) ?? "")?.[0]))
+  const modes = () => Promise.all(places.map(async ({ clientPort }) => parseSrvr(await fourLetters(clientPort, "srvr"))?.mode))
   const before = await modes()
 
   const own = (pem: string): ConnectionOptions => ({ cert: readFileSync(pem), key: readFileSync(pem) })

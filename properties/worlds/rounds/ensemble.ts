@@ -1,6 +1,6 @@
 /** The ensemble of a round. Its servers are processes, or simulated. */
-import type { Program } from "../../../src/testing/spawn.ts"
 import type { Random } from "../../../src/base/random.ts"
+import type { Program } from "../../../src/testing/programs.ts"
 import type { LinkState, Proxy } from "../../../src/testing/proxy/link-state.ts"
 
 export { type LinkState, noFaults, type Proxy } from "../../../src/testing/proxy/link-state.ts"

@@ -1,4 +1,5 @@
 /** The ids and roles of the audited servers. */
+import { parseSrvr } from "../../server/administration/srvr.ts"
 import { askWord } from "../../server/administration/word-client.ts"
 import { nodeSystem } from "../../server/system/system.ts"
 import { type Address, parseAddress } from "../../wire/address.ts"
@@ -45,5 +46,5 @@ export const targetsFrom = (configuration: string, addresses: readonly Address[]
 /** The role of a server, such as "leader"; undefined if it is unknown, for example because the server does not allow `srvr`. */
 export const roleOf = async (address: Address, { tls }: Access): Promise<string | undefined> => {
   const answer = await askWord("srvr", address, statusTimeoutMs, nodeSystem, tls ?? null).catch(() => "")
-  return /^Mode: (.+)$/m.exec(answer)?.[1]
+  return parseSrvr(answer)?.mode
 }

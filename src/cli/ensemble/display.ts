@@ -3,15 +3,21 @@
  * state of all servers is redrawn in place.
  */
 import { nounFor } from "../../base/plural.ts"
+import { loopback } from "../../testing/ports.ts"
 import { duration, type Screen } from "../check-model/progress.ts"
-import { loopback, type ServerLayout } from "../../testing/local-layout.ts"
+import type { ServerLayout } from "./layout.ts"
 import type { EnsembleStatus, LeaderEvent, ServerStatus } from "./status.ts"
+
+export type ShownServer = Pick<ServerLayout, "id" | "folder" | "config" | "clientPort" | "adminPort">
+
+/** A server in the event `begins`. */
+const jsonOf = ({ id, folder, config, clientPort, adminPort }: ShownServer) => ({ id, folder, configFile: config, clientPort, adminPort })
 
 /** A change of the leader, or a start or end of a server's process. */
 export type EnsembleEvent = LeaderEvent | { readonly event: "killed" | "ended" | "started"; readonly server: number }
 
 /** The connect string for clients. */
-export const connectString = (layouts: readonly ServerLayout[]): string =>
+export const connectString = (layouts: readonly ShownServer[]): string =>
   layouts.map(({ clientPort }) => `${loopback}:${clientPort}`).join(",")
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`
@@ -33,7 +39,7 @@ const eventText = (event: EnsembleEvent): string => {
   }
 }
 
-const rowOf = ({ id, clientPort }: ServerLayout, status: ServerStatus): string => {
+const rowOf = ({ id, clientPort }: ShownServer, status: ServerStatus): string => {
   const name = `server ${id}  ${loopback}:${clientPort}`
   if (status._tag === "Down") return `${name}  down`
   if (status._tag === "Looking") return `${name}  looking for a leader`
@@ -42,7 +48,7 @@ const rowOf = ({ id, clientPort }: ServerLayout, status: ServerStatus): string =
 }
 
 /** The redrawn lines: one for each server, and one for the ensemble. */
-const linesOf = (layouts: readonly ServerLayout[], status: EnsembleStatus, elapsedMs: number): readonly string[] => {
+const linesOf = (layouts: readonly ShownServer[], status: EnsembleStatus, elapsedMs: number): readonly string[] => {
   const last = status.lastFailOverMs === null ? "" : `, the last one took ${seconds(status.lastFailOverMs)}`
   return [
     ...layouts.map((layout, index) => rowOf(layout, status.servers[index] ?? { _tag: "Looking" })),
@@ -52,7 +58,7 @@ const linesOf = (layouts: readonly ServerLayout[], status: EnsembleStatus, elaps
 
 export type EnsembleDisplay = {
   /** Prints the connect string and the folder with the files of the ensemble. */
-  readonly begin: (layouts: readonly ServerLayout[], folder: string, isKept: boolean) => void
+  readonly begin: (layouts: readonly ShownServer[], folder: string, isKept: boolean) => void
   /** Prints an event. */
   readonly report: (event: EnsembleEvent, status: EnsembleStatus, elapsedMs: number) => void
   /** Redraws the lines on a terminal. */
@@ -63,12 +69,12 @@ export type EnsembleDisplay = {
 
 /** Prints one JSON object per event. */
 const jsonDisplay = ({ write }: Screen): EnsembleDisplay => {
-  let layouts: readonly ServerLayout[] = []
+  let layouts: readonly ShownServer[] = []
   const print = (object: object): void => write(`${JSON.stringify(object)}\n`)
   return {
     begin: (servers, folder, isKept) => {
       layouts = servers
-      print({ event: "begins", connect: connectString(servers), folder, kept: isKept, servers })
+      print({ event: "begins", connect: connectString(servers), folder, kept: isKept, servers: servers.map(jsonOf) })
     },
     report: (event, status, elapsedMs) => {
       const servers = status.servers.map(({ _tag, ...facts }, index) => ({
@@ -86,7 +92,7 @@ const jsonDisplay = ({ write }: Screen): EnsembleDisplay => {
 /** Creates a display with lines of text, or with JSON. */
 export const ensembleDisplay = (screen: Screen, json: boolean): EnsembleDisplay => {
   if (json) return jsonDisplay(screen)
-  let layouts: readonly ServerLayout[] = []
+  let layouts: readonly ShownServer[] = []
   let drawn = 0
   let shown = ""
   const erase = (): void => {

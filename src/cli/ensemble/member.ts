@@ -1,9 +1,6 @@
 /** One server of the ensemble as a child process, which can be killed and restarted. */
-import type { ChildProcess } from "node:child_process"
-import { closeSync, fstatSync, openSync } from "node:fs"
-import { join } from "node:path"
-import { exitReasonIn, spawnServer } from "../../testing/spawn.ts"
-import { type ServerLayout } from "../../testing/local-layout.ts"
+import type { Outcome } from "../../testing/launch.ts"
+import type { ServerLayout } from "./layout.ts"
 
 /** The end of a server's process that was not caused by `stop`. */
 export type MemberExit = {
@@ -37,53 +34,27 @@ const killDelayMs = 5000
  * steps to this file.
  */
 export const memberOf = (layout: ServerLayout, onExit: (exit: MemberExit) => void, trace?: string): Member => {
-  const logFile = join(layout.folder, "log")
-  let running: { readonly child: ChildProcess; readonly ended: Promise<void> } | undefined
   let stopping = false
-
   const start = (): void => {
-    if (running !== undefined || stopping) return
-    const log = openSync(logFile, "a")
-    const { size: logSize } = fstatSync(log)
+    if (layout.isRunning() || stopping) return
     // The server has its own process group, so that Ctrl-C reaches only this command, which then stops the servers.
-    const child = spawnServer(layout.configFile, { detached: true, stdio: ["ignore", log, log, "ipc"], trace })
-    closeSync(log)
-    // Once the server has received a message, it ends when this process ends; see `endWithParent` in src/cli/zk-server/start.ts.
-    child.send("end with the parent", () => undefined)
-    const ended = new Promise<void>((done) => {
-      const end = (how: MemberExit["how"], reason: string): void => {
-        running = undefined
-        done()
-        if (!stopping) onExit({ how, reason })
-      }
-      child.once("error", (error) => end("failed", `${error.message}\n`))
-      child.once("exit", (code, signal) => {
-        if (signal !== null) return end("killed", "")
-        return code === 0 ? end("stopped", "") : end("failed", exitReasonIn(logFile, logSize))
-      })
-    })
-    running = { child, ended }
+    const { ended, exitReason } = layout.start({ logFile: layout.logFile, detached: true, trace })
+    const report = (outcome: Outcome): void => {
+      if (stopping) return
+      if (typeof outcome === "string") onExit({ how: "killed", reason: "" })
+      else onExit(outcome === 0 ? { how: "stopped", reason: "" } : { how: "failed", reason: exitReason() })
+    }
+    void ended.then(report)
   }
-
   return {
     start,
-    kill: () => void running?.child.kill("SIGKILL"),
-    pause: () => void running?.child.kill("SIGSTOP"),
-    resume: () => void running?.child.kill("SIGCONT"),
-    shutDown: () => {
-      running?.child.kill("SIGTERM")
-      running?.child.kill("SIGCONT")
-    },
+    kill: () => layout.process()?.signal("SIGKILL"),
+    pause: () => layout.process()?.signal("SIGSTOP"),
+    resume: () => layout.process()?.signal("SIGCONT"),
+    shutDown: () => void layout.process()?.end("SIGTERM"),
     stop: async () => {
       stopping = true
-      if (running === undefined) return
-      const { child, ended } = running
-      child.kill("SIGTERM")
-      // A paused process handles the signal only after it continues.
-      child.kill("SIGCONT")
-      const killTimer = setTimeout(() => child.kill("SIGKILL"), killDelayMs)
-      await ended
-      clearTimeout(killTimer)
+      await layout.process()?.stop(killDelayMs)
     },
   }
 }

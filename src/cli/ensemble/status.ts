@@ -1,4 +1,6 @@
 /** Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the fail-overs. */
+import { format, zero } from "../../base/zxid.ts"
+import { parseSrvr } from "../../server/administration/srvr.ts"
 
 /** The last known status of a server. */
 export type ServerStatus =
@@ -78,19 +80,11 @@ export const updateStatus = (
   }
 }
 
-const srvrLine = (text: string, name: string): string | undefined => new RegExp(`^${name}: (.*)$`, "m").exec(text)?.[1]
-
 /** Parses the answer to the command `srvr`. The epoch comes from the server's disk. */
 export const parseStatus = (srvr: string, epoch: number): ServerStatus => {
-  const mode = srvrLine(srvr, "Mode")
-  if (mode === undefined) return { _tag: "Looking" }
-  return {
-    _tag: "Serves",
-    mode,
-    epoch,
-    zxid: srvrLine(srvr, "Zxid") ?? "0x0",
-    // Does not count the connection that sent `srvr`.
-    connections: Math.max(0, Number(srvrLine(srvr, "Connections") ?? 1) - 1),
-    nodes: Number(srvrLine(srvr, "Node count") ?? 0),
-  }
+  const status = parseSrvr(srvr)
+  if (status === undefined) return { _tag: "Looking" }
+  const { mode, zxid = zero, connections, nodes } = status
+  // Does not count the connection that sent `srvr`.
+  return { _tag: "Serves", mode, epoch, zxid: format(zxid), connections: Math.max(0, (connections || 1) - 1), nodes: nodes || 0 }
 }

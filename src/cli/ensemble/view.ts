@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http"
 import { explanationsOf } from "../../page/manual.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
-import { loopback } from "../../testing/local-layout.ts"
+import { loopback } from "../../testing/ports.ts"
 import type { Recording } from "./recording.ts"
 
 /** The commands of the buttons. */

@@ -3,6 +3,7 @@ import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../base/zxid.ts"
 import { type LoadReport, measurementMs } from "../../server/administration/load-report.ts"
+import { parseSrvr } from "../../server/administration/srvr.ts"
 import { type Load, mergedPaths, mergedSessions, type PathUsage, type SessionUsage } from "../../service/statistics/load.ts"
 import { type AdminRequest, askAdminServer } from "../zk-server/admin.ts"
 
@@ -133,8 +134,8 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
         refused.clear()
         throw error
       })
-      const [role, zxid] = ["Mode", "Zxid"].map((name) => new RegExp(`^${name}: (.*)$`, "m").exec(answer)?.[1])
-      if (role === undefined) {
+      const status = parseSrvr(answer)
+      if (status === undefined) {
         refused.clear()
         if (answer.includes("not currently serving"))
           return /^(?:Disk \w+|Waiting|Repair|Wrong digest): .*/m.exec(answer)?.[0] ?? "it has no leader"
@@ -142,10 +143,10 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
       }
       isZoocheck = /^Zookeeper version: .*zoocheck/.test(answer)
       return {
-        role,
-        zxid: Zxid.parse(zxid ?? "") ?? Zxid.zero,
+        role: status.mode,
+        zxid: status.zxid ?? Zxid.zero,
         // One connection is that of this question.
-        clients: Math.max(0, (numberAfter("Connections", answer) ?? 0) - 1),
+        clients: Math.max(0, (status.connections || 0) - 1),
         outstanding: numberAfter("Outstanding", answer) ?? 0,
         received: numberAfter("Received", answer) ?? 0,
         diskStalls: /^Disk (?:stalls|hangs)/m.test(answer),

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
+import { parseSrvr } from "../../server/administration/srvr.ts"
 import { handOverFile, readDataFolders, refusalFile } from "../../server/config/data-folders.ts"
 import { nodeSystem } from "../../server/system/system.ts"
 import type { CommandContext } from "./control.ts"
@@ -11,7 +12,7 @@ const doneWithinMs = 30_000
 
 const lookEveryMs = 50
 
-const modeIn = (answer: string): string | undefined => /^Mode: (.*)$/m.exec(answer)?.[1]
+const modeIn = (answer: string): string | undefined => parseSrvr(answer)?.mode
 
 /** Asks the leader to hand over, to the server `to` if that is given. `ask` returns the server's answer to `srvr`. Returns the exit code. */
 export const requestHandOver = async (

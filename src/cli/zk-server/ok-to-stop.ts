@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { isQuorum, nobody } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { parseSrvr } from "../../server/administration/srvr.ts"
 import { indispensableAnswer, standaloneAnswer, type StopAnswer } from "../../server/extensions/ok-to-stop/ok-to-stop.ts"
 import type { ClientAddress } from "../../server/config/client-address.ts"
 import { clientAddress } from "../../server/extensions/bootstrap/standalone-members.ts"
@@ -17,8 +18,8 @@ const pauseMs = 200
 
 const exitCodes = { yes: 0, "not yet": 1, no: 1, unknown: 2 } as const
 
-const modeIn = (answer: string): string | undefined => /^Mode: (.*)$/m.exec(answer)?.[1]
-const zxidIn = (answer: string): Zxid.Zxid => Zxid.parse(/^Zxid: (.*)$/m.exec(answer)?.[1] ?? "") ?? Zxid.zero
+const modeIn = (answer: string): string | undefined => parseSrvr(answer)?.mode
+const zxidIn = (answer: string): Zxid.Zxid => parseSrvr(answer)?.zxid ?? Zxid.zero
 
 /** The reason why a voter does not count, from its answer to `srvr`. `led` is the zxid that the leader has shown before. */
 const defectIn = (answer: string, led: Zxid.Zxid): string | undefined => {

@@ -1,38 +1,23 @@
 /** Runs the conformance suite against a server process with an injected deviation. */
-import { spawn } from "node:child_process"
-import { once } from "node:events"
-import { writeFileSync } from "node:fs"
-import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect } from "vitest"
 import { deviations } from "../../../properties/worlds/mutants/answers.ts"
-import { freePort } from "../../../properties/campaigns/processes/real/ports.ts"
 import { connect } from "../../../src/client/connect.ts"
+import { ownProgram } from "../../../src/testing/programs.ts"
+import { formatAddress } from "../../../src/wire/address.ts"
+import { singleServer } from "../../apache/ensemble-files.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { differingIn, runCommand } from "./run-command.ts"
 
 const stepsMax = 10
 
 const startServer = async (deviation: string) => {
-  const [folder, port] = [newFolder(), await freePort()]
-  const config = join(folder, "zoo.cfg")
-  const settings = [
-    "clientPortAddress=127.0.0.1",
-    "admin.enableServer=false",
-    "extendedTypesEnabled=true",
-    "forceSync=no",
-    "preAllocSize=64",
-  ]
-  writeFileSync(config, [`dataDir=${folder}`, `clientPort=${port}`, ...settings].join("\n"))
-  const program = fileURLToPath(new URL("deviant-server.ts", import.meta.url))
-  const env = { ...process.env, ZOOCHECK_DEVIATION: deviation }
-  const child = spawn(process.execPath, [program, "server", "start-foreground", config], { env, stdio: "ignore" })
-  const exited = once(child, "exit")
-  const stop = async (): Promise<void> => {
-    child.kill("SIGKILL")
-    await exited
-  }
-  const target = `127.0.0.1:${port}`
+  const server = await singleServer(newFolder(), { extendedTypesEnabled: true, forceSync: "no", preAllocSize: 64 })
+  const script = fileURLToPath(new URL("deviant-server.ts", import.meta.url))
+  const program = { command: process.execPath, arguments: [script, ...ownProgram.arguments] }
+  server.start({ program, env: { ...process.env, ZOOCHECK_DEVIATION: deviation } })
+  const { kill: stop } = server
+  const target = formatAddress(server.address)
   const client = await connect(target, { connectTimeoutMs: 120_000 }).catch(async (error: unknown) => {
     await stop()
     throw error

@@ -2,8 +2,9 @@
 import { expect, type TestContext } from "vitest"
 import { judgeRun, loadWireTrace } from "../../../src/cli/audit/specification.ts"
 import { resultLines, wireExitCode } from "../../../src/audit/wire/text.ts"
+import type { Installation } from "../../../src/testing/programs.ts"
 import { auditedEnsemble, type Kind } from "./audited-ensemble.ts"
-import { findApache, findLaterApache, type Installation } from "../../../properties/campaigns/processes/tools/installation.ts"
+import { findApache, findLaterApache } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { skipWithout } from "../../needs.ts"
 
 /** Skips the test unless Apache ZooKeeper is installed. */

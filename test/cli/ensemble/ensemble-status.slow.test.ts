@@ -2,8 +2,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Screen } from "../../../src/cli/check-model/progress.ts"
-import { connectString, ensembleDisplay } from "../../../src/cli/ensemble/display.ts"
-import type { ServerLayout } from "../../../src/testing/local-layout.ts"
+import { connectString, ensembleDisplay, type ShownServer } from "../../../src/cli/ensemble/display.ts"
 import { initialStatus, type LeaderEvent, parseStatus, type ServerStatus, updateStatus } from "../../../src/cli/ensemble/status.ts"
 
 const serves = (mode: string, epoch: number, connections = 0): ServerStatus => ({
@@ -85,10 +84,10 @@ describe("parseStatus", () => {
 })
 
 describe("the display of an ensemble", () => {
-  const layouts: readonly ServerLayout[] = [1, 2].map((id) => ({
+  const layouts: readonly ShownServer[] = [1, 2].map((id) => ({
     id,
     folder: `/e/server-${id}`,
-    configFile: `/e/server-${id}/zoo.cfg`,
+    config: `/e/server-${id}/zoo.cfg`,
     clientPort: 2180 + id,
     adminPort: 8080 + id,
   }))

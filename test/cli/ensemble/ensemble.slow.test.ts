@@ -4,7 +4,7 @@ import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { writeLayout, reuseError } from "../../../src/testing/local-layout.ts"
+import { reuseError, writeLayout } from "../../../src/cli/ensemble/layout.ts"
 import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
 import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { executable, startCommand, type Zoocheck } from "../zk-server/process.ts"
@@ -34,7 +34,7 @@ describe("writeLayout", () => {
     const layouts = await writeLayout(join(folder, "caf\u00e9"), 3, taken)
     await new Promise((resolve) => void other.close(resolve))
     expect(layouts[0]?.clientPort).toBeGreaterThan(taken)
-    for (const { id, configFile, clientPort } of layouts) {
+    for (const { id, config: configFile, clientPort } of layouts) {
       const { config, problems, warnings } = parseZooCfg(configFile, readFileSync(configFile, "latin1"))
       expect([problems, warnings]).toEqual([[], []])
       expect(config?.dataDir).toBe(join(folder, "caf\u00e9", `server-${id}`, "data"))

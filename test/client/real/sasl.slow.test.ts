@@ -1,6 +1,6 @@
 /** The login by SASL DIGEST-MD5, at servers of zoocheck and of Apache ZooKeeper that require it. */
 import { spawnSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
@@ -9,10 +9,10 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { AuthFailed, type Client, connect, permission, SessionClosedRequireSaslAuth } from "../../../src/client/index.ts"
 import { askWord } from "../../../src/server/administration/word-client.ts"
 import { standalone } from "../../../src/testing/index.ts"
-import { freePorts } from "../../../properties/campaigns/processes/real/ports.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
-import { apacheWith, findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
-import { type ServerProcess, startProcess } from "../../apache/server-process.ts"
+import { findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
+import { apacheWith } from "../../../src/testing/programs.ts"
+import { singleServer } from "../../apache/ensemble-files.ts"
 import { needs } from "../../needs.ts"
 
 const zkCli = fileURLToPath(new URL("../../../bin/zkCli.sh", import.meta.url))
@@ -40,29 +40,13 @@ const startOwn = async (): Promise<SecuredServer> => {
 const startApache = async (): Promise<SecuredServer> => {
   const installation = findApache()
   if (typeof installation === "string") throw new Error(installation)
-  const [port = 0] = await freePorts(1)
-  const config = join(folder, "zoo.cfg")
-  mkdirSync(join(folder, "data"))
-  const all = { ...settings, dataDir: join(folder, "data"), clientPort: port, clientPortAddress: "127.0.0.1", "admin.enableServer": false }
-  writeFileSync(
-    config,
-    Object.entries(all)
-      .map(([key, value]) => `${key}=${value}\n`)
-      .join(""),
-  )
+  const server = await singleServer(folder, settings)
   const flags = [`-Djava.security.auth.login.config=${users}`, "-Dfile.encoding=UTF-8"]
-  const start = (): ServerProcess => startProcess("Apache", config, { program: apacheWith(installation, flags) })
-  let server = start()
-  const connectString = `127.0.0.1:${port}`
+  const start = (): void => void server.start({ program: apacheWith(installation, flags) })
+  start()
+  const connectString = `127.0.0.1:${server.clientPort}`
   await (await connect(connectString, { connectTimeoutMs: 60_000, sasl: bob })).close()
-  return {
-    connectString,
-    restart: async () => {
-      await server.end("SIGKILL")
-      server = start()
-    },
-    stop: () => server.end("SIGKILL"),
-  }
+  return { connectString, restart: () => server.kill().then(start), stop: server.kill }
 }
 
 const identities = async (client: Client): Promise<readonly string[]> =>

@@ -1,8 +1,8 @@
 /** Sessions and plain connections that return when a server has closed them. */
 import { connect, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
+import { loopback } from "../../../../src/testing/ports.ts"
 import { type Session, tryToOpenSession } from "../tools/connection.ts"
-import { loopback } from "../../../../src/testing/local-layout.ts"
 
 const reconnectMs = 1000
 

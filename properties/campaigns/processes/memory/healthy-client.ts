@@ -5,11 +5,11 @@
 import { connect, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
 import { connect as connectSecurely, type SecureContext } from "node:tls"
+import { loopback } from "../../../../src/testing/ports.ts"
 import { framed, frameOf, pingXid, readFrames } from "../tools/connection.ts"
 import { zero, type Zxid } from "../../../../src/base/zxid.ts"
 import { writeConnectRequest } from "../../../../src/request/connect.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
-import { loopback } from "../../../../src/testing/local-layout.ts"
 
 export type Answer = {
   readonly code: number

@@ -5,7 +5,7 @@ import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { join } from "node:path"
 import { ask } from "../../../../src/audit/live/clients/status.ts"
 import { ensemble } from "../../../../src/testing/index.ts"
-import { loopback } from "../../../../src/testing/local-layout.ts"
+import { loopback } from "../../../../src/testing/ports.ts"
 import { realm, section, startKdc } from "../tools/kdc.ts"
 import { peakMibOf, processFile } from "./container.ts"
 

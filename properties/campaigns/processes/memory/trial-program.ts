@@ -1,12 +1,11 @@
 /** The process of a trial. It judges only by the answers to clients and by /proc, so it treats all server programs alike. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
+import { readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { createSecureContext } from "node:tls"
 import { ask } from "../../../../src/audit/live/clients/status.ts"
 import { temporaryFolder } from "../../../../src/testing/cleanup.ts"
-import { loopback } from "../../../../src/testing/local-layout.ts"
-import { launch, type Launched } from "../real/launch.ts"
+import { createLauncher } from "../../../../src/testing/launcher.ts"
+import { idsUpTo } from "../../../../src/testing/ports.ts"
 import { peakMibOf } from "./container.ts"
 import { healthyClient } from "./healthy-client.ts"
 import { NotServed, ordinaryLoads, type Site, takeLock } from "./ordinary-loads.ts"
@@ -19,39 +18,32 @@ const { prepare, hasTls = false } = ordinaryLoads[name]
 const stepSeconds = Math.round(180 * Math.max(1, memoryMib / 1024))
 
 const { folder } = temporaryFolder()
-const ids = Array.from({ length: size }, (_, index) => index + 1)
+const ids = idsUpTo(size)
 const plainPort = (id: number): number => 2180 + id
 const securePort = (id: number): number => 2280 + id
 
-const writeConfig = (id: number): string => {
-  const dataDir = join(folder, String(id))
-  const tls = {
-    secureClientPort: securePort(id),
-    serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
-    "ssl.clientAuth": "none",
-    "ssl.keyStore.location": pem,
-    "ssl.trustStore.location": pem,
-  }
-  const keys = {
-    dataDir,
+const launcher = createLauncher({
+  folder,
+  ports: ids.map((id) => ({ id, clientPort: plainPort(id), quorumPort: 2880 + id, electionPort: 3880 + id })),
+  settings: ({ id }) => ({
     tickTime: 2000,
     initLimit: 30,
     syncLimit: 5,
-    clientPort: plainPort(id),
     clientPortListenBacklog: 1024,
     maxClientCnxns: 0,
     "admin.enableServer": false,
     "4lw.commands.whitelist": "ruok,srvr",
-    ...(hasTls && tls),
-  }
-  const members = size === 1 ? [] : ids.map((member) => `server.${member}=${loopback}:${2880 + member}:${3880 + member}`)
-  mkdirSync(dataDir, { recursive: true })
-  writeFileSync(join(dataDir, "myid"), `${id}\n`)
-  writeFileSync(join(dataDir, "zoo.cfg"), [...Object.entries(keys).map((entry) => entry.join("=")), ...members, ""].join("\n"))
-  return join(dataDir, "zoo.cfg")
-}
+    ...(hasTls && {
+      secureClientPort: securePort(id),
+      serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
+      "ssl.clientAuth": "none",
+      "ssl.keyStore.location": pem,
+      "ssl.trustStore.location": pem,
+    }),
+  }),
+  isStandalone: size === 1,
+})
 
-const running = new Map<number, Launched>()
 let lastLines: readonly string[] = []
 let peakMib = 0
 /** The first failure of a server. It explains the failures of clients, which can be noticed earlier. */
@@ -62,7 +54,7 @@ const fail = (reason: string): void => failStep?.(new NotServed(reason))
 const failServer = (reason: string): void => fail((serverFailure ??= reason))
 
 const measure = (): void => {
-  for (const { pid = 0 } of running.values()) peakMib = Math.max(peakMib, peakMibOf(pid))
+  for (const server of launcher.running()) peakMib = Math.max(peakMib, peakMibOf(server.process()?.pid ?? 0))
   if (peakMib > memoryMib) failServer("the memory is exceeded")
 }
 
@@ -77,14 +69,15 @@ const step = <A>(work: () => Promise<A>): Promise<A> => {
 
 /** Resolves when the server serves, with true for a follower. */
 const start = async (id: number): Promise<boolean> => {
-  const child = launch(writeConfig(id), { program }, (line) => {
+  const server = launcher.server(id)
+  const onLine = (line: string): void => {
     lastLines = [...lastLines.slice(-9), line]
     if (/OutOfMemoryError|heap out of memory/.test(line)) failServer("the heap is full")
-  })
-  running.set(id, child)
-  void child.ended.then((outcome) => running.get(id) === child && failServer(`a server ends with ${outcome}`))
+  }
+  const { ended, wasEnded } = server.start({ program, onLine })
+  void ended.then((outcome) => wasEnded() || failServer(`a server ends with ${outcome}`))
   for (; ; await pause(100)) {
-    const mode = /Mode: (\w+)/.exec(await ask(plainPort(id), "srvr", 2000))?.[1]
+    const mode = (await server.status())?.mode
     if (mode !== undefined) return mode === "follower"
   }
 }
@@ -106,10 +99,8 @@ const startSite = async (): Promise<Site> => {
       return client
     },
     withoutFollower: async (meanwhile) => {
-      const follower = running.get(idOf(0))
       measure()
-      running.delete(idOf(0))
-      await follower?.end("SIGKILL")
+      await launcher.server(idOf(0)).kill()
       await meanwhile()
       await start(idOf(0))
     },

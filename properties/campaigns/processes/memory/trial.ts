@@ -3,7 +3,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { text } from "node:stream/consumers"
 import { fileURLToPath } from "node:url"
-import type { Program } from "../../../../src/testing/spawn.ts"
+import type { Program } from "../../../../src/testing/programs.ts"
 import { containedNode } from "./container.ts"
 import { ordinaryLoads, type OrdinaryName } from "./ordinary-loads.ts"
 

@@ -2,16 +2,18 @@
  * An ensemble of server processes. Each pair of servers is connected through its own proxies, unless the ensemble is reconfigured. Clients
  * are divided into groups, and each group has its own proxy to each server.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { setTimeout as sleep } from "node:timers/promises"
-import { statusOf } from "../../../../src/audit/live/clients/status.ts"
+import { memberLine } from "../../../../src/testing/ensemble-files.ts"
+import { createLauncher, servingLeader, until } from "../../../../src/testing/launcher.ts"
+import { assignPorts, idsUpTo, peerPortsOf } from "../../../../src/testing/ports.ts"
+import { apacheWith, type Installation } from "../../../../src/testing/programs.ts"
 import { openLinks } from "../../../../src/testing/proxy/links.ts"
 import { openProxy } from "../../../../src/testing/proxy/proxy.ts"
-import { apacheWith, findApache, type Installation } from "../tools/installation.ts"
+import { findApache } from "../tools/installation.ts"
 import { UsageError } from "../../../engine/options.ts"
-import { freePort } from "./ports.ts"
+import { freePorts } from "./ports.ts"
 import { losePower } from "./power-loss.ts"
 import { serverProcess } from "./server-process.ts"
 import {
@@ -51,8 +53,6 @@ const defaults = {
   "4lw.commands.whitelist": "srvr,mntr",
 }
 
-const observerIf = (is: boolean): string => (is ? ":observer" : "")
-
 export type ProcessEnsemble = Awaited<ReturnType<typeof openEnsemble>>
 
 /** The time limit of `untilServing`. On a busy machine, a start of Apache's servers can take minutes. */
@@ -81,49 +81,34 @@ export const openEnsemble = async (
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 })
   // An interrupted campaign does not call `close`.
   process.once("exit", removeFolder)
-  const ids = Array.from({ length: participants + observers }, (_, index) => index + 1)
+  const ids = idsUpTo(participants + observers)
   const log: string[] = []
   const unexpectedEnds: string[] = []
-  const ports = new Map<number, { readonly quorum: number; readonly election: number; readonly client: number }>()
-  for (const id of ids) ports.set(id, { quorum: await freePort(), election: await freePort(), client: await freePort() })
-  const portsOf = (id: number) => ports.get(id) ?? { quorum: 0, election: 0, client: 0 }
-  const links = await openLinks(isDirect ? new Map() : ports, (id) => others?.has(id) === true)
+  const ports = await assignPorts(ids, freePorts)
+  const links = await openLinks(peerPortsOf(isDirect ? [] : ports), (id) => others?.has(id) === true)
   const clientProxies: (readonly Proxy[])[] = []
   for (let place = 0; place < clientGroups; place += 1) {
     const proxies: Proxy[] = []
-    for (const id of ids) proxies.push(await openProxy(portsOf(id).client))
+    for (const { clientPort } of ports) proxies.push(await openProxy(clientPort))
     clientProxies.push(proxies)
-  }
-  const lineOf: Ensemble["lineOf"] = (id, role) => {
-    const { quorum, election, client } = portsOf(id)
-    return `server.${id}=127.0.0.1:${quorum}:${election}:${role};127.0.0.1:${client}`
   }
   const all = (): readonly Proxy[] => [links.proxies, ...clientProxies].flat()
   const { between } = links
 
-  const placeOf = (id: number): string => join(folder, `server-${id}`)
-  /** Writes the configuration of a server again, with only these members. */
-  const configure = (id: number, known: readonly number[]): void => {
-    const lines = known.map((to) => {
-      if (reconfigures) return lineOf(to, to > participants ? "observer" : "participant")
-      const { quorum, election } = links.portsOf(id, to) ?? portsOf(to)
-      return `server.${to}=127.0.0.1:${quorum}:${election}${observerIf(to > participants)}`
-    })
-    const changing = reconfigures ? { reconfigEnabled: true, skipACL: "yes" } : {}
-    const own = { clientPort: portsOf(id).client, dataDir: join(placeOf(id), "data") }
-    const values = Object.entries({ ...defaults, ...settings, ...changing, ...own }).map(([key, value]) => `${key}=${value}`)
-    writeFileSync(join(placeOf(id), "zoo.cfg"), [...values, ...lines, ""].join("\n"))
-  }
+  const { servers, server } = createLauncher({
+    folder,
+    ports,
+    settings: () => ({ ...defaults, ...settings, ...(reconfigures && { reconfigEnabled: true, skipACL: "yes" }) }),
+    observers: ids.slice(participants),
+    isDynamic: reconfigures,
+    route: links.portsOf,
+  })
 
-  const members = ids.map((id): Member => {
-    const dataDir = join(placeOf(id), "data")
-    mkdirSync(dataDir, { recursive: true })
-    writeFileSync(join(dataDir, "myid"), `${id}\n`)
-    configure(id, ids)
-    const journal = join(placeOf(id), "flushed")
+  const members = servers.map((local): Member => {
+    const { id, clientPort } = local
+    const journal = join(local.folder, "flushed")
     const isOurs = others?.has(id) !== true
-    const process = serverProcess({
-      config: join(placeOf(id), "zoo.cfg"),
+    const process = serverProcess(local, {
       other: () => others?.get(id),
       journal: recordsFlushes ? journal : undefined,
       skipsFlushes,
@@ -137,37 +122,27 @@ export const openEnsemble = async (
         if (isOurs || code === 12 || code === 13) unexpectedEnds.push(what)
       },
     })
-    const logs = join(dataDir, "version-2")
-    return {
-      id,
-      process,
-      isOurs,
-      clientPort: portsOf(id).client,
-      folder: logs,
-      losePower: (random) => losePower(random, logs, journal),
-    }
+    const logs = join(local.dataDir, "version-2")
+    return { id, process, isOurs, clientPort, folder: logs, losePower: (random) => losePower(random, logs, journal) }
   })
 
   /**
    * Waits until all of these servers serve clients, and returns the id of the leader or of the standalone server.
    * @throws Error with the end of the log if one of them ends, or after five minutes
    */
-  const untilServing = async (needed: readonly number[]): Promise<number> => {
-    const waiting = members.filter(({ id }) => needed.includes(id))
-    for (const deadline = Date.now() + servingMaxMs; ; await sleep(100)) {
-      const modes = await Promise.all(waiting.map(async ({ clientPort }) => (await statusOf(clientPort))?.mode))
-      const leaders = waiting.filter((_, index) => modes[index] === "leader" || modes[index] === "standalone")
-      if (leaders[0] !== undefined && leaders.length === 1 && !modes.includes(undefined)) return leaders[0].id
-      if (Date.now() < deadline && waiting.every(({ process }) => process.isRunning())) continue
-      const roles = waiting.map(({ id }, index) => `server ${id}: ${modes[index] ?? "does not serve"}`)
-      throw new Error([`not all servers serve clients: ${roles.join(", ")}`, ...log.slice(-100)].join("\n"))
-    }
+  const untilServing = (needed: readonly number[]): Promise<number> => {
+    const waiting = needed.map(server)
+    const wait = { goal: "all servers to serve clients", withinMs: servingMaxMs, needed: () => waiting, intervalMs: 100 }
+    return until(wait, () => servingLeader(waiting))
   }
+
+  /** Writes the configuration of a server again, with only these members. */
+  const configure = (id: number, known: readonly number[]): void => server(id).configure(known)
 
   const ensemble: Ensemble = {
     folder,
     members,
-    lineOf,
+    lineOf: (id, role) => memberLine(server(id), role),
     setLink: (from, to, state) => {
       for (const proxy of between(from, to)) proxy.set(state)
     },

@@ -1,8 +1,11 @@
 /** Runs servers of a product on the loopback interface, and measures their processor time and memory. */
-import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { launch, type Launched } from "../real/launch.ts"
+import { leads, parseSrvr } from "../../../../src/server/administration/srvr.ts"
+import type { EnsemblePlan } from "../../../../src/testing/ensemble-files.ts"
+import { createLauncher, type Launcher, type LocalServer, until } from "../../../../src/testing/launcher.ts"
+import { assignPorts, idsUpTo } from "../../../../src/testing/ports.ts"
 import { freePorts } from "../real/ports.ts"
 import { closeSession, sendWord, type Session, tryToOpenSession } from "./connection.ts"
 import { type Pause, readPauses, writeObserver } from "./pauses.ts"
@@ -35,16 +38,16 @@ export type Cluster = {
   readonly stop: () => Promise<void>
 }
 
-/** The running servers by the folder of their cluster. They are killed and the folders removed when this process ends. */
-const running = new Map<string, ReadonlyMap<number, Launched>>()
+/** The servers by the folder of their cluster. They are killed and the folders removed when this process ends. */
+const clusters = new Map<string, Launcher>()
 
 /** Kills the servers of all clusters, and removes their folders. */
 export const killAll = (): void => {
-  for (const [folder, children] of running) {
-    for (const child of children.values()) child.signal("SIGKILL")
+  for (const [folder, launcher] of clusters) {
+    void launcher.killAll()
     rmSync(folder, { recursive: true, force: true })
   }
-  running.clear()
+  clusters.clear()
 }
 process.once("exit", killAll)
 
@@ -64,29 +67,32 @@ export const cpuOf = (pid: number): number => {
 const residentOf = (pid: number): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]) / 1024
 
 /** Waits until a server opens a session. */
-const firstSession = async (port: number, child: Launched, output: () => string): Promise<Session> => {
+const firstSession = (server: LocalServer): Promise<Session> => {
   const began = performance.now()
-  const end = began + startTimeoutMs
-  while (performance.now() < end) {
-    if (child.outcome() !== null) throw new Error(`a server ended:\n${output()}`)
+  return until({ goal: "a session", withinMs: startTimeoutMs, needed: () => [server], intervalMs: 2 }, () => {
     // Apache's server sometimes does not answer a connection that was opened during its start.
     const answerMs = Math.max(100, (performance.now() - began) / 4)
-    const session = await tryToOpenSession(port, answerMs).catch(() => undefined)
-    if (session !== undefined) return session
-    await new Promise((resolve) => void setTimeout(resolve, 2))
-  }
-  throw new Error(`no session within ${startTimeoutMs} ms:\n${output()}`)
+    return tryToOpenSession(server.clientPort, answerMs).catch(() => undefined)
+  })
 }
+
+export type ClusterOptions = Partial<Pick<EnsemblePlan, "settings" | "observers">> & {
+  /** A folder with data, of which each server gets a copy. */
+  readonly data?: string | undefined
+  /** Replaces the configuration files of all servers, in the order of their ids. */
+  readonly reconfigure?: ((configs: readonly string[]) => Promise<readonly string[]>) | undefined
+  /** The number of servers at the end of the list that get no data, and only run after `start`. */
+  readonly absent?: number
+}
+
+const defaults = { tickTime: 2000, initLimit: 10, syncLimit: 5, maxClientCnxns: 0, "admin.enableServer": false }
 
 /** Starts `count` servers. A single server is standalone. If `data` is given, each server starts with a copy of this folder. */
 export const startCluster = (product: Product, count: number, data?: string): Promise<Cluster> =>
   startMixed(
     Array.from({ length: count }, () => product),
-    data,
+    { data },
   )
-
-/** Replaces the configuration files of all servers, in the order of their ids. */
-export type Reconfigure = (configs: readonly string[]) => Promise<readonly string[]>
 
 /** Copies a folder with data. Snapshots become links, because no server changes them, and a copy would keep the disk busy for a while. */
 const copyData = (data: string, dataDir: string): void => {
@@ -98,72 +104,47 @@ const copyData = (data: string, dataDir: string): void => {
   }
 }
 
-/**
- * Starts one server of each of these products, except the last `absent` ones, which `start` can start without data. Usually the last server
- * leads, because it has the highest id.
- */
-export const startMixed = async (
-  products: readonly Product[],
-  data?: string,
-  reconfigure: Reconfigure = async (configs) => configs,
-  absent = 0,
-): Promise<Cluster> => {
-  const count = products.length
+/** Starts one server of each of these products. Usually the last server leads, because it has the highest id. */
+export const startMixed = async (products: readonly Product[], options: ClusterOptions = {}): Promise<Cluster> => {
+  const { data, settings, observers = [], reconfigure, absent = 0 } = options
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-bench-"))
-  const allPorts = await freePorts(3 * count)
-  const ports = allPorts.slice(0, count)
-  const members = ports.map((_, index) => `server.${index + 1}=127.0.0.1:${allPorts[count + index]}:${allPorts[2 * count + index]}`)
-  const dataDirs = ports.map((_, index) => join(folder, `${index + 1}`))
-  const children = new Map<number, Launched>()
-  /** All processes, also the killed ones. */
-  const launched: Launched[] = []
-  running.set(folder, children)
-  let output = ""
-  const written: string[] = []
-  for (const [index, port] of ports.entries()) {
-    const dataDir = dataDirs[index] as string
-    mkdirSync(dataDir)
-    if (data !== undefined && index < count - absent) copyData(data, dataDir)
-    writeFileSync(join(dataDir, "myid"), `${index + 1}\n`)
-    const config = join(dataDir, "zoo.cfg")
-    const lines = [
-      "tickTime=2000",
-      "initLimit=10",
-      "syncLimit=5",
-      `dataDir=${dataDir}`,
-      `clientPort=${port}`,
-      "maxClientCnxns=0",
-      "admin.enableServer=false",
-      ...(count > 1 ? members : []),
-    ]
-    writeFileSync(config, `${lines.join("\n")}\n`)
-    written.push(config)
-  }
-  const configs = await reconfigure(written)
+  const launcher = createLauncher({
+    folder,
+    ports: await assignPorts(idsUpTo(products.length), freePorts),
+    settings: (own) => ({ ...defaults, ...(observers.includes(own.id) && { peerType: "observer" }), ...settings?.(own) }),
+    observers,
+    isStandalone: products.length === 1,
+  })
+  clusters.set(folder, launcher)
+  const { servers } = launcher
+  const ports = servers.map(({ clientPort }) => clientPort)
+  const serverAt = (port: number): LocalServer => launcher.server(ports.indexOf(port) + 1)
+  const present = servers.slice(0, servers.length - absent)
+  if (data !== undefined) for (const { dataDir } of present) copyData(data, dataDir)
+  const configs = await reconfigure?.(servers.map(({ config }) => config))
   /** The files with the pauses of the servers. */
-  const observers: { readonly server: number; readonly pauses: string }[] = []
+  const pauseFiles: { readonly server: number; readonly pauses: string }[] = []
   const loads: { readonly load: string; readonly since: number }[] = []
-  const startOne = (port: number): Promise<Session> => {
-    const index = ports.indexOf(port)
-    const product = products[index] as Product
+  const startOne = async (server: LocalServer): Promise<Session> => {
+    // `kill` does not wait for the end of the process.
+    const previous = server.process()
+    if (previous?.wasEnded() === true) await previous.ended
+    const product = products[server.id - 1] as Product
     const env = { ...process.env }
     if (product.pauses !== undefined) {
-      const { module, output: pauses } = writeObserver(folder, `pauses-${observers.length + 1}`, product.pauses === "profiled")
-      observers.push({ server: index + 1, pauses })
+      const { module, output: pauses } = writeObserver(folder, `pauses-${pauseFiles.length + 1}`, product.pauses === "profiled")
+      pauseFiles.push({ server: server.id, pauses })
       env["NODE_OPTIONS"] = `--require ${module}`
     }
-    const child = launch(configs[index] as string, { program: product, env }, (line) => void (output += `${line}\n`))
-    children.set(port, child)
-    launched.push(child)
-    return firstSession(port, child, () => output)
+    server.start({ program: product, env, config: configs?.[server.id - 1] })
+    return firstSession(server)
   }
   const stop = async (): Promise<void> => {
-    children.clear()
-    await Promise.all(launched.map((child) => child.end("SIGKILL")))
+    await launcher.killAll()
     rmSync(folder, { recursive: true, force: true })
-    running.delete(folder)
+    clusters.delete(folder)
   }
-  const start = async (started: readonly number[]): Promise<number> => {
+  const start = async (started: readonly LocalServer[]): Promise<number> => {
     const began = performance.now()
     const sessions = await Promise.all(started.map(startOne))
     const elapsedMs = performance.now() - began
@@ -172,32 +153,31 @@ export const startMixed = async (
   }
   let startedMs = 0
   try {
-    startedMs = await start(ports.slice(0, count - absent))
+    startedMs = await start(present)
   } catch (error) {
     await stop()
     throw error
   }
-  const sum = (of: (pid: number) => number): number => [...children.values()].reduce((total, { pid }) => total + of(pid ?? 0), 0)
+  const alive = (): readonly LocalServer[] => servers.filter(({ process }) => process()?.wasEnded() === false)
+  const pidOf = ({ process }: LocalServer): number => process()?.pid ?? 0
+  const sum = (of: (pid: number) => number): number => alive().reduce((total, server) => total + of(pidOf(server)), 0)
   return {
     ports,
-    dataDirs,
+    dataDirs: servers.map(({ dataDir }) => dataDir),
     startedMs,
     cpuSeconds: () => sum(cpuOf),
-    residentMiB: (port) => (port === undefined ? sum(residentOf) : residentOf(children.get(port)?.pid ?? 0)),
+    residentMiB: (port) => (port === undefined ? sum(residentOf) : residentOf(pidOf(serverAt(port)))),
     leader: async () => {
-      for (const port of children.keys()) if (/Mode: (leader|standalone)/.test(await sendWord(port, "srvr"))) return port
+      // `sendWord` also reaches a port with TLS.
+      for (const { clientPort } of alive()) if (leads(parseSrvr(await sendWord(clientPort, "srvr")))) return clientPort
       throw new Error("there is no leader")
     },
-    kill: (port) => {
-      const child = children.get(port)
-      children.delete(port)
-      child?.signal("SIGKILL")
-    },
-    start: (port) => start([port]),
+    kill: (port) => void serverAt(port).kill(),
+    start: (port) => start([serverAt(port)]),
     during: (load) => void loads.push({ load, since: Date.now() }),
     pauses: async () => {
       const starting = data === undefined ? undefined : "start"
-      const perServer = observers.map(async ({ server, pauses }) =>
+      const perServer = pauseFiles.map(async ({ server, pauses }) =>
         (await readPauses(pauses)).flatMap((pause) => {
           const load = loads.findLast(({ since }) => since <= pause.at - pause.ms)?.load ?? starting
           return load === undefined ? [] : [{ ...pause, server, load }]

@@ -1,6 +1,7 @@
 /** The release of Apache ZooKeeper with which the benchmarks compare zoocheck. */
 import { spawnSync } from "node:child_process"
-import { findApache, findLaterApache, type Installation } from "./installation.ts"
+import type { Installation } from "../../../../src/testing/programs.ts"
+import { findApache, findLaterApache } from "./installation.ts"
 
 /** An installation with its name in tables, such as "Apache 3.9.4". */
 export type ComparedApache = Installation & { readonly name: string }

@@ -2,19 +2,10 @@
 import { spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import type { Program } from "../../../../src/testing/spawn.ts"
 import { apacheFolder, apacheRelease, apacheReleases } from "../../../../src/cli/setup-apache/releases.ts"
+import type { Installation } from "../../../../src/testing/programs.ts"
 
 export { apacheReleases }
-
-/** The Java program and the class path of Apache's server. */
-export type Installation = { readonly java: string; readonly classPath: string }
-
-/** Apache's server with these options for Java. */
-export const apacheWith = ({ java, classPath }: Installation, options: readonly string[]): Program => ({
-  command: java,
-  arguments: [...options, "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain"],
-})
 
 /**
  * The jars of Debian's packages. The first one refers to its dependencies in its manifest, but not to the last one, which it needs for TLS between

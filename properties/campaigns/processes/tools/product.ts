@@ -1,7 +1,6 @@
 /** The command lines of zoocheck and Apache ZooKeeper for a server with a given configuration. */
-import { join } from "node:path"
-import { ownProgram, type Program } from "../../../../src/testing/spawn.ts"
-import { apacheWith, findApache, type Installation } from "./installation.ts"
+import { apacheWith, checkoutProgram, type Installation, ownProgram, type Program } from "../../../../src/testing/programs.ts"
+import { findApache } from "./installation.ts"
 import { findComparedApache } from "./compared-apache.ts"
 
 /** A program that runs a server with a `zoo.cfg`. */
@@ -14,7 +13,7 @@ export type Product = Program & {
 export const zoocheck: Product = { ...ownProgram, name: "zoocheck" }
 
 /** zoocheck in the folder of another version. */
-export const zoocheckIn = (root: string): Product => ({ ...zoocheck, command: join(root, "bin/zoocheck") })
+export const zoocheckIn = (root: string): Product => ({ ...zoocheck, ...checkoutProgram(root) })
 
 /** The heap size of Apache's own script. */
 const usualHeapMiB = 1000

@@ -5,6 +5,7 @@ import { ask, statusOf } from "../../../../src/audit/live/clients/status.ts"
 import type { Random } from "../../../../src/base/random.ts"
 import { isClientError } from "../../../../src/client/failure.ts"
 import { type Client, connect } from "../../../../src/client/index.ts"
+import { parseSrvr } from "../../../../src/server/administration/srvr.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import type { PropertyName } from "../checks/properties.ts"
 import { becomes } from "../events.ts"
@@ -30,7 +31,8 @@ const clientOptions = { sessionTimeoutMs: 4000, connectTimeoutMs: 1000 }
 /** Some of many nodes, for a message. */
 const listOf = (nodes: readonly string[]): string => `${nodes[0]}${nodes.length > 1 ? ` and ${nodes.length - 1} more` : ""}`
 
-const isUp = async ({ clientPort }: Server): Promise<boolean> => /^Mode: (?:leader|follower)$/m.test(await ask(clientPort, "srvr"))
+const isUp = async ({ clientPort }: Server): Promise<boolean> =>
+  ["leader", "follower"].includes(parseSrvr(await ask(clientPort, "srvr"))?.mode ?? "")
 
 export type Checks = ReturnType<typeof checksOf>
 
@@ -98,7 +100,8 @@ export const checksOf = (site: Site) => {
     const states = await Promise.all(
       servers.map(async ({ number, clientPort }) => {
         const text = await ask(clientPort, "srvr")
-        return `server ${number}: ${/^Mode: .*/m.exec(text)?.[0] ?? (text.trim().split("\n").at(-1) || "no answer")}`
+        const mode = parseSrvr(text)?.mode
+        return `server ${number}: ${mode === undefined ? text.trim().split("\n").at(-1) || "no answer" : `Mode: ${mode}`}`
       }),
     )
     throw new Violated("ServesWhenSafe", `${namesOf(servers)} should serve within ${soonMs / 1000} s; ${states.join("; ")}`)

@@ -1,6 +1,6 @@
 /** Reads the state of a server with four-letter words. */
 import { connect } from "node:net"
-import { parse } from "../../../base/zxid.ts"
+import { parseSrvr } from "../../../server/administration/srvr.ts"
 import { numberOf } from "./history.ts"
 
 /** The state of a server. */
@@ -38,15 +38,13 @@ export const ask = (port: number, word: string, withinMs = silenceMs): Promise<s
 export const statusOf = async (port: number): Promise<Status | undefined> => {
   const metrics = await ask(port, "mntr")
   // The server gets `srvr` after `mntr`, so that the zxid includes the end of every session that `mntr` no longer counts.
-  const server = await ask(port, "srvr")
-  const zxid = parse(/^Zxid: (\S+)$/m.exec(server)?.[1] ?? "")
-  const mode = /^Mode: (\S+)$/m.exec(server)?.[1]
+  const server = parseSrvr(await ask(port, "srvr"))
   const metric = (name: string): number => Number(new RegExp(`^zk_${name}\\t(\\d+)`, "m").exec(metrics)?.[1])
-  if (zxid === undefined || mode === undefined || metrics === "") return undefined
+  if (server?.zxid === undefined || metrics === "") return undefined
   return {
-    mode,
-    zxid: numberOf(zxid),
-    nodes: Number(/^Node count: (\d+)$/m.exec(server)?.[1]),
+    mode: server.mode,
+    zxid: numberOf(server.zxid),
+    nodes: server.nodes,
     sessions: metric("global_sessions"),
     differing: metric("digest_mismatches_count"),
   }

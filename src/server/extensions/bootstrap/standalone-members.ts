@@ -3,8 +3,9 @@
  * ensemble must wait for them.
  */
 import type { ServerId } from "../../../base/ensemble.ts"
-import { format, parse, type Zxid } from "../../../base/zxid.ts"
+import { format, type Zxid } from "../../../base/zxid.ts"
 import type { Output } from "../../../protocol/server/state.ts"
+import { parseSrvr } from "../../administration/srvr.ts"
 import { askWord, reachableAddress } from "../../administration/word-client.ts"
 import type { Address, ServerLine } from "../../config/server-line.ts"
 import type { Log } from "../../log/log.ts"
@@ -28,8 +29,8 @@ export const clientAddress = (lines: readonly ServerLine[], id: ServerId, own: A
 
 /** Parses an answer to `srvr`. Returns the last zxid of a standalone server, and undefined for every other server. */
 const standaloneZxid = (answer: string): Zxid | undefined => {
-  const [, zxid = ""] = (/^Mode: standalone$/m.test(answer) && /^Zxid: (0x[0-9a-f]+)$/m.exec(answer)) || []
-  return parse(zxid)
+  const status = parseSrvr(answer)
+  return status?.mode === "standalone" ? status.zxid : undefined
 }
 
 export type StandaloneMembers = {
