@@ -24,7 +24,6 @@ const expectOnly = (sources: typeof users, matches: (text: string) => boolean, e
 const ofScripts = {
   "test/cli/zk-server/": "tests zkServer.sh",
   "test/container/": "the image's entry point configures and starts the servers",
-  "test/emulated/": "the servers run in an emulated machine",
 }
 
 it("only src/testing starts a server process", () => {
@@ -33,6 +32,7 @@ it("only src/testing starts a server process", () => {
     (text.includes("bin/zkServer.sh") && text.includes('"start"'))
   expectOnly(users, startsServer, {
     ...ofScripts,
+    "test/emulated/": "the servers run in an emulated machine",
     "test/cli/bundle.": "tests how bin/zoocheck starts",
     "test/testing/package.": "tests the installed command",
     "test/server/ownership.": "tests the messages and exit codes of commands that share a folder",

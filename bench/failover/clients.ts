@@ -1,5 +1,5 @@
 /** Clients that keep writing, reading or watching, and record the effects of a failure. */
-import { setTimeout as sleep } from "node:timers/promises"
+import { startWriter } from "../../properties/campaigns/processes/tools/writer.ts"
 import { type Client, connect } from "../../src/client/index.ts"
 
 /** The parent of all nodes of the writers. */
@@ -28,7 +28,7 @@ export type MeasuredClient = {
   readonly kind: ClientPlan["kind"]
   readonly sessionTimeoutMs: number
   /** The names of the nodes whose creation has succeeded. */
-  readonly written: readonly string[]
+  readonly written: () => readonly string[]
   /** The epochs of these nodes. */
   readonly epochs: ReadonlySet<bigint>
   /** The time, by `performance.now()`, at which the last successful request was sent, or the last event arrived. */
@@ -66,7 +66,6 @@ const connectAt = async ({ ports, firstPort, sessionTimeoutMs }: ClientOptions):
 export const startClient = async (options: ClientOptions): Promise<MeasuredClient> => {
   const { kind, intervalMs, name, ports, log } = options
   const client = await connectAt(options)
-  const written: string[] = []
   const epochs = new Set<bigint>()
   const none = { pauseMs: 0, disconnected: 0, failed: 0, expired: 0 }
   let effects = { ...none }
@@ -75,7 +74,6 @@ export const startClient = async (options: ClientOptions): Promise<MeasuredClien
   let steadySinceMs = answeredAtMs
   let isInterrupted = false
   let isConnected = true
-  let isStopped = false
 
   const server = (): number => ports.indexOf(client.session.server?.port ?? 0) + 1
   const forget = client.onState((state) => {
@@ -95,32 +93,25 @@ export const startClient = async (options: ClientOptions): Promise<MeasuredClien
     answeredAtMs = now
     workedAtMs = sentAtMs
   }
-  const write = async (node: string): Promise<void> => {
-    const { stat } = await client.create(`${root}/${node}`)
-    written.push(node)
-    epochs.add(stat.czxid >> 32n)
+  const nodeOf = (number: number): string => `${name}-${number}`
+  const request = async (number: number): Promise<void> => {
+    const sentAtMs = performance.now()
+    if (kind === "reader") await client.getData(root)
+    else epochs.add((await client.create(`${root}/${nodeOf(number)}`)).stat.czxid >> 32n)
+    succeed(sentAtMs)
   }
-  const keepRequesting = async (): Promise<void> => {
-    for (let number = 0; ; number += 1) {
-      await sleep(intervalMs)
-      if (isStopped) return
-      const sentAtMs = performance.now()
-      try {
-        await (kind === "writer" ? write(`${name}-${number}`) : client.getData(root))
-        succeed(sentAtMs)
-      } catch (error) {
-        log(String(error))
-        effects.failed += 1
-        isInterrupted = true
-      }
-    }
+  const onFailure = (error: unknown): boolean => {
+    log(String(error))
+    effects.failed += 1
+    isInterrupted = true
+    return true
   }
   if (kind === "watcher") await client.watch(root, () => succeed(performance.now()))
-  const requesting = kind === "watcher" ? undefined : keepRequesting()
+  const requests = kind === "watcher" ? undefined : startWriter({ write: request, pauseMs: intervalMs, onFailure })
   return {
     kind,
     sessionTimeoutMs: options.sessionTimeoutMs,
-    written,
+    written: () => (kind === "writer" ? (requests?.acknowledged.map(nodeOf) ?? []) : []),
     epochs,
     workedAtMs: () => workedAtMs,
     steadySinceMs: () => (isInterrupted ? Number.POSITIVE_INFINITY : steadySinceMs),
@@ -131,10 +122,10 @@ export const startClient = async (options: ClientOptions): Promise<MeasuredClien
     },
     effects: () => ({ ...effects, pauseMs: Math.max(effects.pauseMs, performance.now() - answeredAtMs) }),
     stop: async () => {
-      isStopped = true
+      const stopped = requests?.stop()
       forget()
       await client.close({ timeoutMs: 1000 })
-      await requesting
+      await stopped
     },
   }
 }

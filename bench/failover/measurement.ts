@@ -208,7 +208,7 @@ const measureRow = async (row: Row, step: number, { ensemble, stallDisks, holdMs
       ({ sessionTimeoutMs }, index) => (row.cutMsOf?.(roles, firstServers[index] ?? 0) ?? 0) > cutShare * sessionTimeoutMs,
     )
     const afterLongCut = combined(cutOff.map((client) => client.effects()))
-    const written = clients.flatMap((client) => client.written)
+    const written = clients.flatMap((client) => client.written())
     return { ...measured, afterLongCut, writes: written.length, lostWrites: await countLost(members, written) }
   } finally {
     await Promise.all(clients.map((client) => client.stop()))

@@ -9,13 +9,12 @@ import { findComparedApache } from "../../properties/campaigns/processes/tools/c
 import type { Cluster } from "../../properties/campaigns/processes/tools/cluster.ts"
 import {
   closeSession,
-  frameOf,
   openSession,
   openSessions,
-  pingXid,
   type Session,
   tryToOpenSession,
 } from "../../properties/campaigns/processes/tools/connection.ts"
+import { requestFrame, pingXid } from "../../src/testing/frames.ts"
 
 const data = new Uint8Array(100).fill(120)
 const largeData = new Uint8Array(100_000).fill(120)
@@ -41,7 +40,7 @@ export const loads: Readonly<Record<Load, RequestFactory>> = {
 /** Sends a request, and returns the time until the answer in ms. @throws an error if the request fails */
 export const request = (session: Session, content: Request): Promise<number> =>
   new Promise((resolve, reject) => {
-    const frame = frameOf(1, content)
+    const frame = requestFrame(1, content)
     const began = performance.now()
     session.onAnswer = (xid, err) => {
       if (err !== 0) reject(new Error(`error ${err}`))
@@ -67,7 +66,7 @@ const run = (session: Session, client: number, requestOf: RequestFactory, count:
     const sendNext = (): void => {
       if (sent === count) return
       sent += 1
-      session.send(frameOf(sent, requestOf(client, sent)))
+      session.send(requestFrame(sent, requestOf(client, sent)))
     }
     session.onAnswer = (_xid, err) => {
       if (err !== 0) return reject(new Error(`error ${err}`))

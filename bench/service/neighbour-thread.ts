@@ -2,7 +2,8 @@
 import { parentPort, workerData } from "node:worker_threads"
 import type { Operation } from "../../src/request/request.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
-import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
+import { openSession, openSessions, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
+import { requestFrame, pingXid } from "../../src/testing/frames.ts"
 import { request } from "./load.ts"
 import type { NeighbourPlan } from "./neighbours.ts"
 import type { Neighbour } from "./rows.ts"
@@ -11,7 +12,7 @@ const { neighbour, ports, share } = workerData as NeighbourPlan
 
 const eventXid = -1
 const modes = { persistent: 0, ephemeral: 1, sequential: 2 }
-const ping = frameOf(pingXid, { _tag: "ping" })
+const ping = requestFrame(pingXid, { _tag: "ping" })
 
 const sized = (count: number): number => Math.ceil(count * share)
 
@@ -47,7 +48,7 @@ const growingList = async (children: number, prefix: string, intervalMs: number)
   const session = await openSession(ports[0] as number)
   await createChildren(session, "/list", prefix, children)
   setInterval(() => session.send(ping), 3000)
-  const frame = frameOf(1, create(`/list/${prefix}`, modes.sequential))
+  const frame = requestFrame(1, create(`/list/${prefix}`, modes.sequential))
   return () => void setInterval(() => session.send(frame), intervalMs)
 }
 
@@ -58,14 +59,14 @@ const loads: Readonly<Record<Neighbour, () => Promise<() => void>>> = {
     const list = { _tag: "getChildren", path: "/list", watch: true } as const
     for (const session of await openMany(sized(3000))) {
       await request(session, list)
-      repeat(session, frameOf(1, list), eventXid)
+      repeat(session, requestFrame(1, list), eventXid)
     }
     return grow
   },
   "long-lists": async () => {
     const grow = await growingList(sized(50_000), "item-", 20)
     const sessions = await openMany(150)
-    const frame = frameOf(1, { _tag: "getChildren", path: "/list", watch: false })
+    const frame = requestFrame(1, { _tag: "getChildren", path: "/list", watch: false })
     for (const session of sessions) repeat(session, frame, 1)
     return () => {
       grow()
@@ -78,7 +79,7 @@ const loads: Readonly<Record<Neighbour, () => Promise<() => void>>> = {
     const data = new Uint8Array(sized(500_000))
     return () => {
       for (const [number, session] of sessions.entries()) {
-        const frame = frameOf(1, { _tag: "setData", path: `/values/${number}`, data, version: -1 })
+        const frame = requestFrame(1, { _tag: "setData", path: `/values/${number}`, data, version: -1 })
         repeat(session, frame, 1)
         for (let sent = 0; sent < 10; sent += 1) session.send(frame)
       }

@@ -1,6 +1,7 @@
 /** Clients that send requests at fixed intervals, as applications do, instead of as many as possible. */
 import type { Cluster } from "../../properties/campaigns/processes/tools/cluster.ts"
-import { frameOf, openSession, openSessions, pingXid, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
+import { openSession, openSessions, type Session } from "../../properties/campaigns/processes/tools/connection.ts"
+import { requestFrame, pingXid } from "../../src/testing/frames.ts"
 import { loads } from "./load.ts"
 
 /** The time between two turns in which sessions send, in ms. */
@@ -65,7 +66,7 @@ const sendSteadily = async (
 /** Fifty writes a second from each of ten sessions on these servers. */
 export const steadyWrites = async (ports: readonly number[], end: Promise<unknown>): Promise<readonly number[]> => {
   const sessions = await Promise.all(Array.from({ length: 10 }, (_, client) => openSession(ports[client % ports.length] as number)))
-  return sendSteadily(sessions, (client) => frameOf(1, loads.set(client, 0)), 20, end)
+  return sendSteadily(sessions, (client) => requestFrame(1, loads.set(client, 0)), 20, end)
 }
 
 /** Figures of sessions that only ping. */
@@ -81,7 +82,7 @@ export const pings = async (cluster: Cluster, count: number, seconds: number): P
   const { ports } = cluster
   const perServer = ports.map((port, index) => openSessions(port, Math.floor((count + index) / ports.length)))
   const sessions = (await Promise.all(perServer)).flat()
-  const frame = frameOf(pingXid, { _tag: "ping" })
+  const frame = requestFrame(pingXid, { _tag: "ping" })
   const cpu = cluster.cpuSeconds()
   const end = new Promise<{ readonly residentMiB: number; readonly processorMs: number }>((resolve) => {
     const measure = () => resolve({ residentMiB: cluster.residentMiB(), processorMs: ((cluster.cpuSeconds() - cpu) / seconds) * 1000 })

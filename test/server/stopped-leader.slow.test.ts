@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterEach, describe, expect, it } from "vitest"
 import { openEnsemble, type ProcessEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
+import { startWriter } from "../../properties/campaigns/processes/tools/writer.ts"
 import { type Client, connect, ConnectionLoss } from "../../src/client/index.ts"
 
 const open: (() => Promise<void>)[] = []
@@ -30,33 +31,29 @@ const clientOf = async ({ members }: ProcessEnsemble, id: number): Promise<Clien
 const votedZxids = (log: readonly string[]): readonly string[] =>
   log.flatMap((line) => /LOOKING .* zxid=(0x\w+): lost its leader/.exec(line)?.[1] ?? [])
 
-/** Writes continuously until the connection ends, or until `isOver`. Adds the nodes whose creation was acknowledged to the set. */
-const writeUntil = async (isOver: () => boolean, client: Client, name: string, acknowledged: Set<string>): Promise<void> => {
-  const writeAll = async (writer: number): Promise<void> => {
-    for (let count = 0; !isOver(); count += 1) {
-      const node = `${name}-${writer}-${count}`
-      await client.create(`/${node}`)
-      acknowledged.add(node)
+/** Starts 20 writers, which end when the connection is lost. `nodes` has the names of the acknowledged nodes. */
+const startWriters = (client: Client, name: string) =>
+  Array.from({ length: 20 }, (_, writer) => {
+    const nodeOf = (number: number): string => `${name}-${writer}-${number}`
+    const onFailure = (error: unknown): boolean => {
+      expect(error).toBeInstanceOf(ConnectionLoss)
+      return false
     }
-  }
-  const results = await Promise.allSettled(Array.from({ length: 20 }, (_, writer) => writeAll(writer)))
-  const errors = results.flatMap((result): unknown[] => (result.status === "rejected" ? [result.reason] : []))
-  expect(errors.filter((error) => !(error instanceof ConnectionLoss))).toEqual([])
-}
+    const { acknowledged, stop } = startWriter({ write: (number) => client.create(`/${nodeOf(number)}`), onFailure })
+    return { stop, nodes: () => acknowledged.map(nodeOf) }
+  })
 
 describe("a leader that gets SIGTERM while clients of all servers write", () => {
   it("answers every write that it has accepted, and leaves followers with equal histories", async () => {
     const { ensemble, leader } = await started(10_000)
-    const acknowledged = new Set<string>()
     const clients = await Promise.all([1, 2, 3].map((id) => clientOf(ensemble, id)))
-    let isOver = false
-    const writing = clients.map((client, index) => writeUntil(() => isOver, client, `client${index + 1}`, acknowledged))
-    while (acknowledged.size < 500) await sleep(5)
+    const writers = clients.flatMap((client, index) => startWriters(client, `client${index + 1}`))
+    const acknowledged = (): readonly string[] => writers.flatMap(({ nodes }) => nodes())
+    while (acknowledged().length < 500) await sleep(5)
     // A follower can also lose a leader during the first election.
     const linesBefore = ensemble.log.length
     expect(await ensemble.members[leader - 1]?.process.stop()).toBe(0)
-    isOver = true
-    await Promise.all(writing)
+    await Promise.all(writers.map(({ stop }) => stop()))
     const [one = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader)
     await ensemble.untilServing([one, other])
     const zxids = votedZxids(ensemble.log.slice(linesBefore))
@@ -64,7 +61,7 @@ describe("a leader that gets SIGTERM while clients of all servers write", () => 
     expect(new Set(zxids).size).toBe(1)
     // A client can repeat each unanswered write without checking first, because none of them was executed.
     const { children } = await (await clientOf(ensemble, one)).getChildren("/")
-    expect(new Set(children.filter((name) => name.startsWith("client")))).toEqual(acknowledged)
+    expect(new Set(children.filter((name) => name.startsWith("client")))).toEqual(new Set(acknowledged()))
   })
 })
 

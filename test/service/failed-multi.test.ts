@@ -1,5 +1,4 @@
 import { expect, it } from "vitest"
-import { writeConnectRequest } from "../../src/request/connect.ts"
 import { opCode, type Request } from "../../src/request/request.ts"
 import { readReply, readReplyHeader } from "../../src/request/reply.ts"
 import { writeRequest } from "../../src/request/writing.ts"
@@ -8,27 +7,14 @@ import { type Applied, applyBytes } from "../../src/store/tree/apply.ts"
 import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../src/store/tree/txn.ts"
 import { readerOf } from "../../src/wire/jute.ts"
-import { type Writer, writeInt, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
+import { writeInt } from "../../src/wire/jute-writer.ts"
 import { alone } from "./alone.ts"
-
-const frame = (write: (writer: Writer) => void): Uint8Array => {
-  const writer = writerOf()
-  writeSized(writer, () => write(writer))
-  return written(writer)
-}
+import { connecting, frame } from "./talking.ts"
 
 it("a failed multi from an Apache leader is answered with errors only, although its transaction also contains valid parts", () => {
   const { service, tree, connect } = alone({ mode: "follower" })
   const client = connect()
-  const connecting = {
-    protocolVersion: 0,
-    lastZxidSeen: { epoch: 0, counter: 0 },
-    timeOut: 10_000,
-    sessionId: 0n,
-    passwd: new Uint8Array(16),
-    readOnly: false,
-  }
-  client.say(frame((writer) => writeConnectRequest(writer, connecting)))
+  client.say(connecting())
   const clientId = service.status.connections()[0]?.session ?? 0n
   const happen = (cxid: number, txn: Txn): void => {
     const header = { clientId, cxid, zxid: { epoch: 1, counter: cxid + 1 }, time: 1n }

@@ -1,12 +1,11 @@
 /** Encodes requests and decodes replies of clients, for the connections of `alone`. */
 import type { Zxid } from "../../src/base/zxid.ts"
-import { type ConnectResponse, readConnectResponse, writeConnectRequest } from "../../src/request/connect.ts"
+import { type ConnectResponse, readConnectResponse } from "../../src/request/connect.ts"
 import { readReplyHeader, type ReplyHeader } from "../../src/request/reply.ts"
-import type { Request } from "../../src/request/request.ts"
-import { opOf, writeRequest } from "../../src/request/writing.ts"
 import { passwordOf } from "../../src/service/sessions/password.ts"
+import { handshakeFrame } from "../../src/testing/frames.ts"
 import * as Jute from "../../src/wire/jute.ts"
-import { type Writer, writeInt, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
+import { type Writer, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
 import type { Talk } from "./alone.ts"
 
 /** A frame with its length field. */
@@ -25,25 +24,9 @@ export type Connecting = {
 
 /** A connect request for a new or an existing session. */
 export const connecting = ({ sessionId = 0n, readOnly = false, timeOut = 10_000, ...rest }: Connecting = {}): Uint8Array =>
-  frame((writer) =>
-    writeConnectRequest(writer, {
-      protocolVersion: 0,
-      lastZxidSeen: { epoch: 0, counter: 0 },
-      ...rest,
-      timeOut,
-      sessionId,
-      passwd: sessionId === 0n ? new Uint8Array(16) : passwordOf(sessionId),
-      readOnly,
-    }),
-  )
+  handshakeFrame({ ...rest, timeOut, sessionId, readOnly, ...(sessionId !== 0n && { passwd: passwordOf(sessionId) }) })
 
-/** A request with its header. */
-export const asking = (xid: number, request: Request): Uint8Array =>
-  frame((writer) => {
-    writeInt(writer, xid)
-    writeInt(writer, opOf(request))
-    writeRequest(writer, request)
-  })
+export { requestFrame as asking } from "../../src/testing/frames.ts"
 
 const right = <A extends object>(read: A | Jute.Malformed): A => {
   if (Jute.isMalformed(read)) throw new Error(`${read.field}: ${read.what}`)

@@ -3,12 +3,12 @@
  * so it hides no fault of a server. It numbers the requests of each connection from 0, as some libraries do.
  */
 import * as Zxid from "../../../src/base/zxid.ts"
-import { lengthBytes, requestFrames } from "../../../src/client/protocol/requests.ts"
 import { type ConnectResponse, readConnectResponse } from "../../../src/request/connect.ts"
 import { errorCode } from "../../../src/request/error-code.ts"
 import { eventType, readReply, readReplyHeader, readWatchEvent } from "../../../src/request/reply.ts"
 import type { Request } from "../../../src/request/request.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
+import { createSplitter, eventXid, type FrameSplitter, handshakeFrame, pingXid, requestFrame } from "../../../src/testing/frames.ts"
 import * as Jute from "../../../src/wire/jute.ts"
 import type { Simulation } from "../../worlds/server/ensemble.ts"
 import type { Endpoint } from "../../worlds/server/system/network.ts"
@@ -38,9 +38,7 @@ export type Conversation = {
   strayFrames: number
 }
 
-const [eventXid, pingXid] = [-1, -2]
 const reconnectMs = 100
-const frames = requestFrames(1024)
 
 const requestOf = ({ operation, turn }: Exchange): Request => {
   const data = Buffer.from(String(turn))
@@ -71,7 +69,7 @@ type Options = {
   readonly conversations: Conversation[]
 }
 
-type Line = { readonly endpoint: Endpoint; readonly notes: Conversation; unread: Buffer; xid: number; events: number }
+type Line = { readonly endpoint: Endpoint; readonly notes: Conversation; readonly unread: FrameSplitter; xid: number; events: number }
 
 export type Client = ReturnType<typeof startClient>
 
@@ -95,7 +93,7 @@ export const startClient = ({ world, network }: Simulation, { number, ports, fir
       if (operation === "set" || operation === "lock") turn += 1
       const exchange = { operation, xid: operation === "ping" ? pingXid : line.xid++, turn, sentAt: world.now() }
       exchanges.push(exchange)
-      write(line, frames.request(exchange.xid, requestOf(exchange)))
+      write(line, requestFrame(exchange.xid, requestOf(exchange)))
     }
   }
 
@@ -142,12 +140,11 @@ export const startClient = ({ world, network }: Simulation, { number, ports, fir
   }
 
   const received = (own: Line, bytes: Buffer): void => {
-    own.unread = Buffer.concat([own.unread, bytes])
-    while (own.notes.ending === undefined && own.unread.length >= lengthBytes) {
-      const end = lengthBytes + own.unread.readUInt32BE(0)
-      if (own.unread.length < end) return
-      const reader = Jute.readerOf(own.unread, lengthBytes, end)
-      own.unread = own.unread.subarray(end)
+    own.unread.add(bytes)
+    while (own.notes.ending === undefined) {
+      const frame = own.unread.take()
+      if (frame === undefined) return
+      const reader = Jute.readerOf(frame)
       if (own.notes.acceptedAt === undefined) greeted(own, reader)
       else answered(own, reader)
     }
@@ -156,7 +153,7 @@ export const startClient = ({ world, network }: Simulation, { number, ports, fir
   const opened = (endpoint: Endpoint): void => {
     const { sessionId = 0n, passwd = new Uint8Array(16) } = session ?? {}
     const notes = { client: number, server: position + 1, sentAt: world.now(), session: sessionId, exchanges: [], strayFrames: 0 }
-    const own: Line = { endpoint, notes, unread: Buffer.alloc(0), xid: 0, events: 0 }
+    const own: Line = { endpoint, notes, unread: createSplitter(), xid: 0, events: 0 }
     const ended = (): void => (line === own ? reconnect("server", 1) : undefined)
     line = own
     conversations.push(notes)
@@ -164,7 +161,7 @@ export const startClient = ({ world, network }: Simulation, { number, ports, fir
     endpoint.unreadMax = Number.POSITIVE_INFINITY
     endpoint.receiver = { data: (bytes) => received(own, bytes), ended, failed: ended, drained: () => undefined }
     network.startReading(endpoint)
-    write(own, frames.connect({ protocolVersion: 0, lastZxidSeen, timeOut: timeoutMs, sessionId, passwd, readOnly: false }))
+    write(own, handshakeFrame({ lastZxidSeen, timeOut: timeoutMs, sessionId, passwd }))
   }
 
   const dial = (): void => {

@@ -1,11 +1,10 @@
 /** A minimal client: it sends the given requests on one connection, and keeps the replies and watch events as they arrive. */
-import { zero } from "../../base/zxid.ts"
 import { special } from "../../client/protocol/reply-handler.ts"
-import { requestFrames } from "../../client/protocol/requests.ts"
 import { type ConnectRequest, type ConnectResponse, readConnectResponse } from "../../request/connect.ts"
 import { errorCode } from "../../request/error-code.ts"
 import { readReply, readReplyHeader, readWatchEvent, type Reply, type ReplyHeader, type WatchEvent } from "../../request/reply.ts"
 import type { Request } from "../../request/request.ts"
+import { eventXid, handshakeFrame, requestFrame } from "../../testing/frames.ts"
 import * as Jute from "../../wire/jute.ts"
 import { undecodableReply } from "../undecodable-reply.ts"
 
@@ -50,9 +49,6 @@ export type Connection = {
   readonly close: () => void
 }
 
-const eventXid = -1
-const frames = requestFrames(Number.POSITIVE_INFINITY)
-
 /** The xids that all clients use for these requests. */
 const fixedXids: Readonly<Partial<Record<Request["_tag"], number>>> = {
   ping: special.ping,
@@ -89,7 +85,7 @@ const connectionOn = (line: Line, session: ConnectResponse): Connection => {
   }
   const send: Connection["send"] = (requests) => {
     const numbered = requests.map((request) => [fixedXids[request._tag] ?? (lastXid += 1), request] as const)
-    line.send(numbered.map(([xid, request]) => frames.request(xid, request).slice()))
+    line.send(numbered.map(([xid, request]) => requestFrame(xid, request)))
     return numbered.map(
       ([xid, request]) =>
         () =>
@@ -99,20 +95,11 @@ const connectionOn = (line: Line, session: ConnectResponse): Connection => {
   return { session, events, send, ask: (request) => (send([request])[0] as () => Promise<Received>)(), close: line.close }
 }
 
-const newSession: ConnectRequest = {
-  protocolVersion: 0,
-  lastZxidSeen: zero,
-  timeOut: 30_000,
-  sessionId: 0n,
-  passwd: new Uint8Array(16),
-  readOnly: false,
-}
-
 /** Opens or resumes a session, and logs in. Returns undefined if the server reports that the session has expired. @throws Broken */
 export const connectTo = async (target: Target, server: number, given: Partial<ConnectRequest> = {}): Promise<Connection | undefined> => {
   const line = await target.dial(server % target.serverCount)
   try {
-    line.send([frames.connect({ ...newSession, ...given }).slice()])
+    line.send([handshakeFrame(given)])
     const session = readConnectResponse(Jute.readerOf(await line.next()))
     if (Jute.isMalformed(session)) throw new Broken(`an invalid reply to the connect request, because of ${session.field}: ${session.what}`)
     if (session.timeOut <= 0) {

@@ -5,10 +5,11 @@
 import { connect, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
 import { connect as connectSecurely, type SecureContext } from "node:tls"
+import { eventXid, handshakeFrame, pingXid, requestFrame } from "../../../../src/testing/frames.ts"
 import { loopback } from "../../../../src/testing/ports.ts"
-import { framed, frameOf, pingXid, readFrames } from "../tools/connection.ts"
-import { zero, type Zxid } from "../../../../src/base/zxid.ts"
-import { writeConnectRequest } from "../../../../src/request/connect.ts"
+import { beginSession, type Session } from "../tools/connection.ts"
+import type { Zxid } from "../../../../src/base/zxid.ts"
+import type { ConnectRequest } from "../../../../src/request/connect.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 
 export type Answer = {
@@ -36,8 +37,7 @@ export type ClientOptions = {
   readonly onLoss: (reason: string) => void
 }
 
-export const ping = frameOf(pingXid, { _tag: "ping" })
-const eventXid = -1
+export const ping = requestFrame(pingXid, { _tag: "ping" })
 const pieceMs = 200
 
 /** The name of an error code, as ZooKeeper's tools print it. */
@@ -48,8 +48,8 @@ export const errorName = (code: number): string =>
 
 export const healthyClient = ({ timeoutMs = 30_000, secureContext, onLoss }: ClientOptions): HealthyClient => {
   const silenceMs = (timeoutMs * 2) / 3
-  let session = { sessionId: 0n, passwd: new Uint8Array(16) }
-  let socket: Socket | undefined
+  let identity: Partial<ConnectRequest> = {}
+  let session: Session | undefined
   let pinging: NodeJS.Timeout | undefined
   let silence: NodeJS.Timeout | undefined
   let waiting: ((answer: Answer) => void)[] = []
@@ -59,8 +59,8 @@ export const healthyClient = ({ timeoutMs = 30_000, secureContext, onLoss }: Cli
   const disconnect = (): void => {
     clearInterval(pinging)
     clearTimeout(silence)
-    socket?.destroy()
-    socket = pinging = silence = undefined
+    session?.close()
+    session = pinging = silence = undefined
     waiting = []
   }
   const lose = (reason: string): void => {
@@ -69,16 +69,17 @@ export const healthyClient = ({ timeoutMs = 30_000, secureContext, onLoss }: Cli
   }
   const send = (bytes: Uint8Array): void => {
     pinging?.refresh()
-    socket?.write(bytes)
+    session?.send(bytes)
   }
   const nextAnswer = (): Promise<Answer> => new Promise((resolve) => void waiting.push(resolve))
-  const take = (frame: Buffer): void => {
-    const xid = frame.readInt32BE(4)
+  const take: Session["onAnswer"] = (xid, code, bytes, from) => {
+    const frame = bytes.subarray(from)
+    silence?.refresh()
     if (xid === eventXid) onEvent?.()
     else if (xid !== pingXid)
       waiting.shift()?.({
         zxid: { epoch: frame.readInt32BE(8), counter: frame.readUInt32BE(12) },
-        code: frame.readInt32BE(16),
+        code,
         first: frame.readInt32BE(0) >= 20 ? frame.readInt32BE(20) : undefined,
       })
   }
@@ -88,23 +89,18 @@ export const healthyClient = ({ timeoutMs = 30_000, secureContext, onLoss }: Cli
       new Promise((resolve) => {
         disconnect()
         const target = { host: loopback, port }
-        const own: Socket = secureContext ? connectSecurely({ ...target, secureContext, servername: "localhost" }) : connect(target)
-        let isOpen = false
-        socket = own.setNoDelay(true).on("error", () => undefined)
-        own.once("close", () => socket === own && lose(isOpen ? "a client is disconnected" : "a connection is refused"))
+        const socket: Socket = secureContext ? connectSecurely({ ...target, secureContext, servername: "localhost" }) : connect(target)
         silence = setTimeout(lose, silenceMs, `a client gets no answer for ${Math.round(silenceMs / 1000)} s`)
-        const request = { protocolVersion: 0, lastZxidSeen: zero, timeOut: timeoutMs, readOnly: false, ...session }
-        send(framed((writer) => writeConnectRequest(writer, request)))
-        readFrames(own, (bytes, from) => {
-          const frame = bytes.subarray(from)
+        const own = beginSession(socket.setNoDelay(true), handshakeFrame({ timeOut: timeoutMs, ...identity }), (response) => {
+          if (response === undefined) return lose("a session has expired")
+          identity = { sessionId: response.sessionId, passwd: Uint8Array.from(response.passwd) }
           silence?.refresh()
-          if (isOpen) return take(frame)
-          if (frame.readInt32BE(8) <= 0) return lose("a session has expired")
-          isOpen = true
-          session = { sessionId: frame.readBigInt64BE(12), passwd: Uint8Array.from(frame.subarray(24, 40)) }
           pinging = setInterval(() => isInRequest || send(ping), silenceMs / 2)
           resolve()
         })
+        session = own
+        own.onAnswer = take
+        own.onEnd = () => void (session === own && lose(pinging === undefined ? "a connection is refused" : "a client is disconnected"))
       }),
     call: (frame) => {
       send(frame)

@@ -1,6 +1,7 @@
 /** Loads that drive the limits of docs/operations.md beyond their ends. */
 import type { Socket } from "node:net"
-import { frameOf, pingXid, type Session } from "../tools/connection.ts"
+import { requestFrame, pingXid } from "../../../../src/testing/frames.ts"
+import type { Session } from "../tools/connection.ts"
 import { zero } from "../../../../src/base/zxid.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 import type { Request } from "../../../../src/request/request.ts"
@@ -96,7 +97,7 @@ const repeat =
     for (let count = 0; count < depth; count += 1) session.send(next())
   }
 
-const requests = (depth: number, next: () => Request): Use => repeat(depth, () => frameOf(1, next()))
+const requests = (depth: number, next: () => Request): Use => repeat(depth, () => requestFrame(1, next()))
 
 const anyone = { perms: 31, scheme: "world", id: "anyone" }
 const creation = (bytes: number, acl = [anyone], flags = 0, nameLength = 10) =>
@@ -108,10 +109,10 @@ const creation = (bytes: number, acl = [anyone], flags = 0, nameLength = 10) =>
     flags,
     ttl: -1n,
   }) as const
-const largeWrite = frameOf(1, { _tag: "setData", path: largePath, data: largeValue, version: -1 })
+const largeWrite = requestFrame(1, { _tag: "setData", path: largePath, data: largeValue, version: -1 })
 const largeRead = { _tag: "getData", path: largePath, watch: false } as const
 /** A write would wait in its socket instead. */
-const incomplete = frameOf(1, { _tag: "sasl", token: largeValue }).subarray(0, -1)
+const incomplete = requestFrame(1, { _tag: "sasl", token: largeValue }).subarray(0, -1)
 const users = (count: number) => Array.from({ length: count }, () => ({ perms: 1, scheme: "digest", id: `${newName(8)}:x` }))
 
 const login = (length: number): Request => ({ _tag: "auth", scheme: "digest", auth: Buffer.from(`${newName(length)}:x`) })
@@ -126,7 +127,7 @@ const authEntries = (length: number) => Array.from({ length }, (_, perms) => ({ 
 const expandedLists =
   (entries: number, identities: number, nameLength: number): Use =>
   (session, answered) => {
-    for (let count = 0; count < identities; count += 1) session.send(frameOf(1, login(nameLength)))
+    for (let count = 0; count < identities; count += 1) session.send(requestFrame(1, login(nameLength)))
     const acl = authEntries(entries)
     requests(1, () => creation(0, acl))(session, answered)
   }
@@ -135,7 +136,7 @@ const unreadAnswers =
   (count: number): Use =>
   (session) => {
     session.stopReading()
-    const frame = frameOf(1, largeRead)
+    const frame = requestFrame(1, largeRead)
     session.send(Buffer.alloc(count * frame.length, frame))
   }
 
@@ -180,7 +181,7 @@ const creations = (depth: number, length: number, next: () => ReturnType<typeof 
   return requests(depth, () => ((round += 1) % 2 === 0 ? next() : { _tag: "multi", operations: Array.from({ length }, next) }))
 }
 
-const token = (bytes: number, first = 0): Uint8Array => frameOf(1, { _tag: "sasl", token: Buffer.alloc(bytes, first) })
+const token = (bytes: number, first = 0): Uint8Array => requestFrame(1, { _tag: "sasl", token: Buffer.alloc(bytes, first) })
 
 /** The first byte of a ticket. The rest does not matter before its check. */
 const kerberos = 0x60
@@ -223,7 +224,7 @@ export const loads = {
   ),
   // Each request has less than 4 KiB, and its transaction more than a megabyte. The first 300 answers are for logins.
   "growing-writes": healthy(100, served(300 + 100), (session, answered) => {
-    session.send(frameOf(1, { _tag: "auth", scheme: "digest", auth: Buffer.from(`${"x".repeat(8000)}:x`) }))
+    session.send(requestFrame(1, { _tag: "auth", scheme: "digest", auth: Buffer.from(`${"x".repeat(8000)}:x`) }))
     const acl = [anyone, ...authEntries(200)]
     requests(1, () => ({ _tag: "setACL", path: largePath, acl, version: -1 }))(session, answered)
   }),
@@ -243,7 +244,7 @@ export const loads = {
   ),
   "paced-writes": healthy(60, served(3 * 60), pacedWrite),
   "waiting-reads": healthy(1, served(3 * 101), (session, answered) => {
-    session.send(Buffer.concat([frameOf(1, creation(0)), ...Array.from({ length: 100 }, () => frameOf(1, largeRead))]))
+    session.send(Buffer.concat([requestFrame(1, creation(0)), ...Array.from({ length: 100 }, () => requestFrame(1, largeRead))]))
     idle(session, answered)
   }),
   unread: stalled(100, unreadAnswers(10_000)),
@@ -276,7 +277,7 @@ export const loads = {
   // Each connection stays below its own limit.
   identities: sessions(200, either(failed, served(3 * 200 * 100)), (session, answered) => {
     session.onAnswer = (_xid, code) => answered(code)
-    for (let count = 0; count < 100; count += 1) session.send(frameOf(1, login(500)))
+    for (let count = 0; count < 100; count += 1) session.send(requestFrame(1, login(500)))
   }),
   sasl: sessions(20, logged(/SASL message is longer/), (session, answered) => {
     session.send(token(0))

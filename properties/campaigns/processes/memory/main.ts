@@ -4,9 +4,10 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
+import { requestFrame } from "../../../../src/testing/frames.ts"
 import { loopback } from "../../../../src/testing/ports.ts"
 import { ownProgram } from "../../../../src/testing/programs.ts"
-import { frameOf, tryToOpenSession } from "../tools/connection.ts"
+import { tryToOpenSession } from "../tools/connection.ts"
 import { connect } from "../../../../src/client/index.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 import { missingKerberos } from "../tools/kdc.ts"
@@ -107,7 +108,7 @@ const waitFor = async (isOver: () => boolean | Promise<boolean>): Promise<boolea
   return false
 }
 
-const smallWrite = frameOf(1, { _tag: "setData", path: "/", data: null, version: -1 })
+const smallWrite = requestFrame(1, { _tag: "setData", path: "/", data: null, version: -1 })
 
 /** True if a new client of the server can write. */
 const takesWrite = async (server: Server): Promise<boolean> => {

@@ -1,7 +1,7 @@
 /** Loads of healthy clients that can grow on running servers. `campaign memory` demands one amount, and `bench capacity` finds the largest. */
 import { setTimeout as pause } from "node:timers/promises"
-import { frameOf } from "../tools/connection.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
+import { requestFrame } from "../../../../src/testing/frames.ts"
 import { type Answer, errorName, type HealthyClient } from "./healthy-client.ts"
 
 /** The servers under a load. They are numbered from 0, and of three servers, this one is a follower. */
@@ -40,12 +40,12 @@ const acl = [{ perms: 31, scheme: "world", id: "anyone" }]
 const filling = Buffer.alloc(1_000_000, 1)
 const creation = (path: string, bytes = 0, flags = 0) =>
   ({ _tag: "create", path, data: filling.subarray(0, bytes), acl, flags, ttl: -1n }) as const
-const writeOf = (path: string, bytes: number) => frameOf(1, { _tag: "setData", path, data: filling.subarray(0, bytes), version: -1 })
-const create = (client: HealthyClient, path: string) => succeeded("a creation", client.call(frameOf(1, creation(path))))
+const writeOf = (path: string, bytes: number) => requestFrame(1, { _tag: "setData", path, data: filling.subarray(0, bytes), version: -1 })
+const create = (client: HealthyClient, path: string) => succeeded("a creation", client.call(requestFrame(1, creation(path))))
 const write = (client: HealthyClient, frame: Uint8Array) => succeeded("a write", client.call(frame))
 const remove = (client: HealthyClient, path: string) =>
-  succeeded("a deletion", client.call(frameOf(1, { _tag: "delete", path, version: -1 })))
-const smallRead = frameOf(1, { _tag: "exists", path: "/", watch: false })
+  succeeded("a deletion", client.call(requestFrame(1, { _tag: "delete", path, version: -1 })))
+const smallRead = requestFrame(1, { _tag: "exists", path: "/", watch: false })
 
 /** Runs `each` for the numbers from `from` to below `to`, several at a time. */
 const forRange = async (from: number, to: number, each: (index: number) => Promise<unknown>, atOnce = 40): Promise<void> => {
@@ -67,7 +67,7 @@ const growingTree = (writer: HealthyClient, pathOf: (index: number) => string, b
   return async (amount) => {
     await forRange(0, (amount - count) / each, async () => {
       const operations = Array.from({ length: Math.min(each, amount - count) }, () => creation(pathOf(count++), bytes))
-      const { first } = await succeeded("a creation", writer.call(frameOf(1, { _tag: "multi", operations })))
+      const { first } = await succeeded("a creation", writer.call(requestFrame(1, { _tag: "multi", operations })))
       if (first === -1) throw new NotServed("a creation is refused")
     })
   }
@@ -90,7 +90,7 @@ const growingClients = (site: Site): ((amount: number) => Promise<readonly Healt
 export const takeLock = async (site: Site, server: number): Promise<void> => {
   const ephemeral = 1
   const client = await site.open(server)
-  await succeeded("a lock", client.call(frameOf(1, creation("/lock", 0, ephemeral))))
+  await succeeded("a lock", client.call(requestFrame(1, creation("/lock", 0, ephemeral))))
   await remove(client, "/lock")
   client.disconnect()
 }
@@ -111,7 +111,7 @@ const queue: OrdinaryLoad = {
       await grow(amount)
       for (let server = 0; server < site.size; server += 1) {
         const client = await site.open(server)
-        const { first } = await succeeded("the list", client.call(frameOf(1, { _tag: "getChildren", path: "/queue", watch: false })))
+        const { first } = await succeeded("the list", client.call(requestFrame(1, { _tag: "getChildren", path: "/queue", watch: false })))
         if (first !== amount) throw new NotServed(`the list has ${first} children`)
         client.disconnect()
       }
@@ -134,7 +134,7 @@ const readers: OrdinaryLoad = {
   unit: "watchers that read 500 KB after a change",
   prepare: async (site, writer) => {
     const [path, bytes] = ["/state", 500_000]
-    const [watch, read] = [frameOf(1, { _tag: "exists", path, watch: true }), frameOf(1, { _tag: "getData", path, watch: true })]
+    const [watch, read] = [requestFrame(1, { _tag: "exists", path, watch: true }), requestFrame(1, { _tag: "getData", path, watch: true })]
     await create(writer, path)
     const grow = growingClients(site)
     return async (amount) => {
@@ -199,7 +199,7 @@ const registry: OrdinaryLoad = {
       const { zxid: relativeZxid } = await write(writer, writeOf("/services", 0))
       // The Java client also splits its watches.
       const frames = [paths.slice(0, 1500), paths.slice(1500)].map((data) =>
-        frameOf(-8, { _tag: "setWatches", relativeZxid, data, exist: [], child: [], persistent: [], persistentRecursive: [] }),
+        requestFrame(-8, { _tag: "setWatches", relativeZxid, data, exist: [], child: [], persistent: [], persistentRecursive: [] }),
       )
       const watch = (client: HealthyClient) => Promise.all(frames.map((frame) => succeeded("a watch", client.call(frame))))
       const moving: HealthyClient[] = []

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises"
 import { type Client, connect, ConnectionLoss, type ConnectOptions, NodeExists, SessionExpired } from "../../../../src/client/index.ts"
 import { openAcl } from "../../../../src/store/tree/acl.ts"
+import { startWriter } from "../tools/writer.ts"
 
 const writers = 8
 
@@ -14,7 +15,6 @@ const ephemeral = 1
 
 /** Starts the clients. Each client creates the nodes 0, 1, 2, … below its own parent node. */
 export const startLoad = async (connectString: string, login: Pick<ConnectOptions, "sasl">) => {
-  const over = new AbortController()
   let lastMs = performance.now()
   let longestMs = 0
   const acknowledged = (): void => {
@@ -38,28 +38,25 @@ export const startLoad = async (connectString: string, login: Pick<ConnectOption
   }
   const first = await open()
   await create(first, "/load")
-  const write = async (writer: number): Promise<number> => {
-    const client = writer === 0 ? first : await open()
-    await create(client, folderOf(writer))
-    await create(client, ephemeralOf(writer), ephemeral)
-    let count = 0
-    for (; !over.signal.aborted; count += 1) {
-      await create(client, `${folderOf(writer)}/${count}`)
-      acknowledged()
-      await pause(5)
-    }
-    await client.close()
-    return count
+  const begin = async (number: number) => {
+    const client = number === 0 ? first : await open()
+    await create(client, folderOf(number))
+    await create(client, ephemeralOf(number), ephemeral)
+    const write = (node: number): Promise<void> => create(client, `${folderOf(number)}/${node}`).then(acknowledged)
+    return { client, writer: startWriter({ write, pauseMs: 5 }) }
   }
-  const writing = Array.from({ length: writers }, (_, writer) => write(writer))
+  const starting = Array.from({ length: writers }, (_, number) => begin(number))
   // `stop` reports failures. Without these handlers, a failure before `stop` would end the process.
-  for (const one of writing) one.catch(() => undefined)
+  for (const one of starting) one.catch(() => undefined)
+  const end = async (started: ReturnType<typeof begin>): Promise<number> => {
+    const { client, writer } = await started
+    await writer.stop()
+    await client.close()
+    return writer.acknowledged.length
+  }
   return {
     /** Stops the clients and returns the number of nodes that each has written. */
-    stop: (): Promise<readonly number[]> => {
-      over.abort()
-      return Promise.all(writing)
-    },
+    stop: (): Promise<readonly number[]> => Promise.all(starting.map(end)),
     /** The longest time without an acknowledged write since the last call, in milliseconds. */
     longestPause: (): number => {
       acknowledged()

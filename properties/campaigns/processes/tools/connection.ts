@@ -1,17 +1,15 @@
-/** A minimal client for measurements. It sends encoded requests, and reads only the length, xid and error code of an answer. */
+/** The fast raw client, for measurements and loads. It sends encoded requests, and keeps only the beginning of each answer. */
 import { connect as connectPlain, type Socket } from "node:net"
 import { connect as connectSecurely, type ConnectionOptions } from "node:tls"
-import * as Write from "../../../../src/wire/jute-writer.ts"
-import { zero } from "../../../../src/base/zxid.ts"
-import { writeConnectRequest } from "../../../../src/request/connect.ts"
-import type { Request } from "../../../../src/request/request.ts"
-import { opOf, writeRequest } from "../../../../src/request/writing.ts"
+import { type ConnectResponse, readConnectResponse } from "../../../../src/request/connect.ts"
+import { handshakeFrame, requestFrame } from "../../../../src/testing/frames.ts"
+import { isMalformed, readerOf } from "../../../../src/wire/jute.ts"
 
 /** An open session. */
 export type Session = {
   readonly send: (bytes: Uint8Array) => void
-  /** Called for each answer and watch event, with its xid and error code. */
-  onAnswer: (xid: number, err: number) => void
+  /** Called for each answer and watch event, with its xid and error code. Its length field is in `bytes` at `from`. */
+  onAnswer: (xid: number, err: number, bytes: Buffer, from: number) => void
   /** Called when the connection ends. */
   onEnd: () => void
   readonly stopReading: () => void
@@ -24,48 +22,16 @@ const securePorts = new Map<number, ConnectionOptions>()
 /** Lets all later connections to a port use TLS. */
 export const useTls = (port: number, options: ConnectionOptions): void => void securePorts.set(port, options)
 
-const connect = (port: number, connected: () => void): Socket => {
+const connect = (port: number): Socket => {
   const options = securePorts.get(port)
   const target = { host: "127.0.0.1", port }
-  if (options === undefined) return connectPlain({ ...target, noDelay: true }, connected)
-  const socket = connectSecurely({ ...target, ...options }, connected)
-  return socket.setNoDelay(true)
+  if (options === undefined) return connectPlain({ ...target, noDelay: true })
+  return connectSecurely({ ...target, ...options }).setNoDelay(true)
 }
-
-/** Encodes a message with its length prefix. */
-export const framed = (write: (writer: Write.Writer) => void): Uint8Array => {
-  const writer = Write.writerOf(256)
-  Write.writeSized(writer, () => write(writer))
-  return Write.written(writer)
-}
-
-/** Encodes a request. */
-export const frameOf = (xid: number, request: Request): Uint8Array =>
-  framed((writer) => {
-    Write.writeInt(writer, xid)
-    Write.writeInt(writer, opOf(request))
-    writeRequest(writer, request)
-  })
-
-const connectFrame = framed((writer) =>
-  writeConnectRequest(writer, {
-    protocolVersion: 0,
-    lastZxidSeen: zero,
-    timeOut: 30_000,
-    sessionId: 0n,
-    passwd: new Uint8Array(16),
-    readOnly: false,
-  }),
-)
-
-/** The xid of pings. */
-export const pingXid = -2
 
 const lengthBytes = 4
 /** The part of a frame that is never skipped. It contains the header of an answer, and the whole answer to a connect request. */
 const headBytes = 48
-/** The position of the session id in the answer to a connect request, including the length prefix. */
-const sessionIdOffset = 12
 
 /**
  * Combines all requests of one turn of the event loop into one write. A system call for each would make the client slower than the server.
@@ -82,7 +48,7 @@ const sender = (socket: Socket): ((bytes: Uint8Array) => void) => {
 }
 
 /** Calls `take` for each complete frame, with the position of its header. The body of a long frame is skipped, so that this client stays quick. */
-export const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) => void): void => {
+const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) => void): void => {
   let rest: Buffer = Buffer.alloc(0)
   /** The bytes that the frame in `rest` lacks. */
   let missing = 0
@@ -103,6 +69,33 @@ export const readFrames = (socket: Socket, take: (bytes: Buffer, from: number) =
   })
 }
 
+/** Sends a connect request on a new socket. `onHandshake` gets the response, or undefined if the server rejects the session. */
+export const beginSession = (
+  socket: Socket,
+  handshake: Uint8Array,
+  onHandshake: (response: ConnectResponse | undefined) => void,
+): Session => {
+  const session: Session = {
+    send: sender(socket),
+    onAnswer: () => undefined,
+    onEnd: () => undefined,
+    stopReading: () => void socket.pause(),
+    close: () => void socket.destroy(),
+  }
+  let isOpen = false
+  socket.on("error", () => undefined).once("close", () => session.onEnd())
+  readFrames(socket, (bytes, from) => {
+    if (isOpen) return session.onAnswer(bytes.readInt32BE(from + lengthBytes), bytes.readInt32BE(from + 2 * lengthBytes + 8), bytes, from)
+    isOpen = true
+    const response = readConnectResponse(readerOf(bytes, from + lengthBytes, from + lengthBytes + bytes.readInt32BE(from)))
+    onHandshake(isMalformed(response) || response.timeOut <= 0 || response.sessionId === 0n ? undefined : response)
+  })
+  socket.write(handshake)
+  return session
+}
+
+const newSession = handshakeFrame()
+
 /** Time limit for the answer to a connect request. Shortly after its start, Apache's server sometimes does not answer. */
 const sessionTimeoutMs = 2000
 /** The same for a connection with TLS. On a busy machine, many handshakes at once take several seconds. */
@@ -111,30 +104,18 @@ const secureSessionTimeoutMs = 20_000
 /** Tries once to open a session. @throws an error if the server does not open it, or does not answer in time */
 export const tryToOpenSession = (port: number, answerMs = sessionTimeoutMs, answerMsMax = sessionTimeoutMs): Promise<Session> =>
   new Promise((resolve, reject) => {
-    const socket = connect(port, () => void socket.write(connectFrame))
-    const session: Session = {
-      send: sender(socket),
-      onAnswer: () => undefined,
-      onEnd: () => undefined,
-      stopReading: () => void socket.pause(),
-      close: () => void socket.destroy(),
-    }
+    const socket = connect(port)
     let isOpen = false
-    socket.on("error", () => undefined)
+    const session = beginSession(socket, newSession, (response) => {
+      isOpen = true
+      if (response === undefined) reject(new Error(`port ${port} rejected the session`))
+      else resolve(session)
+    })
     socket.setTimeout(
       securePorts.has(port) ? secureSessionTimeoutMs : Math.min(answerMs, answerMsMax),
       () => void (isOpen || socket.destroy()),
     )
-    socket.once("close", () => {
-      session.onEnd()
-      reject(new Error(`port ${port} closed the connection or did not answer`))
-    })
-    readFrames(socket, (bytes, from) => {
-      if (isOpen) return session.onAnswer(bytes.readInt32BE(from + lengthBytes), bytes.readInt32BE(from + 2 * lengthBytes + 8))
-      isOpen = true
-      if (bytes.readBigInt64BE(from + sessionIdOffset) === 0n) return reject(new Error(`port ${port} rejected the session`))
-      resolve(session)
-    })
+    socket.once("close", () => reject(new Error(`port ${port} closed the connection or did not answer`)))
   })
 
 const attempts = 10
@@ -162,7 +143,7 @@ export const closeSession = (session: Session): Promise<void> =>
       clearTimeout(timer)
       resolve()
     }
-    session.send(frameOf(1, { _tag: "closeSession" }))
+    session.send(requestFrame(1, { _tag: "closeSession" }))
   })
 
 /** Less than 50, the number of connections that can wait for Apache's server. The connections above that number take a second longer. */
@@ -185,7 +166,8 @@ export const openSessions = async (port: number, count: number): Promise<readonl
 export const sendWord = (port: number, word: string): Promise<string> =>
   new Promise((resolve) => {
     let text = ""
-    const socket = connect(port, () => void socket.write(word))
+    const socket = connect(port)
+    socket.write(word)
     socket.setEncoding("utf8").on("data", (piece: string) => void (text += piece))
     socket.on("error", () => undefined).once("close", () => resolve(text))
   })

@@ -2,8 +2,7 @@
 import { connect } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Zxid } from "../../../../../src/base/zxid.ts"
-import { lengthBytes, requestFrames } from "../../../../../src/client/protocol/requests.ts"
-import type { Request } from "../../../../../src/request/request.ts"
+import { createSplitter, handshakeFrame } from "../../../../../src/testing/frames.ts"
 
 /** A session id and its password. */
 export type Identity = { readonly sessionId: bigint; readonly passwd: Uint8Array }
@@ -26,34 +25,17 @@ type ConnectionCallbacks = {
 
 export const paceMs = 100
 
-const frames = requestFrames(Number.POSITIVE_INFINITY)
-
-export const requestFrame = (xid: number, request: Request): Uint8Array => frames.request(xid, request).slice()
+export { requestFrame } from "../../../../../src/testing/frames.ts"
 
 /** Asks for this session, or for a new one. `readOnly` is true for a client that accepts a server without a quorum. */
-export const connectFrame = (lastZxidSeen: Zxid, timeOut: number, session: Identity | undefined, readOnly = false): Uint8Array => {
-  const { sessionId, passwd } = session ?? { sessionId: 0n, passwd: new Uint8Array(16) }
-  return frames.connect({ protocolVersion: 0, lastZxidSeen, timeOut, sessionId, passwd, readOnly }).slice()
-}
+export const connectFrame = (lastZxidSeen: Zxid, timeOut: number, session: Identity | undefined, readOnly = false): Uint8Array =>
+  handshakeFrame({ lastZxidSeen, timeOut, readOnly, ...(session && { sessionId: session.sessionId, passwd: session.passwd }) })
 
 export const openConnection = (port: number, { opened, frame, ended }: ConnectionCallbacks): Connection => {
   const socket = connect({ host: "127.0.0.1", port, noDelay: true })
   let isOver = false
-  let rest: Buffer = Buffer.alloc(0)
-  /** Removes the next complete frame from the received bytes. */
-  const takeFrame = (): Buffer | undefined => {
-    if (isOver || rest.length < lengthBytes) return undefined
-    const size = lengthBytes + rest.readInt32BE(0)
-    // A frame without content cannot be read, which the client reports.
-    if (size < lengthBytes) {
-      rest = Buffer.alloc(0)
-      return rest
-    }
-    if (rest.length < size) return undefined
-    const whole = rest.subarray(lengthBytes, size)
-    rest = rest.subarray(size)
-    return whole
-  }
+  const received = createSplitter()
+  const takeFrame = (): Buffer | undefined => (isOver ? undefined : received.take())
   const end = (): void => {
     if (isOver) return
     isOver = true
@@ -63,7 +45,7 @@ export const openConnection = (port: number, { opened, frame, ended }: Connectio
     if (!isOver) opened()
   })
   socket.on("data", (bytes: Buffer) => {
-    rest = Buffer.concat([rest, bytes])
+    received.add(bytes)
     for (let whole = takeFrame(); whole !== undefined; whole = takeFrame()) frame(whole)
   })
   socket.on("error", end)
