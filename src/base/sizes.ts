@@ -118,6 +118,10 @@ const service = {
   spareBytesMax: 12 * mebibyte,
   /** A client whose watches take at most this memory may use the reserve of the pool for more. */
   fewWatchesBytes: 8 * kibibyte,
+  /** The number of watch events after which a transaction continues in the next turn of the event loop (service/backlog.ts). */
+  turnEventsMax: 5000,
+  /** The limit for the events and answers that wait behind such a transaction. Above it, the server catches up at once. */
+  backlogBytesMax: 64 * mebibyte,
   /** The number of sessions and their ephemeral nodes that expire together. Other writes get their turn between these portions. */
   expiringNodesMax: 5000,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */

@@ -11,8 +11,8 @@ import type { Cost, Ticket } from "./admission.ts"
 import type { ClientTransport, SaslExchange } from "./dependencies.ts"
 import { type ConnectionStats, noLatency } from "./statistics/counters.ts"
 
-/** The process ends, a token is being checked, or the guard cannot take more. */
-export type PauseReason = "stopping" | "login" | "between roles" | "output waits"
+/** The process ends, a token is being checked, or the guard or the backlog cannot take more. */
+export type PauseReason = "stopping" | "login" | "between roles" | "output waits" | "events wait"
 
 /** An unanswered request. */
 export type Pending = {

@@ -3,7 +3,7 @@
  * admission.ts has the reasons of load and memory.
  */
 import type { Connection, PauseReason } from "./connection.ts"
-import type { Guard } from "./guard.ts"
+import type { Guard, LastFrame } from "./guard.ts"
 import type { Counters } from "./statistics/counters.ts"
 
 export type Connections = {
@@ -14,6 +14,10 @@ export type Connections = {
   readonly pauses: Set<PauseReason>
   /** Lets the parts above this one forget a closed connection. */
   readonly closed: (connection: Connection) => void
+  /** True while tasks of a connection are in the backlog (backlog.ts). */
+  readonly isInBacklog: (connection: Connection) => boolean
+  /** Removes the watches of a closed connection, and calls `end`. A last answer first waits for the events before it. */
+  readonly afterEvents: (connection: Connection, last: LastFrame, end: (last: LastFrame) => void) => void
 
   readonly guard: Guard
   readonly counters: Counters
@@ -47,7 +51,9 @@ export const closeConnection = (
   connection.pendingFrom = 0
   connections.counters.closed.set(reason, (connections.counters.closed.get(reason) ?? 0) + 1)
   const last = reasonsWithAnswer.has(reason) ? "answer" : isConnecting ? "refusal" : "none"
-  connections.guard.close(connection, last, () => connection.transport.close(reason, why, connection.session))
+  connections.afterEvents(connection, last, (sent) =>
+    connections.guard.close(connection, sent, () => connection.transport.close(reason, why, connection.session)),
+  )
 }
 
 /** Stops reading. New connections are still read, because they may send a four-letter word. */

@@ -146,6 +146,8 @@ export type ServiceDependencies = {
   readonly tree: () => Tree
   /** Counts the work on watches, sessions and answers. Undefined if no other server watches this one. */
   readonly progress?: Progress | undefined
+  /** Calls `work` in a later turn of the event loop. If it is undefined, each transaction fires all its watches at once. */
+  readonly nextTurn?: ((work: () => void) => void) | undefined
   readonly authentication: Authentication
   /** The audit log; undefined if it is disabled. */
   readonly audit?: Audit | undefined

@@ -1,4 +1,5 @@
 /** Ends the work of all parts, because the role or the process ends. Clients keep their sessions. */
+import { abortEndings } from "./backlog.ts"
 import { isIdle } from "./connection.ts"
 import { closeConnection, pauseAll } from "./connections.ts"
 import { endOrdering } from "./ordering/ordering.ts"
@@ -14,12 +15,14 @@ export const stopReading = (parts: Parts): void => pauseAll(parts.connections, "
  * True while a request that was read has no answer, and the server has a role in which it can get
  * one.
  */
-export const owesAnswers = ({ role, connections }: Parts): boolean =>
-  role.mode !== undefined && [...connections.all].some((one) => !isIdle(one))
+export const owesAnswers = ({ role, connections, output }: Parts): boolean =>
+  role.mode !== undefined &&
+  (output.backlog.bytesByConnection.size > 0 || [...connections.all].some((one) => !isIdle(one)))
 
 /** Closes all connections, and drops all requests. */
 export const closeAll = (parts: Pick<Parts, "connections" | "requests">): void => {
   for (const connection of parts.connections.all) closeConnection(parts.connections, connection, "server_stops_serving")
+  abortEndings(parts.requests.output.backlog)
   for (const session of parts.requests.abandoned.keys()) forgetAbandoned(parts.requests, session)
 }
 

@@ -6,15 +6,17 @@
  *        └───────┬─────┴───────┬─────┘
  *            ordering       watching
  *                │             │
- *     registry, connections, output, statistics, role, time
+ *     registry, connections, output, backlog, statistics, role, time
  */
 import { advance, unreported } from "../base/progress.ts"
 import type { Sizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
 import { preparationOf } from "../request/prepare/prepare.ts"
 import { aclAndQuotaBytesOf, freeRowBytesOf, sessionBytes, treeBytesOf } from "../store/tree/limits.ts"
+import { freeBytes } from "../store/tree/pool.ts"
 import { frozenBytesOf } from "../store/tree/snapshot.ts"
 import { writerOf } from "../wire/jute-writer.ts"
+import { afterEvents, type Backlog } from "./backlog.ts"
 import type { Connection } from "./connection.ts"
 import type { Connections } from "./connections.ts"
 import type { ServiceDependencies, Settings } from "./dependencies.ts"
@@ -30,7 +32,7 @@ import { noExpiry, type Sessions } from "./sessions/state.ts"
 import { noCounters } from "./statistics/counters.ts"
 import type { Statistics } from "./statistics/statistics.ts"
 import { throttleOf } from "./throttle.ts"
-import type { Time } from "./time.ts"
+import { entryPoint, type Time } from "./time.ts"
 import { keptBytes, noRenewals } from "./watches/renewals.ts"
 import { watchesOf } from "./watches/watches.ts"
 import type { Watching } from "./watches/watching.ts"
@@ -72,15 +74,41 @@ export const partsOf = (
     sizes,
     dependencies,
   }
-  const output: Output = { frame: writerOf(sizes.firstFrameBytes), sizes, progress, guard, counters }
   const watches = watchesOf<Connection>(dependencies.wallClockMs(), progress)
   const closed = (connection: Connection): void => {
     advance(progress)
-    watches.forget(connection)
     forgetIdentities(logins, connection)
     abandon(requests, connection)
   }
-  const connections: Connections = { all: new Set(), bySession: new Map(), pauses: new Set(), closed, guard, counters }
+  const isInBacklog = (connection: Connection): boolean => backlog.bytesByConnection.has(connection)
+  const connections: Connections = {
+    all: new Set(),
+    bySession: new Map(),
+    pauses: new Set(),
+    closed,
+    isInBacklog,
+    afterEvents: (connection, last, end) => afterEvents(backlog, connection, last, end),
+    guard,
+    counters,
+  }
+  const backlog: Backlog = {
+    first: undefined,
+    last: undefined,
+    bytes: 0,
+    bytesByConnection: new Map(),
+    endings: new Map(),
+    workLeft: 0,
+    isRunning: false,
+    isPlanned: false,
+    isFirstLong: false,
+    sizes,
+    progress,
+    connections,
+    watches,
+    bytesMax: () => Math.min(sizes.backlogBytesMax, freeBytes(settings.prepare.pool) / 4),
+    nextTurn: (work) => dependencies.nextTurn?.(entryPoint(time, work)),
+  }
+  const output: Output = { frame: writerOf(sizes.firstFrameBytes), sizes, progress, backlog, guard, counters }
   const registry = sessionRegistryOf(settings, dependencies.wallClockMs, sizes, progress)
   const watching: Watching = { watches, renewals: noRenewals(), settings, sizes, dependencies, output, connections }
   const logins: Logins = { identitiesBytes: 0, settings, dependencies, time, counters, output, connections, watching }
@@ -153,7 +181,7 @@ export const partsOf = (
 }
 
 /** Lets the pool count the data of this service. */
-export const joinPool = ({ settings, dependencies, guard, registry, watching, logins }: Parts): void => {
+export const joinPool = ({ settings, dependencies, guard, output, registry, watching, logins }: Parts): void => {
   const { watches, renewals } = watching
   const { lasting, onHeap, transit } = settings.prepare.pool
   lasting.tree = () => treeBytesOf(dependencies.tree())
@@ -165,5 +193,5 @@ export const joinPool = ({ settings, dependencies, guard, registry, watching, lo
   lasting.watches = () => watches.bytes + keptBytes(renewals)
   onHeap.watches = () => watches.heapBytes
   transit.snapshots = () => frozenBytesOf(dependencies.tree())
-  transit.withheld = guard.waitingBytes
+  transit.withheld = () => guard.waitingBytes() + output.backlog.bytes
 }

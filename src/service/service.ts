@@ -1,6 +1,6 @@
 /**
  * Serves clients while the server has a role: connections, sessions, ordered requests, watches. The
- * service runs in one thread, and every call completes synchronously. Responses to writes and syncs
+ * service runs in one thread, and every call completes synchronously (but see backlog.ts). Responses to writes and syncs
  * follow later: a write waits until its transaction is applied, and a sync waits for the leader's
  * answer. (Apache: ZooKeeperServer and its request processors.)
  *

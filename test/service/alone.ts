@@ -11,7 +11,7 @@ import { emptyTree, type Tree } from "../../src/store/tree/tree.ts"
 import { largestTree } from "../../src/store/tree/limits.ts"
 import { readerOf } from "../../src/wire/jute.ts"
 import type { SessionTimeout } from "../../src/wire/quorum-packet-data.ts"
-import { usualSizes } from "../../src/base/sizes.ts"
+import { type Sizes, usualSizes } from "../../src/base/sizes.ts"
 import { admissionOf, type AdmissionOptions, leave, mayHandle, ticketOf } from "../../src/service/admission.ts"
 import type { Pool } from "../../src/store/tree/pool.ts"
 import { poolWith } from "../store/pools.ts"
@@ -108,6 +108,8 @@ export type AloneOptions = {
   readonly leading?: Partial<Pick<ExtendedDependencies, "propose" | "answerSync">>
   readonly audit?: ExtendedDependencies["audit"]
   readonly failOver?: ExtendedDependencies["failOver"]
+  readonly nextTurn?: ExtendedDependencies["nextTurn"]
+  readonly sizes?: Sizes
   /** Called after each applied transaction. */
   readonly applied?: (bytes: Uint8Array) => void
 }
@@ -134,6 +136,8 @@ export const alone = ({
   leading,
   audit,
   failOver,
+  nextTurn,
+  sizes,
 }: AloneOptions = {}): Alone => {
   const beganMs = 1_000_000
   let now = beganMs
@@ -157,7 +161,9 @@ export const alone = ({
       ...leading,
       audit,
       failOver,
+      nextTurn,
     },
+    sizes,
   )
   // A server reuses this object for all transactions, too.
   const reused = emptyApplied()

@@ -5,6 +5,8 @@ import { mutant, type SourceMutants } from "./edit.ts"
 const withoutLeases = { conditions: ["settings"] } as const
 
 const withSessions = { conditions: ["sessions"] } as const
+const withAmounts = { conditions: ["amounts"] } as const
+const withCrowds = { conditions: ["crowds"] } as const
 const withZones = { conditions: ["zones"] } as const
 const withOverload = { conditions: ["overload"] } as const
 const withNeighbours = { conditions: ["neighbours"] } as const
@@ -20,6 +22,16 @@ service/statistics/statistics.ts
 -  stats.lastResponseAtMs = statistics.answered.wallMs
 +  stats.lastResponseAtMs = statistics.answered.wallMs
 +  for (const sendLate of connection.late?.splice(0) ?? []) sendLate()`,
+  AnswerOvertakesBacklog: mutant("an answer does not wait for the events in the backlog", withAmounts)`
+service/backlog.ts
+- || backlog.watches.bytesFor(connection) > 0`,
+  EventsOvertakeBacklog: mutant("a transaction fires its watches before those of older ones in the backlog", withCrowds)`
+service/watches/watching.ts
+-  if (hasBacklog(backlog))
++  if (changeCount < 0)`,
+  WatchOvertakesBacklog: mutant("an older transaction in the backlog fires a new watch", withCrowds)`
+service/watches/watching.ts
+-  if (hasBacklog(watching.output.backlog)) return addWatchLater(watching, connection, path, kind)`,
   WatchesOnlyRegistered: mutant("after a reconnection, missed watch events are not sent")`
 service/watches/watching.ts
 -(rows[at] as number) > epoch || (rows[at] === epoch && (rows[at + 1] as number) >>> 0 > counter)

@@ -164,7 +164,8 @@ export const openService = Effect.fnUntraced(function* ({
   const clock = yield* SystemClock
   const sizes = yield* readSizes
   const clocks = clocksOf(clock)
-  const service = create(settings, { ...dependencies, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
+  const nextTurn = (work: () => void): void => void clock.setImmediate(work)
+  const service = create(settings, { ...dependencies, nextTurn, wallClockMs: clocks.wallMs, elapsedMs: clocks.elapsedMs }, sizes.store)
   const { checkIntervalMs } = settings.containers
   yield* Effect.acquireRelease(
     Effect.sync(() => ({

@@ -29,15 +29,16 @@ import type { Tree } from "../../store/tree/tree.ts"
 import * as Jute from "../../wire/jute.ts"
 import { makeRoom, writeInt, type Writer, writeText, writeVector } from "../../wire/jute-writer.ts"
 import { encodeUtf8 } from "../../wire/utf8.ts"
+import { mustWait, postponeFor } from "../backlog.ts"
 import type { Connection } from "../connection.ts"
-import { beginReply, send } from "../output.ts"
+import { beginReply, type LastZxid, send } from "../output.ts"
 import { countTraffic } from "../statistics/counters.ts"
 import type { WatchSelection } from "../watches/watches.ts"
 import { addWatch, refusesWatch, setWatches } from "../watches/watching.ts"
 import type { Requests } from "./state.ts"
 
 /** Sends a response that consists only of a header. */
-const answerError = (requests: Requests, connection: Connection, tree: Tree, xid: number, err: number): void => {
+const answerError = (requests: Requests, connection: Connection, tree: LastZxid, xid: number, err: number): void => {
   beginReply(requests.output, tree, xid, err)
   send(requests.output, connection)
 }
@@ -316,9 +317,17 @@ export const answerRead = (
   const request = readRequest(reader, type)
   if (request === undefined || Jute.isMalformed(request))
     return answerError(requests, connection, tree, xid, errorCode.marshallingError)
-  const err = writeRead(requests, connection, tree, request as ReadRequest, identities, () =>
-    beginReply(requests.output, tree, xid),
-  )
-  if (err !== errorCode.ok) return answerError(requests, connection, tree, xid, err)
-  send(requests.output, connection)
+  const { output } = requests
+  const last = { zxidHigh: tree.zxidHigh, zxidLow: tree.zxidLow }
+  const answer = (): void => {
+    const err = writeRead(requests, connection, tree, request as ReadRequest, identities, () =>
+      beginReply(output, last, xid),
+    )
+    if (err !== errorCode.ok) return answerError(requests, connection, last, xid, err)
+    send(output, connection)
+  }
+  // These two read only the watches, which can lag behind the tree.
+  if ((request._tag === "checkWatches" || request._tag === "removeWatches") && mustWait(output.backlog, connection))
+    return postponeFor(output.backlog, connection, 2 * request.path.length, answer)
+  answer()
 }

@@ -10,6 +10,7 @@ import { opCode } from "../../request/request.ts"
 import * as Jute from "../../wire/jute.ts"
 import { writeBytes } from "../../wire/jute-writer.ts"
 import { type Cost, queued } from "../admission.ts"
+import { mustWait } from "../backlog.ts"
 import { type Connection, firstPending, isIdle, type Pending, readerOfCopy, shiftPending } from "../connection.ts"
 import { closeConnection } from "../connections.ts"
 import { createsEphemeral, orderRequest, parseWrite, requestSession, writes } from "../ordering/ordering.ts"
@@ -132,9 +133,13 @@ const closeLocal = (requests: Requests, connection: Connection, xid: number): vo
   closeConnection(requests.connections, connection, "client_closed_session")
 }
 
+/** A ping overtakes the backlog. It then has no zxid, because a client that has seen a zxid asks for no events up to it. */
+const noZxid = { zxidHigh: -1, zxidLow: -1 }
+
 const answerPing = (requests: Requests, connection: Connection, xid: number): void => {
-  beginReply(requests.output, requests.dependencies.tree(), xid)
-  send(requests.output, connection)
+  const { output } = requests
+  beginReply(output, mustWait(output.backlog, connection) ? noZxid : requests.dependencies.tree(), xid)
+  send(output, connection, true, false)
   connection.stats.lastResponseAtMs = requests.dependencies.wallClockMs()
 }
 

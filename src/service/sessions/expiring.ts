@@ -56,9 +56,13 @@ export const expireGlobal = (sessions: Sessions): void =>
 export const expireSessions = (sessions: Sessions): void => {
   const { registry, counters, dependencies } = sessions
   if (sessions.role.mode === undefined) return
-  // Pings may wait behind a request that this server delays.
+  // Pings may wait behind a request that this server delays. The C client sends none while it waits for an answer.
   for (const connection of sessions.connections.all)
-    if (connection.phase === "open" && connection.transport.isDelayed?.() === true) heard(sessions, connection)
+    if (
+      connection.phase === "open" &&
+      (connection.transport.isDelayed?.() === true || sessions.connections.isInBacklog(connection))
+    )
+      heard(sessions, connection)
   const nowMs = dependencies.elapsedMs()
   // A client that has moved may have left its connection open, and its session can last for any
   // time. So the connection is closed after one timeout of silence.

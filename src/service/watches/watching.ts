@@ -1,23 +1,25 @@
 /**
  * Watches. The events of a transaction are sent as soon as it is applied, before any response that
- * shows the change. (Apache: DataTree's watch managers, NIOServerCnxn.process.)
+ * shows the change. If they are many, the rest follows through the backlog. (Apache: DataTree's watch managers, NIOServerCnxn.process.)
  */
+import { intAt } from "../../base/int-bytes.ts"
 import { advance } from "../../base/progress.ts"
 import type { Sizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { hasPermission, hasPermissionAt, permission } from "../../request/prepare/access.ts"
 import { eventType, writeReplyHeader, writeWatchEvent } from "../../request/reply.ts"
 import type { ReadRequest } from "../../request/request.ts"
-import { type Applied, type Change, forEachPath, pathIn } from "../../store/tree/apply.ts"
+import { type Applied, type Change, pathIn } from "../../store/tree/apply.ts"
 import { clientRefusal, type Need } from "../../store/tree/pool.ts"
 import { findText } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
 import type { Tree } from "../../store/tree/tree.ts"
-import type { Layout } from "../../store/tree/txn-layout.ts"
+import { writeBytes, writerOf } from "../../wire/jute-writer.ts"
+import { hasBacklog, postpone, postponeFor } from "../backlog.ts"
 import type { Connection } from "../connection.ts"
 import { closeConnection, type Connections } from "../connections.ts"
 import type { ServiceDependencies, Settings } from "../dependencies.ts"
-import { beginFrame, type Output, send } from "../output.ts"
+import { beginFrame, type LastZxid, type Output, send } from "../output.ts"
 import { ageKept, dropKept, keptBytes, type Renewals, useKept } from "./renewals.ts"
 import { watchBytesMax } from "./table.ts"
 import { type OneTimeList, oneTimeLists, type Watches, type WatchKind } from "./watches.ts"
@@ -61,24 +63,82 @@ const sendEvent = (
  * Fires the watches of one change. A client that may not read a node gets no event for it, as in
  * ZooKeeper since 3.8.4.
  */
-const fireWatches = (watching: Watching, change: Change, changed: string, { zxidHigh, zxidLow }: Layout): void =>
+const fireWatches = (watching: Watching, change: Change, changed: string, { zxidHigh, zxidLow }: LastZxid): void =>
   watching.watches[change.type](changed, (connection, type, path) => {
     const acl = (type === eventType.childrenChanged ? change.parentAcl : undefined) ?? change.acl
     if (!hasPermission(acl, permission.read, connection.identities, watching.settings.prepare)) return
     sendEvent(watching, connection, type, path, zxidHigh, zxidLow)
   })
 
-/** Sends the watch events for the changes of a transaction. */
+/** The work for a path without watches, in events. */
+const searchWork = 1 / 16
+
+const lengthBytes = 4
+
+/** Fires the watches of a change until the slice is over. Returns the rest of the change, if there is one. */
+const fireSlice = (watching: Watching, change: Change, zxid: LastZxid): Change | undefined => {
+  const { watches, output } = watching
+  const { backlog, counters } = output
+  for (let from = change.pathFrom, to = change.pathTo; !watches.isEmpty;) {
+    if (backlog.workLeft <= 0) return { ...change, pathFrom: from, pathTo: to }
+    advance(output.progress)
+    backlog.workLeft -= searchWork
+    if (watches.mayFire(change.bytes, from, to)) {
+      const { bytes } = watches
+      const { sent } = counters
+      fireWatches(watching, change, pathIn(change, from, to), zxid)
+      watching.renewals.recentBytes += bytes - watches.bytes
+      backlog.workLeft -= Math.max(counters.sent - sent, 1)
+    }
+    if (to === change.pathsTo) break
+    from = to + lengthBytes
+    to = from + intAt(change.bytes, to)
+  }
+  return undefined
+}
+
+/** The memory of a change without its paths. */
+const changeBytes = 100
+
+/** Leaves changes to the backlog. It gets copies, because the next transaction reuses the originals. */
+const fireLater = (watching: Watching, changes: readonly Change[], { zxidHigh, zxidLow }: LastZxid): void => {
+  const paths = writerOf(changes.reduce((sum, { pathFrom, pathsTo }) => sum + pathsTo - pathFrom, 0))
+  const copies = changes.map((change): Change => {
+    const { pathFrom, pathTo, pathsTo } = change
+    const shift = paths.at - pathFrom
+    advance(watching.output.progress)
+    writeBytes(paths, change.bytes, pathFrom, pathsTo)
+    return {
+      ...change,
+      bytes: paths.bytes,
+      pathFrom: pathFrom + shift,
+      pathTo: pathTo + shift,
+      pathsTo: pathsTo + shift,
+    }
+  })
+  const zxid = { zxidHigh, zxidLow }
+  let next = 0
+  postpone(watching.output.backlog, undefined, paths.at + changeBytes * copies.length, () => {
+    for (; next < copies.length; next += 1) {
+      const rest = fireSlice(watching, copies[next] as Change, zxid)
+      if (rest === undefined) continue
+      copies[next] = rest
+      return false
+    }
+    return true
+  })
+}
+
+/** Sends the watch events for the changes of a transaction, now or through the backlog. */
 export const sendEvents = (watching: Watching, { txn, changes, changeCount }: Applied): void => {
+  const { backlog } = watching.output
+  if (hasBacklog(backlog))
+    return changeCount === 0 ? undefined : fireLater(watching, changes.slice(0, changeCount), txn)
+  backlog.workLeft =
+    watching.dependencies.nextTurn === undefined ? Number.POSITIVE_INFINITY : watching.sizes.turnEventsMax
   for (let index = 0; index < changeCount && !watching.watches.isEmpty; index += 1) {
-    const change = changes[index] as Change
-    forEachPath(change, (from, to) => {
-      advance(watching.output.progress)
-      if (!watching.watches.mayFire(change.bytes, from, to)) return
-      const { bytes } = watching.watches
-      fireWatches(watching, change, pathIn(change, from, to), txn)
-      watching.renewals.recentBytes += bytes - watching.watches.bytes
-    })
+    const rest = fireSlice(watching, changes[index] as Change, txn)
+    if (rest !== undefined) return fireLater(watching, [rest].concat(changes.slice(index + 1, changeCount)), txn)
   }
 }
 
@@ -125,10 +185,16 @@ export const refusesWatch = (watching: Watching, connection: Connection, path: s
   return true
 }
 
+const addWatchLater = (watching: Watching, connection: Connection, path: string, kind: WatchKind): void =>
+  postponeFor(watching.output.backlog, connection, watchBytesMax(path), () =>
+    addWatch(watching, connection, path, kind),
+  )
+
 /** Adds a watch. */
 export const addWatch = (watching: Watching, connection: Connection, path: string, kind: WatchKind): void => {
   // The answer or an event can have ended the connection.
-  if (connection.phase === "closed") return
+  if (connection.phase === "closed" && !watching.output.backlog.endings.has(connection)) return
+  if (hasBacklog(watching.output.backlog)) return addWatchLater(watching, connection, path, kind)
   const { watches, renewals } = watching
   if (isRenewal(connection, watches.bytesFor(connection), path)) {
     const bytes = watches.bytes

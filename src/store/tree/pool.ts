@@ -28,7 +28,7 @@ export type Pool = PoolSizes & {
   freeRows: Meter
   /** The parts of the lasting data that are on the JavaScript heap. */
   readonly onHeap: Record<LastingPart, Meter>
-  /** Transactions for other servers and the disk; old states of nodes in snapshots; output that waits for a lease; requests and answers. */
+  /** Transactions for other servers and the disk; old states of nodes in snapshots; output that waits for a lease or for events; requests and answers. */
   readonly transit: Record<"replication" | "snapshots" | "withheld" | "clients", Meter>
 }
 

@@ -18,7 +18,7 @@ import { violation } from "../../../engine/violation.ts"
 /** The CPU time for each access to the path or data of a node, and for the removal of a watch, in ms. */
 const accessMs = 1
 
-export const crowdConstants = { "server/progressItems": 8 }
+export const crowdConstants = { "server/progressItems": 8, "service/turnEventsMax": 4 }
 
 /** The world in which the removal of a watch takes time. The class of its table outlives a run, but then no process runs in that world. */
 let charged: World | undefined
@@ -100,11 +100,37 @@ const list = (requestOf: (path: string) => Request) =>
     await inBatches(one.paths, (batch) => ask(scene, one.owner, { _tag: "multi", operations: batch.map(deletion) }))
   })
 
+/** A client watches each node of a session that closes. Another one sets new watches while the events are still being sent. */
+const closeWatched = async (scene: Scene, one: Crowd): Promise<void> => {
+  const { owner, parent, paths } = one
+  const member = pick(scene.random, scene.ensemble.members)
+  const [watcher, late] = [await scene.open(member, timeoutMs), await scene.open(member, timeoutMs)]
+  if (typeof watcher !== "object" || typeof late !== "object")
+    return scene.found(`EverybodyIsServed: a client gets no session at server ${member.id}`)
+  await create(scene, one)
+  await ask(scene, watcher, { _tag: "sync", path: parent })
+  await inBatches(paths, async (batch) => {
+    await Promise.all(batch.map((path) => ask(scene, watcher, { _tag: "exists", path, watch: true })))
+  })
+  const [gone, renewed] = paths.slice(-2) as [string, string]
+  void owner.ask({ _tag: "closeSession" })
+  while ((await late.ask({ _tag: "exists", path: gone, watch: false }))?.err === errorCode.ok) await sleep(100)
+  for (const path of [gone, renewed]) void late.ask({ _tag: "exists", path, watch: true })
+  const created = ask(scene, late, creation(renewed, 1))
+  await ask(scene, watcher, { _tag: "exists", path: parent, watch: false })
+  if (watcher.events() !== paths.length)
+    scene.found(`WatchBeforeState: a client has ${watcher.events()} of ${paths.length} events when it sees the end of a session`)
+  await created
+  if (late.events() === 0) scene.found("WatchesNotLost: a client gets no event for a creation that follows the end of a session")
+  if (late.events() > 1) scene.found("WatchesNotRepeated: the end of a session fires a watch that was set after it")
+  for (const client of [watcher, late]) await ask(scene, client, { _tag: "closeSession" })
+}
+
 /** Creates the faults of one run. `listsNodes` is the setting closeSessionTxn.enabled. */
 export const crowdFaults = (simulation: Simulation, tickMs: number, listsNodes: boolean) => {
   const closed = accesses / (listsNodes ? 4 : 2)
   const scenes = {
-    "a session closes": crowd(closed, create),
+    "a session closes": crowd(closed, (scene, one) => (scene.random.chance(0.25) ? create : closeWatched)(scene, one)),
     "a session expires": crowd(closed, async (scene, one) => {
       await create(scene, one)
       one.owner.die()

@@ -101,6 +101,9 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "server/singleBatchesMin": [1, 4],
   // Each reading of the clock changes a run, so only the conditions `crowds` and `overload` have values that a few requests reach.
   "server/progressItems": [2048],
+  // A path without watches counts as a sixteenth of an event.
+  "service/turnEventsMax": [1 / 16, 1],
+  "service/backlogBytesMax": [1000, 100_000],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */
@@ -129,7 +132,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "only damaged files reach it, which the campaign `disk` checks":
     /^storage\/(?:(?:block|found|txn)BytesMax|runsMax)$|^tree\/recordBytesMax$/,
   "it is an estimate for the limits of memory":
-    /^server\/(?:connection|connectionHeap|missingTxn|tls|unchecked)Bytes$|^tree\/(?:nodesInPlaceMax|packedNodesMax|sessionBytes|quotaBytes)$/,
+    /^server\/(?:connection|connectionHeap|missingTxn|tls|unchecked)Bytes$|^tree\/(?:nodesInPlaceMax|packedNodesMax|sessionBytes|quotaBytes)$|^service\/taskBytes$/,
   "only logs of Apache ZooKeeper reach it": /^storage\/separateBytesMax$/,
   "runs reach it with the setting preAllocSize": /^storage\/(?:defaultPreallocBytes|unusedBytesMin)$/,
   "runs with the condition `overload` reach it": /^server\/timedBytesMin$/,

@@ -114,7 +114,7 @@ export const gateOf = (parts: GateParts, lease: { readonly beganAtMs: number }):
     send: (connection, frame, isAnswer) => {
       const passage = of(connection)
       if (passage.withheld === undefined && passes(passage)) return connection.transport.send(frame)
-      if (connection.phase === "closed") return
+      if (connection.phase === "closed" && !parts.connections.isInBacklog(connection)) return
       const withheld = (passage.withheld ??= { sinceMs: readTime(parts.time), frames: [], bytes: 0, hasAnswer: false })
       withheld.frames.push(frame.length > parts.sizes.keptFrameBytes ? frame : frame.slice())
       withheld.bytes += frame.length
