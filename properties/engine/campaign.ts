@@ -160,7 +160,7 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   /** The expected actions, faults and situations that never occurred. */
   readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
-  readonly instead?: (options: Options) => Promise<number> | undefined
+  readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
   readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
   /** Describes the runs that the search has noted. */
@@ -341,7 +341,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   options: Options,
 ): Promise<number> => {
   const { mutant } = options
-  const exitCode = await campaign.instead?.(options)
+  const exitCode = await campaign.instead?.(options, (line) => console.log(line))
   if (exitCode !== undefined) return exitCode
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)

@@ -9,10 +9,14 @@ import { findings as elections } from "./protocol/elections/runs.ts"
 import { findings as machine } from "./protocol/machine/runs.ts"
 import { findings as zab } from "./protocol/zab/runs.ts"
 
-const describeCorpus = <Finding extends ViolatingRun>(
+const describeCorpus = <Finding extends ViolatingRun & { readonly reaches?: readonly string[] }>(
   name: string,
   least: number,
-  findings: { readonly readCorpus: () => readonly Kept<Finding>[]; readonly violatesAgain: (finding: Finding) => Promise<boolean> },
+  findings: {
+    readonly readCorpus: () => readonly Kept<Finding>[]
+    readonly violatesAgain: (finding: Finding) => Promise<boolean>
+    readonly pointsOf: (finding: Finding) => readonly string[]
+  },
 ): void =>
   void describe(`the corpus of ${name}`, () => {
     const corpus = findings.readCorpus()
@@ -25,6 +29,15 @@ const describeCorpus = <Finding extends ViolatingRun>(
       expect(await findings.violatesAgain(finding)).toBe(finding.mutant !== undefined)
       expect(await findings.violatesAgain({ ...finding, mutant: undefined })).toBe(false)
     })
+
+    // The witness of the others is their mutant, or their exemption.
+    it.each(corpus.filter(({ file, finding }) => finding.mutant === undefined && !file.startsWith("exempt-")))(
+      "$file reaches its coverage points",
+      ({ finding }) => {
+        expect(finding.reaches ?? []).not.toEqual([])
+        expect(findings.pointsOf(finding)).toEqual(expect.arrayContaining([...finding.reaches!]))
+      },
+    )
   })
 
 describeCorpus("elections", 25, elections)

@@ -55,5 +55,5 @@ decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pa
     read: (given) => readOptions(about, given),
     program: new URL("worker.ts", import.meta.url),
     missingIn,
-    instead: (given) => (given.pairs ? runPairs(given) : undefined),
+    instead: (given, print) => (given.pairs ? runPairs(given, print) : undefined),
   })(args)

@@ -20,7 +20,10 @@ const runsAloneMax = 20_000
 const hiddenFactor = 3
 
 /** Runs all pairs, and returns the exit code: 1 if a pair violates no property, 2 if the time was too short for all pairs. */
-export const pairs = async (options: Options & Pick<CampaignOptions, "seconds" | "seed">): Promise<number> => {
+export const pairs = async (
+  options: Options & Pick<CampaignOptions, "seconds" | "seed">,
+  print: (line: string) => void,
+): Promise<number> => {
   const begun = performance.now()
   const seconds = (): number => (performance.now() - begun) / 1000
   /** Runs mutants until they violate a property, or `only`. Returns the property, and the number of runs. */
@@ -49,10 +52,8 @@ export const pairs = async (options: Options & Pick<CampaignOptions, "seconds" |
     if (found === undefined) survived += 1
     const how = found === undefined ? "violates no property" : `violates ${found.violated} after ${found.runs} runs`
     if (found === undefined || hidden.length > 0)
-      console.log(`${pair.join("+")}  ${how}${hidden.length === 0 ? "" : `; hides ${hidden.join(" and ")}`}`)
+      print(`${pair.join("+")}  ${how}${hidden.length === 0 ? "" : `; hides ${hidden.join(" and ")}`}`)
   }
-  console.log(
-    `${played} of ${all.length} pairs run, ${survived} of them violate no property (seed ${options.seed}, ${seconds().toFixed(0)} s)`,
-  )
+  print(`${played} of ${all.length} pairs run, ${survived} of them violate no property (seed ${options.seed}, ${seconds().toFixed(0)} s)`)
   return survived > 0 ? 1 : played < all.length ? 2 : 0
 }

@@ -32,13 +32,12 @@ const registerHooks = Reflect.get(nodeModule, "registerHooks") as (hooks: { read
 
 /** Applies the edits to the modules that this thread imports from now on. */
 export const plant = (edits: readonly Edit[]): void => {
-  const sources = new URL("../../../src/", import.meta.url).href
+  const sources = new URL("../../../src/", import.meta.url)
   registerHooks({
     load: (url, context, nextLoad) => {
       const loaded = nextLoad(url, context)
-      const file = url.slice(sources.length)
-      const isChanged = url.startsWith(sources) && edits.some((edit) => edit.file === file)
-      return isChanged ? { ...loaded, source: planted(file, String(loaded.source), edits) } : loaded
+      const own = edits.filter(({ file }) => new URL(file, sources).href === url)
+      return own.length === 0 ? loaded : { ...loaded, source: planted(own[0]!.file, String(loaded.source), own) }
     },
   })
 }

@@ -14,7 +14,7 @@ export type Attempt = Pick<Batch, "seed"> & {
   /** Gets the generated run, but none of those for shrinking. */
   readonly played?: (result: Played) => void
   /** Called for a violation, before it is shrunk. With false, it is ignored. */
-  readonly claims?: (failure: Failure) => boolean | Promise<boolean>
+  readonly claims?: (failure: Failure) => boolean
 }
 
 /** Returns the smallest scenario found that violates the same property; undefined if the run passes. */
@@ -28,7 +28,7 @@ export const playSeed = async (
     if (property === undefined) {
       played?.(result)
       const [first] = result.violations
-      if (first === undefined || (await claims?.({ scenario, result, property: first.property })) === false) return
+      if (first === undefined || claims?.({ scenario, result, property: first.property }) === false) return
       ;({ property } = first)
     }
     if (result.violations.some((one) => one.property === property)) throw new Violated<Failure>(property, { scenario, result, property }, 0)

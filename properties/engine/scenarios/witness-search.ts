@@ -68,16 +68,19 @@ export const openWitnessSearch = (say: (line: string) => void) => {
         }
         if (!changed.has(campaign)) changed.set(campaign, createPlayer(campaign, { ...wanted, only: wanted.property }))
         let first: Failure | undefined
-        const claims = async (failure: Failure): Promise<boolean> => {
+        const claims = (failure: Failure): boolean => {
           if (failure.property === simulationWorks) throw new Error(`the run itself fails: ${failure.result.violations[0]?.message}`)
           search = { ...search, seconds: used() }
           first = failure
-          return (await passing(campaign, failure.scenario)) !== undefined
+          return true
         }
         const shrunk = await playSeed(changed.get(campaign)!, { seed: runSeed, scenarios, attempts: limitsOf(campaign).attempts, claims })
         if (shrunk === undefined) continue
-        const isShrunk = JSON.stringify(shrunk.scenario) !== JSON.stringify(first!.scenario)
-        const { scenario, result, property } = !isShrunk || (await passing(campaign, shrunk.scenario)) !== undefined ? shrunk : first!
+        // The shrunk run can have a violation that the mutant does not cause.
+        const isOwn = async ({ scenario }: Failure): Promise<boolean> => (await passing(campaign, scenario)) !== undefined
+        const failure = (await isOwn(shrunk)) ? shrunk : shrunk.path !== "0" && (await isOwn(first!)) ? first : undefined
+        if (failure === undefined) continue
+        const { scenario, result, property } = failure
         const about = textOf(result.violations.find((one) => one.property === property)!)
         return { campaign, run: { campaign: campaign.name, about, witness: { ...wanted, property }, search, scenario } satisfies StoredRun }
       }

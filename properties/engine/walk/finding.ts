@@ -25,6 +25,8 @@ export type Finding<Event, Constants> = {
   /** If the specification does not allow the last step: its name, and the difference as text. */
   readonly action?: string
   readonly difference?: readonly string[]
+  /** For a stored run without a mutant: the coverage points that it must still reach. Otherwise it could pass without testing anything. */
+  readonly reaches?: readonly string[]
 }
 
 /** The phase without faults gives the same result for the same events. */
@@ -123,11 +125,28 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return rejection && { ...finding, ...rejection }
   }
 
+  /** The actions, faults and situations of a run, as the report counts them. */
+  const pointsOf = (finding: Found): readonly string[] => {
+    const tally = walk.counters.empty()
+    const first = beginningOf(finding)
+    const steps = stepsFrom(walk.step, first, played(take, first, finding.events).events)
+    for (const step of steps) walk.count(tally, step)
+    const counted = Object.values<unknown>(tally).flatMap((table) =>
+      typeof table === "object" && table !== null ? Object.entries(table).flatMap(([name, times]) => (times > 0 ? name : [])) : [],
+    )
+    return [...new Set(walk.pointsIn === undefined ? counted : steps.flatMap(walk.pointsIn))]
+  }
+
   const fileOf = (finding: Found): string => fileOfRun(finding, [finding.constants])
 
   /** Adds a run to the corpus. Steps of a mutant that the specification does not allow are not added, because `violatesAgain` cannot repeat them. */
   const keep = (finding: Found): string | undefined =>
-    finding.mutant !== undefined && finding.property === notNext ? undefined : keepRun(`${folder}/${fileOf(finding)}`, finding)
+    finding.mutant !== undefined && finding.property === notNext
+      ? undefined
+      : keepRun(`${folder}/${fileOf(finding)}`, {
+          ...finding,
+          ...((finding.mutant ?? finding.subject) === undefined && { reaches: pointsOf(finding) }),
+        })
 
   const keepLong = (finding: Found): string => keepLongRun(`${folder}/${fileOf(finding)}`, finding)
 
@@ -143,5 +162,5 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return explanationOf({ steps, faultFree, correct }, walk.report.view, take)
   }
 
-  return { beginningOf, explain, findingOf, violatesAgain, repeated, fileOf, keep, keepLong, readCorpus }
+  return { beginningOf, explain, findingOf, violatesAgain, repeated, pointsOf, fileOf, keep, keepLong, readCorpus }
 }

@@ -124,6 +124,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
 
   readonly counters: Counters<Tally>
   readonly count: (tally: Tally, step: Step<World, Event>) => void
+  /** The coverage points of a step, if they are not those that `count` counts. */
+  readonly pointsIn?: (step: Step<World, Event>) => readonly string[]
   readonly lines: (steps: readonly Step<World, Event>[]) => readonly string[]
   readonly report: {
     /** Describes the ensemble of a run. */

@@ -6,6 +6,7 @@ import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
 import { once } from "../../engine/plain.ts"
+import { isAssumption, isExplainedByCrash } from "../recovery-notes.ts"
 
 /** All transactions of a server in order, beginning with the first one. */
 export type History = readonly (Txn & { readonly payload: Uint8Array })[]
@@ -150,13 +151,6 @@ export type Verdict =
   /** The server refuses the files, or starts with an assumption that they do not prove. */
   | { readonly _tag: "Refuses"; readonly what: string }
 
-/** Matches the notes in which a database reports incomplete files or entries that a crash has left. */
-const explainedByCrash =
-  /: was left by a write that a crash interrupted$|: the rest was being written when the server crashed, and is ignored$/
-
-/** Matches the notes in which a database reports that its tree is an assumption, which the files do not prove. */
-const assumption = / can be missing$/
-
 const violated = (property: Property, what: string): Verdict => ({ _tag: "Violated", violation: { property, what } })
 
 /** Compares a recovery with the expected histories. Callers decide if a refusal is a violation. */
@@ -165,7 +159,7 @@ export const judge = (recovery: Recovery, expected: Expectation): Verdict => {
   if (recovery._tag === "Failed") return violated("Restartable", recovery.what)
   const { last, accepted, current, loss, window, notes, fingerprint } = recovery
   if (loss === undefined && expected.loss === "uncleared") return violated("RemembersLoss", "the server starts as an intact one")
-  const assumed = notes.find((note) => assumption.test(note))
+  const assumed = notes.find(isAssumption)
   if (assumed !== undefined) return loss === undefined ? { _tag: "Refuses", what: assumed } : { _tag: "Lost", prefix: undefined }
   const told = Zxid.format(last)
   const matching = expected.alternatives.flatMap((alternative) => {
@@ -208,7 +202,7 @@ export const judgeCrash = (recovery: Recovery, expected: Expectation): Exclude<V
     const what = `the server reports a loss: ${recovery._tag === "Recovered" ? recovery.notes.join("; ") : ""}`
     return expected.loss === "none" ? { _tag: "Violated", violation: { property: "CrashIsNoLoss", what } } : verdict
   }
-  const unexplained = recovery._tag === "Recovered" ? recovery.notes.find((note) => !explainedByCrash.test(note)) : undefined
+  const unexplained = recovery._tag === "Recovered" ? recovery.notes.find((note) => !isExplainedByCrash(note)) : undefined
   if (verdict._tag === "Violated" || unexplained === undefined) return verdict
   return { _tag: "Violated", violation: { property: "Restartable", what: `no crash explains this: ${unexplained}` } }
 }

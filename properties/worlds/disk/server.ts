@@ -34,6 +34,7 @@ import type { Machine } from "./machine.ts"
 import { judgeKept, judgeWarning, restores } from "./replacements.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter } from "./transactions.ts"
+import { reportsReadError, reportsRenamedFile } from "../recovery-notes.ts"
 
 /** The folders of the server, on the machine `disk`. */
 export const folders: Folders = { data: "/disk/data", log: "/disk/log" }
@@ -400,9 +401,9 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     const recovered = verdict._tag === "Lost" ? verdict.prefix : verdict.alternative.history.slice(0, verdict.count)
     if (recovered === undefined) return undefined
     // After a single read error, the next start rightly finds intact files.
-    const unreadable = database.notes.find((note) => note.includes("cannot be read"))
+    const unreadable = database.notes.find(reportsReadError)
     if (unreadable !== undefined) throw new Failed("Restartable", unreadable)
-    const isDamaged = database.notes.some((note) => note.includes("damaged-N-"))
+    const isDamaged = database.notes.some(reportsRenamedFile)
     isNew = verdict._tag === "Lost" && !script.slice(0, next).some(({ _tag }) => _tag === "Lose")
     loss = verdict._tag === "Lost" && !isNew ? "uncleared" : undefined
     former = isDamaged ? expected.alternatives.map((alternative) => ({ history: alternative.history, least: 0 })) : []

@@ -15,6 +15,7 @@ import { sessionText } from "../../../src/audit/live/clients/recorder.ts"
 import type { LastTree } from "../../../src/audit/live/judging/evidence.ts"
 import type { Member } from "./ensemble.ts"
 import { type Violation, violation } from "../../engine/violation.ts"
+import { concernsDigests } from "../recovery-notes.ts"
 
 type Folders = Pick<Member, "folder" | "logFolder">
 
@@ -32,7 +33,7 @@ export const treeOf = (folder: string, logFolder = folder, firstCounter = 1): Tr
     gunzip: (bytes: Uint8Array) => new Uint8Array(gunzipSync(bytes)),
   })
   if (found._tag === "Refused") return { refused: refusalText(found) }
-  const differing = found.notes.find(({ what }) => what.includes("digest"))
+  const differing = found.notes.find(({ what }) => concernsDigests(what))
   return differing === undefined ? found.state.tree : { refused: differing.what }
 }
 

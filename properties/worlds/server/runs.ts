@@ -34,6 +34,7 @@ import { latencyMaxMs, speedOf } from "./system/speeds.ts"
 import type { FaultTime } from "./troubles.ts"
 import { Random } from "../../../src/base/random.ts"
 import { openParts } from "./parts.ts"
+import { takePoints } from "./points.ts"
 
 export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 
@@ -169,7 +170,7 @@ const play = async (
     ...emptyOutcome(),
     ...ofClients,
     wrong,
-    counts: { ...Object.fromEntries(counts), ...(isMixed && { "mixed runs": 1 }) },
+    counts: { ...Object.fromEntries(counts), ...takePoints(), ...(isMixed && { "mixed runs": 1 }) },
     coverage: takeCoverage(),
     faults: faults.length,
     fingerprint: world.fingerprint(),

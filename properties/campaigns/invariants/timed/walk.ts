@@ -10,6 +10,7 @@ import { allScenarios } from "./scenarios.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { compare } from "./traces.ts"
 import { beginning, type Constants, fitsSpecification, type Moment, type World } from "../../../worlds/timed/world.ts"
+import { aimNames, aims } from "../../../worlds/timed/aims.ts"
 
 export type MomentJudge = (moment: Moment) => string | undefined
 
@@ -65,6 +66,10 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
   compare,
   counters,
   count: () => undefined,
+  pointsIn: ({ event, after: world }) => [
+    event._tag,
+    ...(world.through ?? []).flatMap(({ taken }) => taken.flatMap((step) => [step.action, ...aimNames.filter((aim) => aims[aim](step))])),
+  ],
   lines: linesOf,
   report: {
     about: aboutText,

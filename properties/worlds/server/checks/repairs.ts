@@ -75,7 +75,10 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
       else if (event._tag === "UsesVoters" && voters.changedAtMs() >= 0) noteShortage(id)
       else if (event._tag === "DamageFound") {
         damaged.add(id)
-        if (!flipped.has(event.path) && !victims.has(id) && !event.what.includes("EIO"))
+        const hasErrors = ensemble.troubles.all.some(
+          ({ servers, cause, untilMs }) => cause === "disk error" && servers.includes(id) && untilMs >= event.atMs,
+        )
+        if (!flipped.has(event.path) && !victims.has(id) && !hasErrors)
           wrong.push(violation("NoFalseAlarm", `server ${id} reports damage in intact files: ${event.path}: ${event.what}`))
       } else if (event._tag === "RepairBegun") {
         setUnderRepair(id, true)

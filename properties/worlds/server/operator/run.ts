@@ -21,6 +21,7 @@ import { routeAmong, type Server, siteOf } from "./site.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
 import { conditionsIn } from "../scenario.ts"
 import { eventCountsIn } from "../events.ts"
+import { takePoints } from "../points.ts"
 
 /** The simulated time after which a run is given up, in ms. */
 const endlessMs = 3_600_000
@@ -91,7 +92,7 @@ export const playOperator = async (
     ...emptyOutcome(),
     ...checks.totals,
     wrong: wrong.map(({ property, message }) => violation(property, `${message} (procedure: ${doing})`)),
-    counts: { ...counts, ...eventCountsIn(site.servers.flatMap(({ events }) => events)) },
+    counts: { ...counts, ...takePoints(), ...eventCountsIn(site.servers.flatMap(({ events }) => events)) },
     faults,
     fingerprint: world.fingerprint(),
     steps: world.events(),

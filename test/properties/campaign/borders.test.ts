@@ -1,0 +1,63 @@
+/** The borders between the engine, the campaigns and the checks. test/imports.test.ts has those of the imports. */
+import { readdirSync, readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+
+const filesIn = (...folders: readonly string[]): readonly string[] =>
+  folders.flatMap((folder) =>
+    readdirSync(`properties/${folder}`, { recursive: true, encoding: "utf8" }).flatMap((file) =>
+      file.endsWith(".ts") ? `${folder}/${file}` : [],
+    ),
+  )
+
+/** Mutants quote the sources. */
+const simulations = filesIn("campaigns", "worlds").filter((file) => !file.startsWith("worlds/mutants/"))
+
+const codeOf = (file: string): string => readFileSync(`properties/${file}`, "utf8").replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, "")
+
+const matching = (files: readonly string[], pattern: RegExp): readonly string[] =>
+  files.filter((file) => pattern.test(codeOf(file))).toSorted()
+
+const engineWork =
+  /\bconsole\.|\bprocess\.std(?:out|err)\.write|(?<![.\w])(?:say|writeFinding|keepRun|storeRun|runCommand|runWithHelp|readWords|parseArgs|startThreads|registerHooks)[(<]|new Worker\(/
+
+it("no simulated campaign prints, runs a command line, starts threads or writes the corpus", () => {
+  // These run real processes, or compare tools.
+  const others = /^campaigns\/(?:processes|tla)\/|\/real\.ts$/
+  expect(
+    matching(
+      simulations.filter((file) => !others.test(file)),
+      engineWork,
+    ),
+  ).toEqual([
+    // The simulator that the engine starts.
+    "worlds/server/loading/threads.ts",
+  ])
+  expect(matching(["engine/campaign.ts", "engine/search.ts"], engineWork)).toHaveLength(2)
+})
+
+/** A search in a message, or in a line, a note or an entry of a log. The words for these are the same in all checks. */
+const parsing =
+  /\b(?:message|what|line|note|entry\.text)\.(?:includes|startsWith|endsWith|match|matchAll|indexOf|search)\(|\.(?:test|exec)\((?:\w+\.)*(?:message|what|note)\)|\b(?:log|ensemble\.entries)(?:\[|\.(?:find|filter|some|every|flatMap|join)\w*\(|\.slice\(\w*\)\.)/
+
+it("no check and no shrinker searches in a log line or a message", () => {
+  const judges = [
+    ...filesIn(
+      "engine/scenarios",
+      "worlds/rounds",
+      "worlds/disk",
+      ...["checks", "conditions", "faults", "operator", "recipes", "service"].map((name) => `worlds/server/${name}`),
+    ),
+    "engine/shrinking.ts",
+    "worlds/recovery-notes.ts",
+    "worlds/server/runs.ts",
+    "worlds/server/parts.ts",
+    "campaigns/server/scenarios.ts",
+    "campaigns/leases/judge.ts",
+  ]
+  expect(matching(judges, parsing)).toEqual([
+    // The first and the last check what the log tells an operator. Real processes report their events only in their logs.
+    "worlds/recovery-notes.ts",
+    "worlds/rounds/log.ts",
+    "worlds/server/checks/log.ts",
+  ])
+})
