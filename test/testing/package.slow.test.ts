@@ -269,7 +269,7 @@ describe("the published package", () => {
     const { bin } = JSON.parse(textOf("package.json")) as { readonly bin: Readonly<Record<string, string>> }
     const scripts = files("bin").filter((file) => file.endsWith(".sh") && !["bin/zkEnv.sh", "bin/zkRun.sh"].includes(file))
     expect(scripts.length).toBeGreaterThan(7)
-    expect(Object.values(bin).toSorted()).toEqual(["bin/zoocheck"].toSorted())
+    expect(Object.values(bin).toSorted()).toEqual([...scripts, "bin/zoocheck"].toSorted())
     for (const [name, file] of Object.entries(bin)) {
       // npm installs commands as links.
       const link = join(folder, name)
