@@ -44,7 +44,7 @@ describe("the published package", () => {
   const run = (command: string, args: readonly string[], cwd = folder) => {
     // If npx has started the tests, bin/prepare would not build.
     const env = { ...process.env, npm_command: "" }
-    const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: "utf8", timeout: 120_000 })
+    const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: "utf8", timeout: 600_000 })
     return { status, output: stdout + stderr }
   }
   const install = (name: string): void => {
@@ -75,7 +75,8 @@ describe("the published package", () => {
     writeFileSync(join(folder, "program.ts"), program)
     writeFileSync(join(folder, "program.cts"), program)
     writeFileSync(join(folder, "effect.ts"), effectProgram)
-  })
+    // npm builds the package first, which takes minutes on a busy machine.
+  }, 900_000)
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
   const compile = (module: string, ...sources: readonly string[]) => {
