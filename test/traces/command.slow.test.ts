@@ -160,7 +160,7 @@ describe("check:trace with TLC", needs("tlc", missing === null), () => {
   })
 
   // TLC searches for missing events for more than a minute.
-  it("allows a missing event, and rejects a trace with too many of them", async () => {
+  it("allows a missing event, and rejects a trace with too many of them", { timeout: 1_800_000 }, async () => {
     const gap = file("gap.ndjson", textOf(newcomer().toSpliced(4, 1)))
     expect(summary(await both(gap, "--missing", "1"))).toEqual(agreed("allowed", 18, null))
     const lines = newcomer()
