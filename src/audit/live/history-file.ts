@@ -8,7 +8,6 @@ import { pipeline } from "node:stream/promises"
 import { TextDecoder } from "node:util"
 import { NotAudited } from "../not-audited.ts"
 import type { Entry, Node } from "./clients/history.ts"
-import { lineProblem } from "./history-lines.ts"
 import type { Recorded } from "./judging/evidence.ts"
 
 /** The encodings that a byte-order mark can name. */
@@ -104,6 +103,8 @@ const checkHeader = (path: string, line: string): void => {
 
 /** Reads a history from the lines of a file. @throws NotAudited if the history is invalid or incomplete */
 export const readHistory = async (path: string, lines: AsyncIterable<string>): Promise<Recorded> => {
+  // Building the schema takes time, and all commands of the audit load this module.
+  const { lineProblem } = await import("./history-lines.ts")
   const histories = new Map<string, Entry[]>()
   const nodes = new Map<string, Node>()
   let tree: Extract<Line, { readonly _tag: "tree" }> | undefined
