@@ -106,7 +106,7 @@ const closeWatched = async (scene: Scene, one: Crowd): Promise<void> => {
   const member = pick(scene.random, scene.ensemble.members)
   const [watcher, late] = [await scene.open(member, timeoutMs), await scene.open(member, timeoutMs)]
   if (typeof watcher !== "object" || typeof late !== "object")
-    return scene.found(`EverybodyIsServed: a client gets no session at server ${member.id}`)
+    return scene.found(violation("EverybodyIsServed", `a client gets no session at server ${member.id}`))
   await create(scene, one)
   await ask(scene, watcher, { _tag: "sync", path: parent })
   await inBatches(paths, async (batch) => {
@@ -119,10 +119,13 @@ const closeWatched = async (scene: Scene, one: Crowd): Promise<void> => {
   const created = ask(scene, late, creation(renewed, 1))
   await ask(scene, watcher, { _tag: "exists", path: parent, watch: false })
   if (watcher.events() !== paths.length)
-    scene.found(`WatchBeforeState: a client has ${watcher.events()} of ${paths.length} events when it sees the end of a session`)
+    scene.found(
+      violation("WatchBeforeState", `a client has ${watcher.events()} of ${paths.length} events when it sees the end of a session`),
+    )
   await created
-  if (late.events() === 0) scene.found("WatchesNotLost: a client gets no event for a creation that follows the end of a session")
-  if (late.events() > 1) scene.found("WatchesNotRepeated: the end of a session fires a watch that was set after it")
+  if (late.events() === 0)
+    scene.found(violation("WatchesNotLost", "a client gets no event for a creation that follows the end of a session"))
+  if (late.events() > 1) scene.found(violation("WatchesNotRepeated", "the end of a session fires a watch that was set after it"))
   for (const client of [watcher, late]) await ask(scene, client, { _tag: "closeSession" })
 }
 
