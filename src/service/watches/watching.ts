@@ -101,13 +101,15 @@ const fireSlice = (watching: Watching, change: Change, zxid: LastZxid): Change |
 const changeBytes = 100
 
 /** Leaves changes to the backlog. It gets copies, because the next transaction reuses the originals. */
-const fireLater = (watching: Watching, changes: readonly Change[], { zxidHigh, zxidLow }: LastZxid): void => {
-  const paths = writerOf(changes.reduce((sum, { pathFrom, pathsTo }) => sum + pathsTo - pathFrom, 0))
+const fireLater = (watching: Watching, changes: readonly Change[], { txn, bytes: txnBytes }: Applied): void => {
+  const lengthOf = ({ pathFrom, pathsTo }: Change): number => pathsTo - pathFrom
+  const paths = writerOf(changes.reduce((sum, change) => (change.bytes === txnBytes ? sum + lengthOf(change) : sum), 0))
   const copies = changes.map((change): Change => {
-    const { pathFrom, pathTo, pathsTo } = change
-    const shift = paths.at - pathFrom
+    const { bytes, pathFrom, pathTo, pathsTo } = change
     advance(watching.output.progress)
-    writeBytes(paths, change.bytes, pathFrom, pathsTo)
+    if (bytes !== txnBytes) return { ...change }
+    const shift = paths.at - pathFrom
+    writeBytes(paths, bytes, pathFrom, pathsTo)
     return {
       ...change,
       bytes: paths.bytes,
@@ -116,9 +118,11 @@ const fireLater = (watching: Watching, changes: readonly Change[], { zxidHigh, z
       pathsTo: pathsTo + shift,
     }
   })
-  const zxid = { zxidHigh, zxidLow }
+  const arrays = [...new Set(copies.map(({ bytes }) => bytes))]
+  const memoryBytes = arrays.reduce((sum, { length }) => sum + length, changeBytes * copies.length)
+  const zxid = { zxidHigh: txn.zxidHigh, zxidLow: txn.zxidLow }
   let next = 0
-  postpone(watching.output.backlog, undefined, paths.at + changeBytes * copies.length, () => {
+  postpone(watching.output.backlog, undefined, memoryBytes, () => {
     for (; next < copies.length; next += 1) {
       const rest = fireSlice(watching, copies[next] as Change, zxid)
       if (rest === undefined) continue
@@ -130,15 +134,16 @@ const fireLater = (watching: Watching, changes: readonly Change[], { zxidHigh, z
 }
 
 /** Sends the watch events for the changes of a transaction, now or through the backlog. */
-export const sendEvents = (watching: Watching, { txn, changes, changeCount }: Applied): void => {
+export const sendEvents = (watching: Watching, applied: Applied): void => {
+  const { txn, changes, changeCount } = applied
   const { backlog } = watching.output
   if (hasBacklog(backlog))
-    return changeCount === 0 ? undefined : fireLater(watching, changes.slice(0, changeCount), txn)
+    return changeCount === 0 ? undefined : fireLater(watching, changes.slice(0, changeCount), applied)
   backlog.workLeft =
     watching.dependencies.nextTurn === undefined ? Number.POSITIVE_INFINITY : watching.sizes.turnEventsMax
   for (let index = 0; index < changeCount && !watching.watches.isEmpty; index += 1) {
     const rest = fireSlice(watching, changes[index] as Change, txn)
-    if (rest !== undefined) return fireLater(watching, [rest].concat(changes.slice(index + 1, changeCount)), txn)
+    if (rest !== undefined) return fireLater(watching, [rest].concat(changes.slice(index + 1, changeCount)), applied)
   }
 }
 

@@ -44,7 +44,7 @@ type DigestVerdict = "matches" | "differs" | "absent" | "awaited"
 /** A change of a node that can fire watches. It has the permissions of that moment, because the node may be gone after the transaction. */
 export type Change = {
   type: "created" | "deleted" | "dataChanged"
-  /** The path is `bytes.subarray(pathFrom, pathTo)`. */
+  /** The path is `bytes.subarray(pathFrom, pathTo)`. The array is that of the transaction, or one that only has paths and never changes. */
   bytes: Uint8Array
   pathFrom: number
   pathTo: number
@@ -401,7 +401,10 @@ const removeOwned = (tree: Tree, session: bigint, applied: Applied): void => {
   // A session can have a million nodes. So its index is dropped as a whole, and the paths for the changes share a buffer.
   tree.ephemerals.delete(session)
   const { rows } = tree.table
-  const paths = writerOf()
+  // A growing buffer would allocate three times as much, and start a garbage collection.
+  let pathBytes = 0
+  for (const row of owned) pathBytes += lengthBytes + (rows[row + Row.pathLength] as number)
+  const paths = writerOf(pathBytes)
   for (const row of owned) {
     advance(tree.progress)
     const block = rows[row + Row.block] as number

@@ -6,17 +6,18 @@ import { zero } from "../../../src/base/zxid.ts"
 import type { Operation, Request } from "../../../src/request/request.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { poolWith } from "../../store/pools.ts"
-import { alone, type Talk } from "../alone.ts"
+import { alone, settings, type Talk } from "../alone.ts"
 import { answered, asking, begun, connecting } from "../talking.ts"
 
 const create = (path: string, flags = 1): Operation & Request => ({ _tag: "create", path, data: null, acl: openAcl, flags, ttl: -1n })
 const exists = (path: string, watch = true): Request => ({ _tag: "exists", path, watch })
 
-const serverWith = (sizes: Partial<typeof usualSizes.service>) => {
+const serverWith = (sizes: Partial<typeof usualSizes.service>, closeSessionTxnEnabled = false) => {
   const turns: (() => void)[] = []
   const pool = poolWith()
   const server = alone({
     pool,
+    settings: { prepare: { ...settings.prepare, closeSessionTxnEnabled } },
     sizes: { ...usualSizes, service: { ...usualSizes.service, ...sizes } },
     nextTurn: (work) => void turns.push(work),
   })
@@ -60,21 +61,29 @@ const steps = fc.array(fc.record({ client: fc.nat(2), request, turns: fc.constan
 
 it("each connection gets the same frames as without a backlog", () =>
   fc.assert(
-    fc.property(steps, fc.constantFrom(1 / 16, 1, 3), fc.constantFrom(0, 2000, 1e6), (script, turnEventsMax, backlogBytesMax) => {
-      const play = (server: ReturnType<typeof serverWith>) => {
-        const all = [server.open(), server.open(), server.open()]
-        const present = [...all]
-        for (const [xid, { client, request: asked, turns }] of script.entries()) {
-          present[client]?.say(asking(xid + 1, asked))
-          if (asked._tag === "closeSession") all.push((present[client] = server.open()))
-          for (let turn = 0; turn < turns; turn += 1) server.turn()
+    fc.property(
+      steps,
+      fc.constantFrom(1 / 16, 1, 3),
+      fc.constantFrom(0, 2000, 1e6),
+      fc.boolean(),
+      (script, turnEventsMax, backlogBytesMax, listsNodes) => {
+        const play = (server: ReturnType<typeof serverWith>) => {
+          const all = [server.open(), server.open(), server.open()]
+          const present = [...all]
+          for (const [xid, { client, request: asked, turns }] of script.entries()) {
+            present[client]?.say(asking(xid + 1, asked))
+            if (asked._tag === "closeSession") all.push((present[client] = server.open()))
+            for (let turn = 0; turn < turns; turn += 1) server.turn()
+          }
+          server.finish()
+          const clients = all.map((one) => [one.heard().join(" "), one.closed() ?? one.isPaused()])
+          return { clients, watches: server.service.status.watches(), waitingBytes: server.waitingBytes() }
         }
-        server.finish()
-        const clients = all.map((one) => [one.heard().join(" "), one.closed() ?? one.isPaused()])
-        return { clients, watches: server.service.status.watches(), waitingBytes: server.waitingBytes() }
-      }
-      expect(play(serverWith({ turnEventsMax, backlogBytesMax, withheldBytesPaused: 1000 }))).toEqual(play(serverWith({})))
-    }),
+        expect(play(serverWith({ turnEventsMax, backlogBytesMax, withheldBytesPaused: 1000 }, listsNodes))).toEqual(
+          play(serverWith({}, listsNodes)),
+        )
+      },
+    ),
     { numRuns: 150 },
   ))
 
