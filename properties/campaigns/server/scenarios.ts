@@ -159,8 +159,9 @@ export const readScenario = (campaign: CampaignName, given: unknown): Scenario =
   for (const [at, fault] of scenario.faults.entries()) {
     for (const key of ["seed", "ms", "pauseMs"] as const)
       need(Number.isSafeInteger(fault?.[key]), `an integer as "${key}" of fault ${at + 1}`)
-    known("fault", String(fault.name), present)
-    known(`"begins" of fault ${at + 1}:`, String(fault.begins), ["together", "at once", "after work"])
+    for (const key of ["name", "begins"] as const) need(typeof fault[key] === "string", `a text as "${key}" of fault ${at + 1}`)
+    known("fault", fault.name, present)
+    known(`"begins" of fault ${at + 1}:`, fault.begins, ["together", "at once", "after work"])
     need(fault.name in scenario.catalog, `the fault "${fault.name}" in its "catalog"`)
   }
   return scenario

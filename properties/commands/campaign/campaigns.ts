@@ -50,7 +50,7 @@ export type Campaign = {
   /** True if it stores violating runs in the corpus. */
   readonly keeps?: true
   /** True if it has a page of its own for `--html`. */
-  readonly hasPage?: true
+  readonly hasPage?: boolean
   /** Loads the definition of a campaign with scenarios. */
   readonly load?: () => Promise<AnyCampaign>
   readonly run: Run
@@ -176,6 +176,8 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   audit: {
     ...simulated("the audit of healthy and damaged data directories", () => import("../../campaigns/audit/campaign.ts")),
     group: "selfTest",
+    // `--real` has only a log.
+    hasPage: false,
   },
   lies: {
     ...simulated(

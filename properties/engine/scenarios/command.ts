@@ -90,7 +90,7 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
       const scenario = "scenario" in run ? run.scenario : await scenarioAt(campaign.scenarios?.(options.own, options), run)
       const played = (last = await playKnown(player, scenario, () => tally))
       const origin = "scenario" in run ? run.given : run
-      const finding = "property" in played ? await explained(player, options, played as Failure, origin) : undefined
+      const finding = "property" in played ? await explained(player, options, played, origin) : undefined
       const witness = "scenario" in run && finding === undefined ? run.witness : undefined
       const { picture } =
         options.html && finding === undefined

@@ -47,7 +47,9 @@ export const openWitnessSearch = (say: (line: string) => void) => {
   const passing = async (campaign: AnyCampaign, scenario: unknown) => {
     const result = await correctOf(campaign).play(scenario)
     const [first] = result.violations
-    return first === undefined ? result : void keepWrong(campaign, { scenario, result, property: first.property })
+    if (first === undefined) return result
+    keepWrong(campaign, { scenario, result, property: first.property })
+    return undefined
   }
 
   const find = async (sources: readonly Source[], wanted: Wanted, { seed, seconds, runs }: Effort) => {
@@ -55,7 +57,8 @@ export const openWitnessSearch = (say: (line: string) => void) => {
     const used = (): number => Math.round((processCpuMs() - begunMs) / 100) / 10
     const changed = new Map<AnyCampaign, Player>()
     try {
-      for (let run = 0; run < runs && used() < seconds && wrongRuns < wrongRunsMax && sources.length > 0; run += 1) {
+      for (let run = 0; run < runs && used() < seconds && sources.length > 0; run += 1) {
+        if (wrongRuns >= wrongRunsMax) break
         const { campaign, scenarios } = sources[run % sources.length]!
         const runSeed = runSeedOf(seed, run)
         let search = { runs: run + 1, seconds: 0 }

@@ -281,7 +281,10 @@ export const playRound = async <Of extends Ensemble>({
     if (fault === undefined) throw new RangeError(`this run has no fault "${name}"`)
     noted(`fault ${ownNumber}: ${name}`, ownNumber, fault)
     const endFault = await fault.start({ ...options, random: own })
-    if (endFault === undefined) return void noted(`end of fault ${ownNumber} (it could not start)`, ownNumber)
+    if (endFault === undefined) {
+      noted(`end of fault ${ownNumber} (it could not start)`, ownNumber)
+      return undefined
+    }
     count(name)
     return async () => {
       await endFault()

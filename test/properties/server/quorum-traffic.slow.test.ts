@@ -5,7 +5,7 @@ import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import type { Durability } from "../../../properties/worlds/server/checks/durability.ts"
 import type { Endpoint } from "../../../properties/worlds/server/system/network.ts"
 import { quorumTraffic, type QuorumTrafficOptions } from "../../../properties/worlds/server/checks/quorum-traffic.ts"
-import { textOf } from "../../../properties/engine/violation.ts"
+import { textOf as lineOf } from "../../../properties/engine/violation.ts"
 
 const zxid = { epoch: 1, counter: 5 }
 const [leader, learner] = ["10.0.0.1", "10.0.0.2"]
@@ -32,7 +32,7 @@ const problemsAfter = (
   )
   Object.assign(endpoints.get(learner)!, { peer: endpoints.get(leader) })
   for (const { from, packet } of sent) traffic.sent(endpoints.get(from) as Endpoint, packet)
-  return traffic.wrong().map(textOf)
+  return traffic.wrong().map(lineOf)
 }
 
 describe("a packet between servers", () => {
