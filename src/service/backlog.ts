@@ -34,6 +34,8 @@ export type Backlog = {
   readonly endings: Map<Connection, (last: LastFrame) => void>
   /** The work that is left for the present slice, in events. */
   workLeft: number
+  /** The number of paths by which the next slice grows. Each write adds its own, so that writers cannot outrun the backlog. */
+  extraPaths: number
   isRunning: boolean
   isPlanned: boolean
   /** True if the first task has used up a slice. */
@@ -95,7 +97,9 @@ const plan = (backlog: Backlog): void => {
   backlog.nextTurn(() => {
     backlog.isPlanned = false
     backlog.workLeft = backlog.sizes.turnEventsMax
-    while (backlog.first !== undefined && backlog.workLeft > 0) runFirst(backlog, backlog.first)
+    while (backlog.first !== undefined && (backlog.workLeft > 0 || backlog.extraPaths > 0))
+      runFirst(backlog, backlog.first)
+    backlog.extraPaths = 0
     plan(backlog)
   })
 }

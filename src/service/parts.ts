@@ -98,6 +98,7 @@ export const partsOf = (
     bytesByConnection: new Map(),
     endings: new Map(),
     workLeft: 0,
+    extraPaths: 0,
     isRunning: false,
     isPlanned: false,
     isFirstLong: false,

@@ -9,7 +9,7 @@ import type { Zxid } from "../../base/zxid.ts"
 import { hasPermission, hasPermissionAt, permission } from "../../request/prepare/access.ts"
 import { eventType, writeReplyHeader, writeWatchEvent } from "../../request/reply.ts"
 import type { ReadRequest } from "../../request/request.ts"
-import { type Applied, type Change, pathIn } from "../../store/tree/apply.ts"
+import { type Applied, type Change, forEachPath, pathIn } from "../../store/tree/apply.ts"
 import { clientRefusal, type Need } from "../../store/tree/pool.ts"
 import { findText } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
@@ -80,7 +80,10 @@ const fireSlice = (watching: Watching, change: Change, zxid: LastZxid): Change |
   const { watches, output } = watching
   const { backlog, counters } = output
   for (let from = change.pathFrom, to = change.pathTo; !watches.isEmpty;) {
-    if (backlog.workLeft <= 0) return { ...change, pathFrom: from, pathTo: to }
+    if (backlog.workLeft <= 0) {
+      if (backlog.extraPaths === 0) return { ...change, pathFrom: from, pathTo: to }
+      backlog.extraPaths -= 1
+    }
     advance(output.progress)
     backlog.workLeft -= searchWork
     if (watches.mayFire(change.bytes, from, to)) {
@@ -121,8 +124,12 @@ const fireLater = (watching: Watching, changes: readonly Change[], { txn, bytes:
   const arrays = [...new Set(copies.map(({ bytes }) => bytes))]
   const memoryBytes = arrays.reduce((sum, { length }) => sum + length, changeBytes * copies.length)
   const zxid = { zxidHigh: txn.zxidHigh, zxidLow: txn.zxidLow }
+  const { backlog } = watching.output
+  // The paths that a transaction does not list can be millions, so they do not count.
+  if (backlog.first !== undefined)
+    for (const change of changes) if (change.bytes === txnBytes) forEachPath(change, () => (backlog.extraPaths += 1))
   let next = 0
-  postpone(watching.output.backlog, undefined, memoryBytes, () => {
+  postpone(backlog, undefined, memoryBytes, () => {
     for (; next < copies.length; next += 1) {
       const rest = fireSlice(watching, copies[next] as Change, zxid)
       if (rest === undefined) continue

@@ -141,3 +141,17 @@ it("the end of the role drops a last answer that waits", () => {
   finish()
   expect([watcher.closed(), watcher.heard(), waitingBytes()]).toEqual(["client_closed_session", [], 0])
 })
+
+it("the backlog ends although each turn brings more events than a slice has", () => {
+  const { open, turn } = serverWith({ turnEventsMax: 10 })
+  const [writer, watcher] = [open(), open()]
+  writer.say(asking(1, create("/a")))
+  watcher.say(asking(1, { _tag: "addWatch", path: "/", mode: 1 }))
+  watcher.heard()
+  const operations = Array.from({ length: 15 }, (): Operation => ({ _tag: "setData", path: "/a", data: null, version: -1 }))
+  for (let round = 0; round < 5; round += 1) {
+    for (let xid = 2; xid <= 5; xid += 1) writer.say(asking(xid, { _tag: "multi", operations }))
+    turn()
+    expect(watcher.heard()).toHaveLength(60)
+  }
+})
