@@ -5,7 +5,7 @@ import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { serviceMutants } from "../../worlds/mutants/service.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { openJudge, propertyNames } from "./judge.ts"
-import { situations, timelineOf } from "./report.ts"
+import { rareSituations, situations, timelineOf } from "./report.ts"
 import type { Recording, Runs } from "./run.ts"
 import { type Scenario, scenarios } from "./scenarios.ts"
 
@@ -27,7 +27,12 @@ files. The specification judges each step of leases and holds, and the replies t
     const verdict = await judged(scenario, recording, only)
     return {
       violations: verdict === undefined ? [] : [violation(verdict.property, verdict.explain().join("\n"))],
-      reached: Object.fromEntries(Object.entries(situations).flatMap(([name, occurs]) => (occurs(recording) ? [[name, 1]] : []))),
+      reached: {
+        ...recording.points,
+        ...Object.fromEntries(
+          Object.entries({ ...situations, ...rareSituations }).flatMap(([name, occurs]) => (occurs(recording) ? [[name, 1]] : [])),
+        ),
+      },
       recording,
     }
   },

@@ -7,6 +7,7 @@ import { hostOf } from "../../worlds/server/addresses.ts"
 import type { SimulatedEnsemble, Simulation } from "../../worlds/server/ensemble.ts"
 import type { Endpoint } from "../../worlds/server/system/network.ts"
 import type { Fault } from "./scenarios.ts"
+import { reach } from "../../worlds/server/points.ts"
 
 export type Surroundings = Simulation & {
   readonly ensemble: SimulatedEnsemble
@@ -89,6 +90,8 @@ export const inject = async (surroundings: Surroundings, { kind, direction, ms }
     case "lose files": {
       await process.kill()
       const intact = members.filter((one) => one.id !== server && one.id <= voters && isIntact(one))
+      if (members.some((one) => one.id !== server && existsSync(`${one.folder}/currentEpoch`) && !isIntact(one)))
+        reach("losses beside an emptied server that has epoch files")
       // The replies are judged by a complete log, so another server must have one.
       const keepsLog = intact.some((one) => existsSync(`${one.folder}/snapshot.0`))
       if (2 * intact.length > voters && keepsLog) for (const name of readdirSync(folder)) tree.remove(`${folder}/${name}`, "unlink")

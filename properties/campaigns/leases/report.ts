@@ -26,6 +26,11 @@ export const situations: Readonly<Record<string, (recording: Recording) => boole
   "the lock changes its holder": ({ history = [] }) => history.filter(({ txn }) => txn._tag === "create").length > 1,
 }
 
+/** Situations of past bugs, which stored runs name. They are too rare for every campaign to reach. */
+export const rareSituations: typeof situations = {
+  "a session moves at the moment of an expiry": inTraces(/"ProposeEnd".*("to":\d+\})\n(?:.*\1\n)*?.*"kind":"move".*\1/),
+}
+
 type Line = readonly [atMs: number, text: string]
 
 const endings = { client: "leaves", server: "loses its connection to", refusal: "is told that its session has ended by" }

@@ -22,6 +22,7 @@ import { type Conversation, startClient } from "./client.ts"
 import { becomes } from "../../worlds/server/events.ts"
 import { inject, isIntact, type Surroundings } from "./faults.ts"
 import { type Act, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
+import { takePoints } from "../../worlds/server/points.ts"
 
 /** A transaction, with the simulated time of its proposal. */
 export type Logged = TxnRecord & { readonly at: number }
@@ -42,6 +43,8 @@ export type Recording = {
   readonly hasSettled: boolean
   /** The trace of leases and holds of each process. */
   readonly traces: readonly string[]
+  /** The coverage points of the servers and the faults. */
+  readonly points: Readonly<Record<string, number>>
   readonly unexpectedEnds: readonly string[]
   readonly log: readonly LogEntry[]
 }
@@ -77,7 +80,7 @@ const historyOf = (members: SimulatedEnsemble["members"]): Recording["history"] 
   return [...byZxid.values()].toSorted((one, other) => Zxid.compare(one.header.zxid, other.header.zxid))
 }
 
-const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<Omit<Recording, "traces">> => {
+const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<Omit<Recording, "traces" | "points">> => {
   const { world, ensemble } = surroundings
   const { members } = ensemble
   const { timeoutMs } = scenario
@@ -165,7 +168,7 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
 const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recording> => {
   const { seed, voters, observers, latencyMs } = scenario
   let ensemble: SimulatedEnsemble | undefined
-  let recording: Omit<Recording, "traces"> | undefined
+  let recording: Omit<Recording, "traces" | "points"> | undefined
   const { world, runUntil } = beginRun(seed, new Int32Array(1), () => ensemble?.members ?? [])
   const traces = keepFailOverTraces(world)
   const quorumEndpoints = new Set<Endpoint>()
@@ -184,7 +187,7 @@ const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recordi
     void follow({ ...simulation, ensemble, voters, quorumEndpoints }, scenario).then((result) => (recording = result))
   })
   await runUntil(() => recording !== undefined)
-  return { ...recording!, traces: traces() }
+  return { ...recording!, traces: traces(), points: takePoints() }
 }
 
 /** Creates the functions of a thread. */

@@ -31,6 +31,14 @@ server/disk/file-steps.ts
 server/disk/database.ts
 -disk.flush(plan.steps)
 +disk.flush(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)`,
+  FailedSyncTrusted: mutant("a start does not write the transactions again whose sync may have failed", { conditions: [] })`
+server/disk/file-steps.ts
+-if (step.unsure !== undefined) await writeAgain(system, handle, step.unsure)
++`,
+  NewFolderUnsynced: mutant("the parent of a new data folder is not synced", { conditions: [] })`
+server/disk/folders.ts
+-trySyncFolder(parent, files)
++`,
   ErrorIgnored: mutant("an error of a sync is ignored", { kind: "damage", conditions: [] })`
 server/disk/file-steps.ts
 -fdatasync(fd, (error) => (error === null ? resolve() : reject(error)))

@@ -21,6 +21,8 @@ import type { LateReset, Network } from "./system/network.ts"
 import type { Machine, SimulatedProcess, World } from "./system/world.ts"
 import { lateCause, type Troubles, troublesOf } from "./troubles.ts"
 import { textOf, violation } from "../../engine/violation.ts"
+import { reach } from "./points.ts"
+import { handOverFile } from "../../../src/server/config/data-folders.ts"
 
 /** The process of a simulated server, with functions that only simulations need. */
 export type SimulatedServer = ServerProcess & {
@@ -126,6 +128,7 @@ export const serverProcessOf = (
     process = undefined
     setTrouble("down", true)
     setTrouble("frozen", false)
+    if (code === 0 && Number.isFinite(tree.diskOf(machine.host).fileBytesMax)) reach("regular stops on a full disk")
     if (!isExpected && threats === 0) onUnexpectedEnd(code)
     // The code that waits for this end runs in the clients' process, so `tell` is called there.
     const tell = tellEnd
@@ -150,6 +153,7 @@ export const serverProcessOf = (
       isExpected = false
       isLoaded = false
       startedAtMs = world.now()
+      if (tree.find(`/${machine.host}/data/${handOverFile}`) !== undefined) reach("starts with an old request to hand over")
       onStart()
       setTrouble("down", false)
       tree.diskOf(machine.host).fileBytesMax = Number.POSITIVE_INFINITY
@@ -157,7 +161,10 @@ export const serverProcessOf = (
         tellEnd = resolve
       })
       // A signal that arrives before the program has begun ends the process at once.
-      stop = () => over("SIGTERM")
+      stop = () => {
+        reach("stop signals before the program begins")
+        over("SIGTERM")
+      }
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world), traceFailOver: failOverTraceFileIn(world) },

@@ -8,6 +8,7 @@ import type { State, Step } from "../../../src/protocol/server/state.ts"
 import { changesOf, isUsual } from "../../../src/protocol/server/step-text.ts"
 import { hasEnded, isWithdrawn } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { LoggedEvent } from "../../../src/server/log/events.ts"
+import { rareStepCounter } from "./rare-steps.ts"
 
 type Role = State["election"]["state"]
 
@@ -69,9 +70,11 @@ function* eventsBetween(before: State | undefined, state: State): Generator<Serv
 /** Returns a function that takes the steps of one server, also after restarts, and passes on their events. */
 export const stepObserver = (tell: (event: ServerEvent) => void): ((step: Step) => void) => {
   let used: Ensemble | undefined
+  const countRare = rareStepCounter()
   return (step) => {
     const { before, state, input, outputs } = step
     const { ensemble, self } = state.zab.settings
+    countRare(step)
     if (before === undefined) tell({ _tag: "Started" })
     if (ensemble !== used) {
       const isChange = used !== undefined && JSON.stringify(used.members) !== JSON.stringify(ensemble.members)
@@ -113,6 +116,7 @@ const counted: Partial<Record<ServerEvent["_tag"], string>> = {
   RepairCompleted: "repairs completed",
   RepairAbandoned: "repairs ended without a quorum of intact servers",
   FilesRefused: "starts with damaged files",
+  FillsQuorum: "quorums filled",
 }
 
 /** The name under which the report counts an event, if it does. */

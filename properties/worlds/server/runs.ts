@@ -34,7 +34,7 @@ import { latencyMaxMs, speedOf } from "./system/speeds.ts"
 import type { FaultTime } from "./troubles.ts"
 import { Random } from "../../../src/base/random.ts"
 import { openParts } from "./parts.ts"
-import { takePoints } from "./points.ts"
+import { reach, takePoints } from "./points.ts"
 
 export type Runs = { readonly play: (run: PlayedRun) => Promise<Outcome> }
 
@@ -161,6 +161,9 @@ const play = async (
   const endlessSeconds = shape.isLong === true ? 3600 : 1200
   await runUntil(() => round !== undefined || checks.isFlooded() || world.now() > 1000 * endlessSeconds)
 
+  for (const { entries } of population?.histories() ?? [])
+    if (entries.some(({ _tag }, at) => _tag === "expired" && entries[at + 1]?._tag === "opened"))
+      reach("clients that renew an expired session")
   const { counts = [], kept: _, ...ofClients } = round ?? {}
   const wrong = checks.wrong(
     parts.flatMap((part) => part.wrong?.() ?? []),

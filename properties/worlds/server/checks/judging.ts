@@ -4,6 +4,7 @@ import type { Observed } from "../events.ts"
 import { type FaultTime, lateCause, type Trouble } from "../troubles.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 /** A line of a server's log, or of a fault, with its simulated time. `server` is undefined for faults. */
 export type LogEntry = { readonly atMs: number; readonly server: number | undefined; readonly text: string }
@@ -72,7 +73,7 @@ export const silenceProblems = (
   faults: readonly FaultTime[],
   troubles: readonly Trouble[],
 ): readonly Violation[] => {
-  const faulty = [...faults, ...troubles.filter(({ cause }) => cause === lateCause)]
+  const late = troubles.filter(({ cause }) => cause === lateCause)
   const established = new Set<number>()
   const leading = new Set<number>()
   const wrong: Violation[] = []
@@ -85,7 +86,13 @@ export const silenceProblems = (
     const { peer, silentMs } = event
     const isOwed = established.has(server) || (established.has(peer) && (leading.has(server) || leading.has(peer)))
     const sinceMs = atMs - silentMs - lateMs
-    if (isOwed && sinceMs > 0 && !faulty.some(({ fromMs, untilMs }) => fromMs <= atMs && untilMs >= sinceMs))
+    const explains = ({ fromMs, untilMs }: FaultTime | Trouble): boolean => fromMs <= atMs && untilMs >= sinceMs
+    if (!isOwed && established.has(peer)) reach("silence of a follower that a learner takes for the leader")
+    if (!isOwed || sinceMs <= 0) continue
+    if (faults.some(explains)) {
+      if (!faults.some((fault) => explains(fault) && fault.untilMs >= atMs)) reach("silent connections that outlast their fault")
+    } else if (late.some(explains)) reach("silence that only late data explains")
+    else
       wrong.push(
         violation("LinksStay", `server ${server} has received nothing from server ${peer} for ${silentMs} ms, although nothing was faulty`),
       )

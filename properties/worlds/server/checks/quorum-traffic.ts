@@ -15,6 +15,7 @@ import type { Durability } from "./durability.ts"
 import type { Violation } from "./properties.ts"
 import type { Repairs } from "./repairs.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 export type QuorumTrafficOptions = {
   readonly durability: Durability
@@ -100,7 +101,11 @@ export const quorumTraffic = ({ durability, folderOf, participants, usedIn, repa
   /** A server under repair keeps its epochs in memory, so none of its answers may count for a quorum. */
   const repairProblem = ({ peer }: Endpoint, folder: string, packet: WirePacket): string | undefined => {
     if (packet._tag === "LEADERINFO" || (packet._tag === "ACK" && packet.zxid.counter > 0)) return "but it is under repair"
-    if (packet._tag !== "ACKEPOCH" || (peer !== undefined && filled.has(peer))) return undefined
+    if (packet._tag !== "ACKEPOCH") return undefined
+    if (peer !== undefined && filled.has(peer)) {
+      reach("promises of fillers")
+      return undefined
+    }
     const epoch = (peer && offered.get(peer)) ?? 0
     if (repairs()?.isEstablished(epoch) !== true) return `but it is under repair, and epoch ${epoch} is not established`
     return packet.lastZxid.counter > 0 ? txnProblem(folder, numberOf(packet.lastZxid)) : undefined

@@ -5,6 +5,7 @@ import type { ConditionDefinition, Run } from "../condition.ts"
 import { alone, ofServer, type SimulatedFault } from "../faults/faults.ts"
 import { hasHad } from "../faults/growth.ts"
 import { bytesOf } from "../system/disk.ts"
+import { reach } from "../points.ts"
 
 const flipName = "flipped byte"
 
@@ -25,7 +26,7 @@ const flippedByte = ({ simulation: { tree }, repairs }: Run): SimulatedFault =>
       file.flipped = { reader: process, at: random.skewed(0, bytesOf(file).length) }
       repairs().flips(path)
       ensemble.note(`a byte of ${path} flips`)
-    }
+    } else if (file?._tag === "File" && process !== undefined) reach("flips left out during a start")
     return () => undefined
   })
 

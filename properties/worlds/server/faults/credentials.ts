@@ -19,6 +19,7 @@ import { type Authority, authorityCertificate, keyStoreOf, revocationList } from
 import type { SimulatedFault } from "./faults.ts"
 import { isAccepted, secureClientPort, type Visit, visitKinds, visitorHost } from "./visits.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 // A real import would end at a moment that the seed does not determine.
 decoder.load = () => Promise.resolve(revocationData)
@@ -154,6 +155,7 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const role = ensemble.events.findLast(({ server, _tag }) => server === id && _tag === "NewRole")
     // A leader keeps the connection, so a visitor that has logged in must get its answer.
     const result = visited ?? (role !== undefined && role.atMs < fromMs && becomes(role, "LEADING") ? false : undefined)
+    if (result === undefined) reach("visits that a quorum port closes without an answer")
     const [untilMs, readyMs] = [world.now(), readyAtMs(ensemble, member)]
     if (result === undefined || readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
     const versions = versionsOf(member)
@@ -209,6 +211,7 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
       disk.closed = (closed) => {
         if (closed === path) readsLeft -= 1
         if (readsLeft > 0) return
+        if (readyAtMs(ensemble, member) === undefined) reach("stores that change during a start")
         disk.closed = undefined
         complete()
       }

@@ -19,6 +19,7 @@ import { seconds } from "../troubles.ts"
 import { setDirections } from "./hangs.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, stallDisks } from "./scenes.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 type Client = {
   readonly name: string
@@ -167,7 +168,11 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
 
   let wasDisturbed = false
   /** Earlier delays lengthen the limit of silence up to syncLimit, which must stay below a third of the timeouts in a long cut. */
-  const leastTicksOfCut = (): number => (wasDisturbed ? 16 : 0)
+  const leastTicksOfCut = (): number => {
+    if (!wasDisturbed) return 0
+    reach("long cuts after another disturbance")
+    return 16
+  }
 
   /** Lets the clients work without a fault first, and closes their sessions at the end. */
   const withClients =

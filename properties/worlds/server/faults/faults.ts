@@ -9,6 +9,7 @@ import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble
 import { becomes } from "../events.ts"
 import { someOf } from "../shape.ts"
 import type { Machine } from "../system/world.ts"
+import { reach } from "../points.ts"
 
 export type SimulatedFault = Fault<SimulatedEnsemble>
 type Options = FaultsOptions<SimulatedEnsemble>
@@ -33,6 +34,7 @@ const hourMs = 3_600_000
  */
 export const advanceClocks = (machines: readonly Machine[]): void => {
   const offsetMs = Math.max(...machines.map(({ wallOffsetMaxMs }) => wallOffsetMaxMs))
+  if (machines.some(({ wallOffsetMs }) => wallOffsetMs < offsetMs)) reach("clocks advanced for the removal of containers")
   for (const machine of machines) machine.wallOffsetMs = offsetMs
 }
 

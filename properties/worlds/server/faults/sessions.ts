@@ -17,6 +17,7 @@ import { someOf } from "../shape.ts"
 import { seconds } from "../troubles.ts"
 import { ephemeral, expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes, setDelay } from "./scenes.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 /** The timeout of the sessions that must not expire. */
 const longTicks = 12
@@ -220,6 +221,7 @@ const deadClients = async (scene: Scene): Promise<void> => {
     const hasLeaderStayed = !ensemble.events.slice(firstEvent).some((event) => becomes(event, "LEADING"))
     if (answer === undefined || !hasLeaderStayed) return
     scene.count("dead clients")
+    if (reportedAtMs > diedAtMs) reach("dead clients whose server has lost its leader")
     if (answer.err === errorCode.ok)
       scene.found(
         violation(

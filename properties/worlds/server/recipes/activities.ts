@@ -18,6 +18,7 @@ import {
 import { ConnectionLoss, SessionExpired } from "../../../../src/client/error.ts"
 import { paths } from "./judging.ts"
 import { type Activities, type Activity, insist, isLegal, isUnclear, pause, tried, type Worker } from "./worker.ts"
+import { reach } from "../points.ts"
 
 /** The node to which clients write while they have a lease. */
 export const usedPath = "/recipes/used"
@@ -103,16 +104,19 @@ const outlasting = <A>(waiting: Promise<A>): Promise<A> =>
 const passTogether: Activity = async (worker) => {
   const path = `/recipes/rounds/${worker.data()}`
   const stop = new AbortController()
+  let passed = 0
   const pass = async (): Promise<void> => {
     await pause(worker)
     const round = await outlasting(enter(worker.client, path, 2, stop))
     await outlasting(round.leave())
+    passed += 1
   }
   const passes = [pass(), pass()]
   const outage = deferred<void>()
   const removeListener = worker.client.onState((state) => (state === "doubtful" || state === "expired" ? outage.resolve() : undefined))
   // After an outage, a call can have missed its round, and wait for the next one. It would also wait for ever if the other call fails.
   await Promise.race([Promise.all(passes), outage.promise.then(() => Promise.race(passes))]).finally(() => {
+    if (passed < passes.length) reach("calls at a double barrier that end early")
     removeListener()
     stop.abort()
   })
@@ -212,6 +216,7 @@ const closeBarrier: Activity = async (worker) => {
   } catch (error) {
     // The barrier may be closed, and no other client opens it.
     if (!isUnclear(error)) throw error
+    reach("barriers that a failed call may have raised")
   }
   await pause(worker)
   await insist(gate.lower)

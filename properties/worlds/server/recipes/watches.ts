@@ -2,6 +2,7 @@
 import type { Client } from "../../../../src/client/client.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { type Activities, type Activity, insist, isLegal, newsOf, pause, tried } from "./worker.ts"
+import { reach } from "../points.ts"
 
 /** Sets a watch that calls `told` with each event, and `failed` if it ends with an error. Returns a function that ends it. */
 type Begin = (client: Client, path: string, told: () => void, failed: (error: unknown) => void) => Promise<() => unknown>
@@ -63,10 +64,12 @@ const watchTogether: Activity = async (worker) => {
     }
     const failed = (error: unknown): void => {
       watch.hasFailed = true
+      reach("loops over changes that fail")
       if (!isLegal(error)) violated("WatchesEndAlone", `the watch of ${name} at ${path}, set by ${kind}, fails with ${String(error)}`)
     }
     const stop = await insist(() => set(client, path, told, failed))
     const end = (): void => {
+      if (client.state !== "connected") reach("watches ended without a connection")
       stop()
       // An event that has arrived before the end can still be on its way to the application, in this turn.
       setImmediate(() => (watch.isEnded = true))

@@ -16,6 +16,7 @@ import { type Habits, requestIn } from "./clients/workload.ts"
 import { checkRun } from "./verdict.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
 import type { Clients } from "../../rounds/round.ts"
+import { reach } from "../points.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3
@@ -104,12 +105,15 @@ export const servicePopulation = ({
     history.entries.push(entry)
     steps += 1
     // Such a server has not renewed its sessions, so they can end although their clients were never silent.
-    if (entry._tag === "lost" && Date.now() < staleUntilMs)
-      safe.delete(history.entries.findLast((one) => one._tag === "opened")?.session ?? "")
+    if (entry._tag === "lost" && Date.now() < staleUntilMs) {
+      const wasSafe = safe.delete(history.entries.findLast((one) => one._tag === "opened")?.session ?? "")
+      if (wasSafe) reach("clients that lose a stale server after the faults")
+    }
     if (entry._tag === "expired") {
       const opened = history.entries.findLast((one) => one._tag === "opened")
       // A client that was silent before the pause can lose its session during it.
       const wasSilent = (entry.silentMs ?? 0) >= (opened?.timeoutMs ?? 0)
+      if (now.isPaused && wasSilent) reach("sessions of silent clients that end after the faults")
       if (safe.has(opened?.session ?? "") && !wasSilent)
         endedSafe.push(violation("LivingSessionsStay", `the session of ${history.client} has ended without a fault`))
     }

@@ -13,6 +13,7 @@ import { decodeTxn } from "../../../../src/store/tree/txn-codec.ts"
 import { isMalformed } from "../../../../src/wire/jute.ts"
 import { situationsIn } from "./sometimes.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
+import { countRareReplies } from "./rare-replies.ts"
 
 /** The transactions in the logs of a server. */
 const transactionsIn = (folder: string): readonly TxnRecord[] => {
@@ -53,6 +54,7 @@ export const checkRun = (
 ): ServiceVerdict => {
   const complete = members.find(hasAll)
   const records = complete && transactionsIn(complete.logFolder ?? complete.folder)
+  if (records !== undefined) countRareReplies(histories, records, hasLocalSessions)
   const { violations } = judge(histories, last, {
     transactions: records ?? "incomplete",
     silenceMs,

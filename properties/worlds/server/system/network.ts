@@ -8,6 +8,7 @@ import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
 import { phases } from "./event-queue.ts"
 import { bytesPerWork, unlimited } from "./speeds.ts"
 import type { Machine, SimulatedProcess, World } from "./world.ts"
+import { reach } from "../points.ts"
 
 /** A fault of the connections to one port. It affects both directions. */
 export type Obstacle = {
@@ -313,7 +314,11 @@ export const networkOf = (
     /** Gives the connections of delayed links a usual window. With a tiny one, their queues grow, and add to the delay. */
     widenDelayedLinks: (): void => {
       for (const link of links.values())
-        if (link.state.delayMs > 0) for (const endpoint of link.endpoints) endpoint.unreadMax = Math.max(endpoint.unreadMax, pieceBytes)
+        for (const endpoint of link.state.delayMs > 0 ? link.endpoints : []) {
+          if (endpoint.unreadMax >= pieceBytes) continue
+          reach("tiny windows widened on a slow link")
+          endpoint.unreadMax = pieceBytes
+        }
     },
     cut: (name: string): void => {
       // A reset often reaches only one side. The other side notices the end when it sends something, or after a long silence if a firewall drops
@@ -401,6 +406,7 @@ export const networkOf = (
           if (called.isClosed) return
           if (listeners.get(key) === listener) return listener.accept(called)
           // The process has stopped listening before it has accepted this connection, so the system resets the connection.
+          reach("connections that arrive as a port closes")
           close(called, true)
         })
         answer(() => own)

@@ -17,6 +17,7 @@ import { connectFrame, type Connection, type Identity, openConnection, requestFr
 import { silenceOf } from "./silence.ts"
 import type { Credentials } from "./users.ts"
 import { aroundLogin, forgetTold, watchingNothing, watchLeftBy } from "./watching.ts"
+import { reach } from "../../points.ts"
 
 /** The reserved xids. (Apache: ClientCnxn.) */
 const eventXid = -1
@@ -106,6 +107,7 @@ export const clientOf = ({
         sentMs: waiting.map(({ sentMs }) => sentMs),
         sent: waiting.map(({ sent }) => sent),
       })
+    if (isReadOnly && session === undefined) reach("sessions closed on a read-only server")
     // The client keeps its watches and its last zxid, unless it has closed its session. (Apache: ClientCnxn, seenRwServerBefore.)
     if (isReadOnly && session !== undefined) {
       session = undefined
