@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { properties } from "../../../../properties/worlds/disk/judging.ts"
 import { distinctMutantNames, killOf, storedKills } from "../../../../properties/campaigns/disk/mutants.ts"
-import { campaigns } from "../../../../properties/commands/campaign/campaigns.ts"
 
 describe("the mutants of the storage", () => {
   const kills = storedKills()
@@ -16,19 +15,5 @@ describe("the mutants of the storage", () => {
 
   it("violate every property at least once", () => {
     expect(new Set(Object.values(kills).map(({ property }) => property))).toEqual(new Set(Object.keys(properties)))
-  })
-})
-
-const disk = campaigns["disk"]!.run
-
-describe("npm run campaign -- disk", () => {
-  it("refuses unknown mutants and options", async () => {
-    expect(await disk(["--mutant", "Nobody"])).toBe(2)
-    expect(await disk(["--seconds", "0"])).toBe(2)
-    expect(await disk(["--fast"])).toBe(2)
-  })
-
-  it("shows how a mutant is found", async () => {
-    expect(await disk(["--mutant", "EpochInPlace", "--no-keep"])).toBe(1)
   })
 })

@@ -1,0 +1,17 @@
+/** The command line of the campaign `disk`. */
+import { describe, expect, it } from "vitest"
+import { campaigns } from "../../../../properties/commands/campaign/campaigns.ts"
+
+const disk = campaigns["disk"]!.run
+
+describe("npm run campaign -- disk", () => {
+  it("refuses unknown mutants and options", async () => {
+    expect(await disk(["--mutant", "Nobody"])).toBe(2)
+    expect(await disk(["--seconds", "0"])).toBe(2)
+    expect(await disk(["--fast"])).toBe(2)
+  })
+
+  it("shows how a mutant is found", async () => {
+    expect(await disk(["--mutant", "EpochInPlace", "--no-keep"])).toBe(1)
+  })
+})
