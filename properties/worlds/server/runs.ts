@@ -162,8 +162,7 @@ const play = async (
   await runUntil(() => round !== undefined || checks.isFlooded() || world.now() > 1000 * endlessSeconds)
 
   for (const { entries } of population?.histories() ?? [])
-    if (entries.some(({ _tag }, at) => _tag === "expired" && entries[at + 1]?._tag === "opened"))
-      reach("clients that renew an expired session")
+    if (new Set(entries.flatMap((entry) => (entry._tag === "opened" ? entry.session : []))).size > 1) reach("clients with a second session")
   const { counts = [], kept: _, ...ofClients } = round ?? {}
   const wrong = checks.wrong(
     parts.flatMap((part) => part.wrong?.() ?? []),
