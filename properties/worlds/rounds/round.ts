@@ -324,14 +324,10 @@ export const playRound = async <Of extends Ensemble>({
         await sleep(removalMs)
         problem = await untilConverged(population.living)
         isRemoving = removesSlowly && (await nodeCount()) < before
-        if (isRemoving) count("further waits for the removal of containers")
       }
       // Learners apply a committed transaction without waiting for their own log, so a killed one may lack the last transactions of its tree.
       const until = Date.now() + (problem === undefined && ensemble.unexpectedEnds.length === 0 ? convergenceTimeoutMs : 0)
-      while (Date.now() < until && !haveLoggedTheSame(ensemble.members, firstCounter)) {
-        count("waits for a log that is behind its tree")
-        await sleep(diskPollIntervalMs)
-      }
+      while (Date.now() < until && !haveLoggedTheSame(ensemble.members, firstCounter)) await sleep(diskPollIntervalMs)
     }
     if (wrong.length === 0) wrong.push(...unexpectedEnds())
     if (problem !== undefined) wrong.push(problem)

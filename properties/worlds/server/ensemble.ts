@@ -161,10 +161,7 @@ export const serverProcessOf = (
         tellEnd = resolve
       })
       // A signal that arrives before the program has begun ends the process at once.
-      stop = () => {
-        reach("stop signals before the program begins")
-        over("SIGTERM")
-      }
+      stop = () => over("SIGTERM")
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world), traceFailOver: failOverTraceFileIn(world) },

@@ -3,7 +3,6 @@ import { isVoter, nobody } from "../../../src/base/ensemble.ts"
 import { outageBeats } from "../../../src/protocol/extensions/heartbeats/times.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import type { State, Step } from "../../../src/protocol/server/state.ts"
-import { nextLeader } from "../../../src/protocol/extensions/peers.ts"
 import type { ReceivedVote } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { isEstablished } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { reach } from "./points.ts"
@@ -11,7 +10,7 @@ import { isForeign } from "../../../src/protocol/extensions/identity/origins.ts"
 
 const lastHeartbeatsOf = ({ heartbeats }: State) => Object.values(heartbeats?.links ?? {}).flatMap(({ last }) => last ?? [])
 
-const voteArrives = ({ election, reader }: State, { from, notification }: ReceivedVote): void => {
+const voteArrives = ({ election }: State, { from, notification }: ReceivedVote): void => {
   if (election.state !== "LOOKING" || notification.state !== "LOOKING") return
   const { ensemble, self } = election.settings
   const isGuest = ensemble.guest === self
@@ -19,10 +18,7 @@ const voteArrives = ({ election, reader }: State, { from, notification }: Receiv
     if (isGuest && notification.leader === nobody) reach("votes for nobody at a server with a borrowed configuration")
     return
   }
-  if (notification.leader === nobody) return
-  if (isGuest) reach("votes of non-voters at a server with a borrowed configuration")
-  const senders = notification.electionEpoch === election.clock ? reader?.inText(notification.configuration) : undefined
-  if (senders !== undefined && !isVoter(senders.ensemble, self)) reach("votes between servers that take each other for non-voters")
+  if (isGuest && notification.leader !== nobody) reach("votes of non-voters at a server with a borrowed configuration")
 }
 
 const linksChange = (before: State, state: State): void => {
@@ -35,19 +31,15 @@ const linksChange = (before: State, state: State): void => {
   }
 }
 
-const leaderResigns = (before: State, { state, input }: Step, reason: string | undefined): void => {
-  const { zab, next, heartbeats } = before
-  if (reason === "LaterEpoch" && input?._tag === "Received") {
-    const isMember = (next ?? zab.settings).ensemble.positions.has(input.from)
-    reach(`resignations for the later promise of a ${isMember ? "member" : "removed server"}`)
-  }
+const leaderResigns = (before: State, state: State, reason: string | undefined): void => {
+  const { zab, heartbeats } = before
   if (isEstablished(zab)) {
     if (reason === "Leaderless" && heartbeats?.isCutOff === false) reach("leaders that resign before they are cut off")
   } else if (reason === "Leaderless") {
     const others = lastHeartbeatsOf(state)
     if (others.some(({ epoch }) => epoch > zab.epoch)) reach("new leaders that resign beside an established epoch")
-    else if (others.some(({ isIntact }) => !isIntact))
-      reach(`leaders that resign beside servers under repair ${zab.epoch === 0 ? "before" : "after"} choosing an epoch`)
+    else if (zab.epoch > 0 && others.some(({ isIntact }) => !isIntact))
+      reach("leaders that resign beside servers under repair after choosing an epoch")
   }
 }
 
@@ -55,11 +47,9 @@ const leaderResigns = (before: State, { state, input }: Step, reason: string | u
 export const rareStepCounter = (): ((step: Step) => void) => {
   /** True if the last role was that of a learner, and has ended without an established epoch. */
   let hasFollowedInVain = false
-  const learnerLeaves = ({ zab }: State, state: State, reason: string | undefined): void => {
+  const learnerLeaves = ({ zab }: State): void => {
     if (hasFollowedInVain && !isEstablished(zab)) reach("learners that follow in vain twice in a row")
     hasFollowedInVain = !isEstablished(zab)
-    if (reason === "Leaderless" && isEstablished(zab) && lastHeartbeatsOf(state).some(({ epoch }) => epoch > zab.epoch))
-      reach("learners that leave their leader for a later epoch")
   }
   return (step) => {
     const { before, state, input, outputs } = step
@@ -72,18 +62,16 @@ export const rareStepCounter = (): ((step: Step) => void) => {
       if (state.next !== undefined) reach("election connections lost after a membership change")
       if (before.election.state === "LOOKING") reach("election connections lost during an election")
     } else if (input?._tag === "ConnectionLost" && input.isReplaced) reach("learners that connect a second time")
-    else if (input?._tag === "TimePassed" && input.timer === "repair" && isUnderRepair(before.repair)) {
+    else if (input?._tag === "TimePassed" && input.timer === "repair" && isUnderRepair(before.repair))
       reach("polls of a server under repair")
-      if (!isVoter(ensemble, self) && nextLeader(before.election) !== undefined) reach("polls of an observer that has seen a quorum agree")
-    }
     if (before.heartbeats?.links !== state.heartbeats?.links) linksChange(before, state)
     if (before.abstainsMs > 0 && !isUnderRepair(before.repair) && isUnderRepair(state.repair)) reach("repairs begun during an abstention")
     if (ensemble !== before.election.settings.ensemble && ensemble.guest === self) reach("configurations borrowed")
     for (const output of outputs) {
       if (output._tag === "StartAnew") reach("empty servers that give up their ensemble")
       if (output._tag !== "RoleEnds") continue
-      if (before.zab.role === "LEADING") leaderResigns(before, step, output.reason)
-      else learnerLeaves(before, state, output.reason)
+      if (before.zab.role === "LEADING") leaderResigns(before, state, output.reason)
+      else learnerLeaves(before)
     }
   }
 }

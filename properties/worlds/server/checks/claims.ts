@@ -15,7 +15,6 @@ import { seconds } from "../troubles.ts"
 import { leaseCheck } from "./leases.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 export type ClaimsOptions = TimeLimits & {
   /** True if some sessions do not depend on the leader. */
@@ -215,9 +214,7 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
     if (hasLeases && !isStandalone && timeoutMs > 0)
       leases.claimed(id, session, { atMs: world.now(), timeoutMs, heardAtMs }, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
-    const overtakes = request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined
-    if (overtakes && request.sentAt <= ledUntil) reach("withheld replies to pings that a former leader sends")
-    else if (overtakes)
+    if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined && request.sentAt > ledUntil)
       found(
         violation(
           "PingsWait",

@@ -73,7 +73,7 @@ export const silenceProblems = (
   faults: readonly FaultTime[],
   troubles: readonly Trouble[],
 ): readonly Violation[] => {
-  const late = troubles.filter(({ cause }) => cause === lateCause)
+  const faulty = [...faults, ...troubles.filter(({ cause }) => cause === lateCause)]
   const established = new Set<number>()
   const leading = new Set<number>()
   const wrong: Violation[] = []
@@ -86,13 +86,11 @@ export const silenceProblems = (
     const { peer, silentMs } = event
     const isOwed = established.has(server) || (established.has(peer) && (leading.has(server) || leading.has(peer)))
     const sinceMs = atMs - silentMs - lateMs
-    const explains = ({ fromMs, untilMs }: FaultTime | Trouble): boolean => fromMs <= atMs && untilMs >= sinceMs
-    if (!isOwed && established.has(peer)) reach("silence of a follower that a learner takes for the leader")
+    const causes = faulty.filter(({ fromMs, untilMs }) => fromMs <= atMs && untilMs >= sinceMs)
     if (!isOwed || sinceMs <= 0) continue
-    if (faults.some(explains)) {
-      if (!faults.some((fault) => explains(fault) && fault.untilMs >= atMs)) reach("silent connections that outlast their fault")
-    } else if (late.some(explains)) reach("silence that only late data explains")
-    else
+    if (causes.length > 0) {
+      if (faults.every(({ fromMs, untilMs }) => fromMs > atMs || untilMs < atMs)) reach("silent connections that outlast their fault")
+    } else
       wrong.push(
         violation("LinksStay", `server ${server} has received nothing from server ${peer} for ${silentMs} ms, although nothing was faulty`),
       )

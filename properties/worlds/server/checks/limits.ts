@@ -16,7 +16,6 @@ import type { Limits } from "../shape.ts"
 import type { World } from "../system/world.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 /** A request with the error code that its reply must have. `key` is the setting that decides it, if there is one. */
 type Step = { readonly request: Request; readonly err: number; readonly key?: string }
@@ -109,7 +108,6 @@ const problemsAt = async (port: number, limits: Limits, confirmationMs: number):
   const first = await sessionWith(port, 1, requestBytes)
   // A lease lasts a third of the timeout. If it ends before its confirmation arrives, the server must not answer.
   const isTooShort = first === undefined && isServing && minSessionTimeoutMs < 3 * confirmationMs
-  if (isTooShort) reach("leases that end before their confirmation")
   const shortest = isTooShort ? await sessionWith(port, 3 * confirmationMs, requestBytes) : first
   const longest = await sessionWith(port, 2 ** 31 - 1)
   if (!isServing) {

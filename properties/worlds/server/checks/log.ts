@@ -3,7 +3,6 @@ import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import type { LogEntry } from "./judging.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 /** Words of each sentence, and the file in `src` that has them. */
 export const sentences = {
@@ -40,7 +39,6 @@ export const logProblems = (log: readonly LogEntry[], givenUpAtMs: number): read
     const { server, atMs, text } = entry
     if (says(entry, "anotherHistory"))
       return [violation("PacketsAreLegal", `server ${server} refuses the fingerprint of its leader: ${text}`)]
-    if (atMs >= givenUpAtMs && says(entry, "committedLost")) reach("warnings of writes that an operator has given up")
     return atMs < givenUpAtMs && says(entry, "committedLost")
       ? [violation("WarnsOfLoss", `server ${server} reports lost writes, although nobody has given up data: ${text}`)]
       : []

@@ -17,7 +17,6 @@ import { isTroubled, seconds, type Trouble } from "../troubles.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 /** All subsets of these servers with this size. */
 const subsetsOf = (ids: readonly number[], size: number): readonly (readonly number[])[] =>
@@ -116,16 +115,12 @@ export const stopProblems = (
 export const stalledFollowers = (world: World, { tickMs, syncLimitMs }: TimeLimits) => {
   /** The time of the first proposal after the last ACK, by the leader's side of each connection on which it has sent UPTODATE. */
   const owedSince = new WeakMap<Endpoint, number>()
-  const pingedAt = new WeakMap<Endpoint, number>()
   const wrong: Violation[] = []
   return {
     /** Must be called for all packets between leaders and learners. */
     sent: (endpoint: Endpoint, { _tag }: WirePacket): void => {
       const { peer, process, remote } = endpoint
       const none = Number.POSITIVE_INFINITY
-      if (_tag === "PING") pingedAt.set(endpoint, world.now())
-      if (_tag === "INFORM" && peer !== undefined && world.now() - (pingedAt.get(peer) ?? none) > syncLimitMs)
-        reach("observers that stay without answering PING for syncLimit")
       if (_tag === "UPTODATE") owedSince.set(endpoint, none)
       if (_tag === "ACK" && peer !== undefined && owedSince.has(peer)) owedSince.set(peer, none)
       if (_tag !== "PROPOSAL" || !owedSince.has(endpoint)) return

@@ -2,7 +2,7 @@
 import type { WirePacket } from "../../../../src/wire/quorum-packet-contents.ts"
 import { folderOf, hostOf, isElectionPort } from "../addresses.ts"
 import type { SimulatedEnsemble, Simulation } from "../ensemble.ts"
-import { becomes, type Observed } from "../events.ts"
+import type { Observed } from "../events.ts"
 import { timeLimitsOf } from "../settings.ts"
 import type { Shape } from "../shape.ts"
 import type { Endpoint } from "../system/network.ts"
@@ -21,7 +21,6 @@ import { stabilityProblems, synchronizationProblems } from "./stability.ts"
 import { wireChecks } from "./wire-checks.ts"
 import { nameOf } from "../system/names.ts"
 import type { Violation as AnyViolation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 /**
  * The time after the end of a fault in which it can still have effects, in ticks. Late data arrives for up to three ticks, and a server needs up to
@@ -50,8 +49,6 @@ export const standardChecks = (
   let givenUpAtMs = Infinity
   /** The last time at which an epoch had no zxid left. */
   let exhaustedAtMs = 0
-  let newestEpoch = 0
-  let newestLeader: number | undefined
   const { settings, tickTimeMs, firstCounter, acknowledgesEarly = false, membersAtFirst = shape.participants } = shape
   const timeLimits = timeLimitsOf(settings, tickTimeMs)
   const effectMs = roleEffectTicks * tickTimeMs
@@ -96,11 +93,6 @@ export const standardChecks = (
   const happened = (event: Observed): void => {
     if (event._tag === "StartedStandalone") standalone = event.server
     if (event._tag === "Established") standalone = undefined
-    if (event._tag === "Established") newestEpoch = Math.max(newestEpoch, event.epoch)
-    if (becomes(event, "LEADING")) newestLeader = event.server
-    if (event._tag === "MembersCommitted" && event.server === newestLeader && !event.voters.includes(event.server)) {
-      if (Number(event.version >> 32n) < newestEpoch) reach("leaders that commit their removal from an earlier epoch")
-    }
     if (event._tag === "UsesVoters" && event.isChange) packets.membersChange()
     voters.happened(event)
     claims.happened(event)
@@ -143,7 +135,6 @@ export const standardChecks = (
     sentToPeer: (endpoint: Endpoint, bytes: Uint8Array, each: (packet: WirePacket, end: number) => void): void =>
       packets.sent(endpoint, bytes, (packet, end) => {
         if (packet._tag === "PROPOSAL" && packet.txn.zxid.counter === 2 ** 32 - 1) exhaustedAtMs = world.now()
-        if (packet._tag === "NEWLEADER" && packet.epoch < newestEpoch) reach("NEWLEADER of an outdated epoch")
         traffic.sent(endpoint, packet)
         followers.sent(endpoint, packet)
         claims.packetSent(endpoint, packet)

@@ -22,7 +22,6 @@ import type { Endpoint } from "../system/network.ts"
 import { isTroubled } from "../troubles.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 export const [adminPort, metricsPort] = [8080, 7000]
 const configPath = "/zookeeper/config"
@@ -119,7 +118,6 @@ export const restoreProblems = (backup: readonly Znode[], restored: readonly Zno
     if (node === undefined) return kindOfNode(former) === kind.persistent ? "is missing" : undefined
     if ([former, node].every((one) => kindOfNode(one) === kind.ephemeral)) return undefined
     if (textOf(former) !== textOf(node)) return "differs from the backup"
-    if (node.stat.cversion < former.stat.cversion && node.path.startsWith("/zookeeper/")) reach("restored quotas with a lower cversion")
     // Clients create no sequential nodes among the quotas.
     return node.stat.cversion < former.stat.cversion && !`${node.path}/`.startsWith("/zookeeper/")
       ? "would repeat the numbers of sequential nodes"
@@ -159,8 +157,7 @@ export const operatorOf = (random: Random, question: (ensemble: SimulatedEnsembl
     const answer = await send(member, path, { port: path === "/metrics" ? metricsPort : adminPort, reading: random })
     if (answer?.status === 503 && errorIn(answer)?.includes("read-only") === true) return
     // This status reports a disk that hangs.
-    if (answer?.status === 503 && path.endsWith("/ruok") && isTroubled(troubles.all, [member.id], askedAtMs, performance.now()))
-      return reach("ruok fails while a disk hangs")
+    if (answer?.status === 503 && path.endsWith("/ruok") && isTroubled(troubles.all, [member.id], askedAtMs, performance.now())) return
     if (answer === undefined || (answer.status === 200 && (path === "/metrics" || errorIn(answer)?.startsWith("invalid JSON") !== true)))
       return
     wrong.push(violation("ReportsSucceed", `server ${member.id} answers ${path} with ${answer.status}: ${answer.body.toString().trim()}`))

@@ -155,7 +155,6 @@ export const credentialsOf = ({ world, tree }: Simulation, { random, servesAlway
     const role = ensemble.events.findLast(({ server, _tag }) => server === id && _tag === "NewRole")
     // A leader keeps the connection, so a visitor that has logged in must get its answer.
     const result = visited ?? (role !== undefined && role.atMs < fromMs && becomes(role, "LEADING") ? false : undefined)
-    if (result === undefined) reach("visits that a quorum port closes without an answer")
     const [untilMs, readyMs] = [world.now(), readyAtMs(ensemble, member)]
     if (result === undefined || readyMs === undefined || isTroubled(ensemble.troubles.all, [id], fromMs - reloadMs, untilMs)) return
     const versions = versionsOf(member)

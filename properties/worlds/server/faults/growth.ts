@@ -15,7 +15,6 @@ import type { ServerEvent } from "../events.ts"
 import { someOf } from "../shape.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reach } from "../points.ts"
 
 type Steps = StageSteps<SimulatedEnsemble>
 
@@ -149,7 +148,6 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
       const intact = voters.filter((member) => !hasHad(ensemble, member, "RepairBegun"))
       // Half of the voters are enough if an emptied server fills their quorum.
       const isFilled = voters.some((member) => hasHad(ensemble, member, "FillsQuorum"))
-      if (isFilled && 2 * intact.length <= participants) reach("standalone servers awaited by a quorum with a filler")
       return 2 * intact.length > participants || isFilled
         ? intact.find((member) => !hasLogged(ensemble, member, "standaloneAwaited"))
         : voters.find(

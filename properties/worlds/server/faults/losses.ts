@@ -19,7 +19,6 @@ import { someOf } from "../shape.ts"
 import { bytesOf } from "../system/disk.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { setDirections } from "./hangs.ts"
-import { reach } from "../points.ts"
 
 type Options = FaultsOptions<SimulatedEnsemble>
 
@@ -79,7 +78,6 @@ const unlikeBackup = (files: readonly OwnFile[], { removed, changed }: Loss): Lo
   const left = files.filter((one) => !removed.includes(one))
   const logs = files.filter(isLog)
   const hasGap = logs.some((one, index) => removed.includes(one) && logs.slice(0, index).some((newer) => left.includes(newer)))
-  if (hasGap && left.some(isSnapshot)) reach("losses of an older log beside a snapshot")
   const looksLikeBackup = hasGap && left.some(isSnapshot) && !left.some(isAnyRecord)
   return { changed, removed: looksLikeBackup ? removed.filter((one) => !isAnyRecord(one)) : removed }
 }

@@ -104,19 +104,16 @@ const outlasting = <A>(waiting: Promise<A>): Promise<A> =>
 const passTogether: Activity = async (worker) => {
   const path = `/recipes/rounds/${worker.data()}`
   const stop = new AbortController()
-  let passed = 0
   const pass = async (): Promise<void> => {
     await pause(worker)
     const round = await outlasting(enter(worker.client, path, 2, stop))
     await outlasting(round.leave())
-    passed += 1
   }
   const passes = [pass(), pass()]
   const outage = deferred<void>()
   const removeListener = worker.client.onState((state) => (state === "doubtful" || state === "expired" ? outage.resolve() : undefined))
   // After an outage, a call can have missed its round, and wait for the next one. It would also wait for ever if the other call fails.
   await Promise.race([Promise.all(passes), outage.promise.then(() => Promise.race(passes))]).finally(() => {
-    if (passed < passes.length) reach("calls at a double barrier that end early")
     removeListener()
     stop.abort()
   })

@@ -24,7 +24,6 @@ import { watchActivities } from "./watches.ts"
 import { isLegal, type Worker } from "./worker.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
 import type { Clients } from "../../rounds/round.ts"
-import { reach } from "../points.ts"
 
 /** The simulated processes of the clients. */
 export type ClientProcesses = {
@@ -112,7 +111,6 @@ export const recipePopulation = ({
     const former = new Set(history.entries.flatMap((entry) => (entry._tag === "opened" && entry.session !== own ? [entry.session] : [])))
     let owner = await read()
     if (owner === client.session.id || former.size === 0) return owner
-    if (owner !== undefined && former.has(sessionText(owner))) reach("member nodes that a former session still owns")
     for (; owner !== undefined && former.has(sessionText(owner)); owner = await read()) await sleep(lookMs)
     await sleep(catchUpMs)
     return read()

@@ -64,7 +64,6 @@ const watchTogether: Activity = async (worker) => {
     }
     const failed = (error: unknown): void => {
       watch.hasFailed = true
-      reach("loops over changes that fail")
       if (!isLegal(error)) violated("WatchesEndAlone", `the watch of ${name} at ${path}, set by ${kind}, fails with ${String(error)}`)
     }
     const stop = await insist(() => set(client, path, told, failed))

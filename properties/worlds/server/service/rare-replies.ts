@@ -1,10 +1,10 @@
 /** Coverage points in the replies to clients. Each is the situation of a past bug, and the witness of a stored run. */
-import { epochOf, type History, numberOf } from "../../../../src/audit/live/clients/history.ts"
+import { type History, numberOf } from "../../../../src/audit/live/clients/history.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 import type { TxnRecord } from "../../../../src/store/tree/txn.ts"
 import { reach } from "../points.ts"
 
-export const countRareReplies = (histories: readonly History[], records: readonly TxnRecord[], hasLocalSessions: boolean): void => {
+export const countRareReplies = (histories: readonly History[], records: readonly TxnRecord[]): void => {
   const committed = new Map(records.map((record) => [numberOf(record.header.zxid), record]))
   for (const { entries, identities = [] } of histories) {
     const lostXids = new Set<number>()
@@ -13,27 +13,15 @@ export const countRareReplies = (histories: readonly History[], records: readonl
       if (entry._tag === "lost") for (const { xid } of entry.sent ?? []) lostXids.add(xid)
       if (entry._tag === "told") hasChildEvent ||= entry.event === "childrenChanged"
       if (entry._tag !== "answered") continue
-      const { asked, err, zxid, floor, sent, isReadOnly } = entry
+      const { asked, err, zxid, sent, isReadOnly } = entry
       const record = committed.get(zxid)
       if (asked._tag === "watches" && hasChildEvent && identities.length > 0) reach("missed child events for a client with a login")
       hasChildEvent = false
-      if (isReadOnly === true) {
-        if (record === undefined && zxid % 2 ** 32 > 0) reach("read-only replies from an uncommitted tree")
-        continue
-      }
-      if (asked._tag === "sync" && err === 0 && zxid < floor && epochOf(zxid) === epochOf(floor))
-        reach("syncs that miss the end of their epoch")
-      if (sent === undefined) continue
+      if (isReadOnly === true || sent === undefined) continue
       if (err === errorCode.ephemeralOnLocalSession && lostXids.has(sent.xid)) reach("local refusals with the xid of a lost request")
       const isRefusedMulti = record?.txn._tag === "multi" && record.txn.txns.some(({ _tag }) => _tag === "error")
       if (isRefusedMulti && asked._tag === "change" && record.header.cxid !== sent.xid)
         reach("writes answered with the zxid of a refused multi")
     }
-  }
-  if (!hasLocalSessions) return
-  const ended = new Set<bigint>()
-  for (const { header, txn } of records) {
-    if (txn._tag === "closeSession") ended.add(header.clientId)
-    else if (txn._tag === "error" && ended.has(header.clientId)) reach("writes of ended sessions beside local sessions")
   }
 }

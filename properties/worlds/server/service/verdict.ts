@@ -54,7 +54,7 @@ export const checkRun = (
 ): ServiceVerdict => {
   const complete = members.find(hasAll)
   const records = complete && transactionsIn(complete.logFolder ?? complete.folder)
-  if (records !== undefined) countRareReplies(histories, records, hasLocalSessions)
+  if (records !== undefined) countRareReplies(histories, records)
   const { violations } = judge(histories, last, {
     transactions: records ?? "incomplete",
     silenceMs,

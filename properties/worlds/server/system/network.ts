@@ -406,7 +406,6 @@ export const networkOf = (
           if (called.isClosed) return
           if (listeners.get(key) === listener) return listener.accept(called)
           // The process has stopped listening before it has accepted this connection, so the system resets the connection.
-          reach("connections that arrive as a port closes")
           close(called, true)
         })
         answer(() => own)
