@@ -11,6 +11,7 @@
  * This file passes each call to the parts that it concerns; parts.ts has their plan.
  * Apache's servers have nothing like the folder `extensions`, which stands behind guard.ts.
  */
+import { advance } from "../base/progress.ts"
 import { intAt } from "../base/int-bytes.ts"
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
@@ -295,6 +296,8 @@ export const serviceOver = (parts: Parts): Service => {
             ? costOf(requests, connection, intAt(bytes, from + xidBytes), bytes, from + headerBytes, to)
             : noCost,
         heard: () => {
+          // One turn can read from thousands of sockets, whose requests then wait without any answer.
+          advance(parts.output.progress)
           if (connection.phase === "open") heard(sessions, connection)
         },
         // Clients that send four-letter words never ask for a session, so they get a reason of

@@ -369,6 +369,10 @@ store/tree/apply.ts
 server/parts/peer-ports.ts
 -      electionPort.repeatHeartbeats()
 +      void electionPort`,
+  ReadsAreSilent: mutant("a turn that reads from many clients reports no progress", { conditions: ["overload"] })`
+service/service.ts
+-advance(parts.output.progress)
++`,
   ExpiryIsSilent: mutant("the deletion of a session's unlisted nodes reports no progress", withCrowds)`
 store/tree/apply.ts
 -  for (const row of owned) {
