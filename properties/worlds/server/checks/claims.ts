@@ -15,8 +15,11 @@ import { seconds } from "../troubles.ts"
 import { leaseCheck } from "./leases.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reach } from "../points.ts"
 
 export type ClaimsOptions = TimeLimits & {
+  /** True if a few watch events fill a turn of the event loop. */
+  readonly slicesEvents: boolean
   /** True if some sessions do not depend on the leader. */
   readonly hasLocalSessions: boolean
   /** False with `keepConnections=false`. */
@@ -85,7 +88,10 @@ const frameHeads = (head: (bytes: Buffer) => void): ((bytes: Uint8Array) => void
 }
 
 /** Creates the checks of one ensemble. */
-export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, hasLeases, isCalmSince, ensemble }: ClaimsOptions) => {
+export const claimsOf = (
+  world: World,
+  { tickMs, syncLimitMs, hasLocalSessions, hasLeases, isCalmSince, ensemble, slicesEvents }: ClaimsOptions,
+) => {
   const wrong: Violation[] = []
   const servers = new Map<number, Server>()
   const serverOf = (id: number): Server => {
@@ -200,11 +206,22 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
     if (type !== opCode.auth && type !== opCode.sasl) conversation.unanswered.push({ xid, type, sentAt: world.now() })
   }
 
+  /** The time of each server's last watch event. */
+  const lastEventAt = new Map<number, number>()
+
+  /** True if a server is still sending the events of a large transaction. Answers wait for them, but pings do not (docs/failover.md). */
+  const hasBacklog = (id: number): boolean => {
+    if (!slicesEvents || world.now() - (lastEventAt.get(id) ?? -Infinity) > answerMaxMs) return false
+    reach("pings that overtake a backlog of events")
+    return true
+  }
+
   const answered = (id: number, conversation: Conversation, head: Buffer): void => {
     if (head.length < 16) return
     const isHandshake = conversation.timeoutMs === undefined
     if (isHandshake)
       Object.assign(conversation, { timeoutMs: head.readInt32BE(4), session: head.readBigInt64BE(8), isReadOnly: head[36] === 1 })
+    if (!isHandshake && head.readInt32BE(0) === -1) lastEventAt.set(id, world.now())
     const { unanswered } = conversation
     const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
@@ -214,7 +231,14 @@ export const claimsOf = (world: World, { tickMs, syncLimitMs, hasLocalSessions, 
     if (hasLeases && !isStandalone && timeoutMs > 0)
       leases.claimed(id, session, { atMs: world.now(), timeoutMs, heardAtMs }, isHandshake ? 0 : head.readInt32BE(12))
     if (request === undefined || conversation.isReadOnly || isStandalone) return
-    if (request.type === opCode.ping && position > 0 && leader !== id && endedAt === undefined && request.sentAt > ledUntil)
+    if (
+      request.type === opCode.ping &&
+      position > 0 &&
+      leader !== id &&
+      endedAt === undefined &&
+      request.sentAt > ledUntil &&
+      !hasBacklog(id)
+    )
       found(
         violation(
           "PingsWait",

@@ -87,7 +87,14 @@ export const standardChecks = (
   })
   const hasLeases = !settings.includes("keepConnections=false")
   const hasLocalSessions = settings.includes("localSessionsEnabled=true")
-  const claims = claimsOf(world, { ...timeLimits, hasLocalSessions, hasLeases, isCalmSince, ensemble: () => ensemble })
+  const claims = claimsOf(world, {
+    ...timeLimits,
+    hasLocalSessions,
+    hasLeases,
+    isCalmSince,
+    ensemble: () => ensemble,
+    slicesEvents: shape.constants?.["service/turnEventsMax"] !== undefined,
+  })
   const followers = stalledFollowers(world, timeLimits)
 
   const happened = (event: Observed): void => {
