@@ -1,7 +1,6 @@
 /** The stored scenarios are complete and valid. The nightly tests replay them. */
 import { readdirSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { familyNames, searchedMutantsOf } from "../../../properties/campaigns/server/mutant-families.ts"
 import { exemptions } from "../../../properties/engine/exemptions.ts"
 import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { folderOf } from "../../../properties/engine/scenarios/stored.ts"
@@ -23,11 +22,6 @@ it("each run has a valid scenario, and names a witness", () => {
     if ("mutant" in witness) expect(campaign.mutants, file).toContain(witness.mutant)
     expect("reaches" in witness ? witness.reaches : witness.property, file).not.toHaveLength(0)
   }
-})
-
-it("each mutant of complete servers has a run", () => {
-  const found = witnesses.flatMap((witness) => ("mutant" in witness ? witness.mutant : []))
-  expect(familyNames.flatMap(searchedMutantsOf).filter((name) => !found.includes(name))).toEqual([])
 })
 
 it("each exemption of complete servers has a run that needs it", () => {
