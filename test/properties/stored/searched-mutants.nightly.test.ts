@@ -7,7 +7,7 @@ import { storedRuns } from "./replays.ts"
 /** More than ten times the runs that the rarest mutant has needed. */
 const runs = 1500
 
-const search = openWitnessSearch(expect.fail)
+const search = openWitnessSearch((line) => expect.fail(line))
 afterAll(search.close)
 
 const mutants = familyNames.flatMap((family) => searchedMutantsOf(family).map((mutant) => ({ family, mutant })))
