@@ -1,4 +1,4 @@
-/** The notes that a recovery writes to the log for the operator. */
+/** The notes that a recovery or a scrub writes to the log for the operator. */
 
 /** True if a database reports incomplete files or entries that a crash has left. */
 export const isExplainedByCrash = (note: string): boolean =>
@@ -12,3 +12,5 @@ export const concernsDigests = (note: string): boolean => note.includes("digest"
 export const reportsReadError = (note: string): boolean => note.includes("cannot be read")
 
 export const reportsRenamedFile = (note: string): boolean => note.includes("damaged-N-")
+
+export const reportsIoError = (note: string): boolean => note.includes("EIO")

@@ -30,11 +30,7 @@ it("runs with the condition scrubbing reach the repair of a snapshot and of a lo
 
 it("NoFalseAlarm accepts only the report of a file with a flipped byte", () => {
   const listeners = new Set<Listener>()
-  const repairs = repairsOf(
-    fileTree(),
-    { members: [], listeners, troubles: { all: [] } } as unknown as SimulatedEnsemble,
-    followVoters([1]),
-  )
+  const repairs = repairsOf(fileTree(), { members: [], listeners } as unknown as SimulatedEnsemble, followVoters([1]))
   repairs.flips("/a/log.1")
   for (const path of ["/a/log.1", "/a/log.2"])
     for (const { happened } of listeners)

@@ -9,6 +9,7 @@ import type { FileTree } from "../system/file-tree.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
+import { reportsIoError } from "../../recovery-notes.ts"
 
 /** A file of a server, with its folder and its name. */
 export type OwnFile = { readonly folder: string; readonly name: string; readonly file: File }
@@ -75,10 +76,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
       else if (event._tag === "UsesVoters" && voters.changedAtMs() >= 0) noteShortage(id)
       else if (event._tag === "DamageFound") {
         damaged.add(id)
-        const hasErrors = ensemble.troubles.all.some(
-          ({ servers, cause, untilMs }) => cause === "disk error" && servers.includes(id) && untilMs >= event.atMs,
-        )
-        if (!flipped.has(event.path) && !victims.has(id) && !hasErrors)
+        if (!flipped.has(event.path) && !victims.has(id) && !reportsIoError(event.what))
           wrong.push(violation("NoFalseAlarm", `server ${id} reports damage in intact files: ${event.path}: ${event.what}`))
       } else if (event._tag === "RepairBegun") {
         setUnderRepair(id, true)
