@@ -5,6 +5,7 @@ import { closeSubject, openSubject } from "./subject/subject.ts"
 import { progressOn } from "./report/progress.ts"
 import type { Counters } from "./counters.ts"
 import { processCpuMs, programsCpuMs, threadCpuMs } from "./processor-time.ts"
+import { resourceLimits } from "./threads.ts"
 
 export type SearchOptions = {
   readonly seed: number
@@ -51,9 +52,6 @@ type Message<Tally, Finding> =
   | { readonly _tag: "Shortening"; readonly line: string }
   | { readonly _tag: "Noted"; readonly finding: Finding }
   | { readonly _tag: "Done"; readonly tally: Tally; readonly coverage: Coverage; readonly finding: Finding | undefined }
-
-/** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
-export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
 
 /** Runs until the time is over, a thread has found a violation, or the user presses Ctrl+C. */
 export const search = async <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(

@@ -26,6 +26,9 @@ type Call = {
 
 type Reply = ({ readonly result: unknown } | { readonly error: unknown }) & { readonly processorMs: number }
 
+/** A run keeps its states until its end. With a young generation of this size, the garbage collector need not copy them. */
+export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
+
 /** Starts threads with a program that calls `serveCalls`. */
 export const startThreads = <Program extends Functions>(program: URL, count: number, workerData: unknown): Threads<Program> => {
   const waiting: Call[] = []
@@ -36,7 +39,7 @@ export const startThreads = <Program extends Functions>(program: URL, count: num
   let failure: unknown
   const processorMs = Array.from({ length: count }, () => 0)
   const workers = Array.from({ length: count }, (_, index) => {
-    const worker = new Worker(program, { workerData })
+    const worker = new Worker(program, { workerData, resourceLimits })
     let current: Call | undefined
     const take = (call: Call | undefined): void => {
       current = call

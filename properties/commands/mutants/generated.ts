@@ -4,7 +4,7 @@ import { Worker } from "node:worker_threads"
 import { Instrumenter } from "@stryker-mutator/instrumenter"
 import { parseSync } from "rolldown/utils"
 import { Random } from "../../../src/base/random.ts"
-import { resourceLimits } from "../../engine/search.ts"
+import { resourceLimits } from "../../engine/threads.ts"
 import {
   integer,
   jsonFlag,

@@ -10,9 +10,9 @@ export type { CampaignName }
 
 /**
  * The usual time for faults in a run, in seconds. Short runs find more errors per second of real time. A schedule only estimates its time, and
- * a long one takes about twice as much.
+ * a long one takes up to twice as much.
  */
-export const runSecondsOf = (campaign: CampaignName): number => ({ server: 40, service: 8, soak: 60, members: 8 })[campaign]
+export const runSecondsOf = (campaign: CampaignName): number => ({ server: 28, service: 8, soak: 60, members: 8 })[campaign]
 
 export type Condition = keyof typeof definitions
 
