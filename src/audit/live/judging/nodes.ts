@@ -249,7 +249,8 @@ export const storiesOf = (histories: readonly History[], known: Known): Stories 
           place,
         )
         const withEnd = { ...found, ...ofEnd }
-        if (problem === undefined) wrong.push(withEnd)
+        // Two trees differ even if no write explains their data, as in the short history of such a difference, which has only two reads.
+        if (problem === undefined || (found.guarantee === "SameTree" && before.at === at)) wrong.push(withEnd)
         if (isOdd) continue
         doubtful.add(path)
         if (before.isMulti && guarantee === "AcknowledgedIsKept" && before.place !== undefined) lostParts.set(withEnd, before.place)
