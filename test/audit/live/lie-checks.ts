@@ -1,6 +1,6 @@
 /** Audits a simulated ensemble through proxies that can lie. */
 import { expect } from "vitest"
-import { lieNames, lies, lyingThreads, tell } from "../../../properties/campaigns/audit/lies/lies.ts"
+import { guaranteesOf, type lieNames, lyingThreads, tell } from "../../../properties/campaigns/audit/lies/lies.ts"
 import { silenceMs } from "../../../properties/campaigns/audit/lies/run.ts"
 import { judge } from "../../../src/audit/live/judging/verdict.ts"
 import { linesOf, reduce } from "../../../src/audit/live/short-history.ts"
@@ -22,11 +22,11 @@ export const expectNothingFoundIfInterrupted = async (seed: number): Promise<voi
 export const expectLieFound = async (name: (typeof lieNames)[number]): Promise<void> => {
   const heard = (await tell(threads, name, 1))?.heard
   const violation = heard?.violations[0]
-  expect(violation?.guarantee).toBe(lies[name].violates)
+  expect(guaranteesOf(name)).toContain(violation?.guarantee)
   if (heard === undefined || violation === undefined) throw new Error("there is a violation")
   const recorded = violation.shown ?? { histories: heard.histories, last: heard.last, living: heard.last?.sessions }
   const short = reduce(recorded, heard, violation, { silenceMs })
   expect(linesOf(short)).toBeLessThanOrEqual(20)
   const found = judge(short.histories, short.last, { living: short.living, silenceMs }).violations
-  expect(found.map(({ guarantee }) => guarantee)).toContain(lies[name].violates)
+  expect(found.map(({ guarantee }) => guarantee)).toContain(violation.guarantee)
 }

@@ -3,7 +3,7 @@ import { saveHistory } from "../../../../src/audit/live/history-file.ts"
 import { flag, integer, someOf, text } from "../../../engine/options.ts"
 import { defineCampaign, type Played } from "../../../engine/scenarios/definition.ts"
 import { violation } from "../../../engine/violation.ts"
-import { type LieName, lieNames, lies, lyingThreads, missesMax, tell } from "./lies.ts"
+import { guaranteesOf, type LieName, lieNames, lyingThreads, missesMax, tell } from "./lies.ts"
 import type { Lying } from "./run.ts"
 
 /** The lie is told in the first run from this seed on that has an opportunity. */
@@ -35,13 +35,13 @@ The checks of zoocheck audit live must report each lie with the right guarantee.
     if (save !== undefined) await saveHistory(save, { ...heard, living: heard.last?.sessions })
     const [reported = "NOTHING", ...others] = new Set<string>(heard.violations.map(({ guarantee }) => guarantee))
     const result = `${lie}, seed ${seed}, ${(processorMs / 1000).toFixed(1)} s: ${reported}${others.length > 0 ? ` (and ${others.join(", ")})` : ""}`
-    const { violates } = lies[lie]
+    const isNamed = guaranteesOf(lie).includes(reported)
     return {
-      violations: reported === violates ? [] : [violation("LiesAreFound", `${result}; expected ${violates}`)],
+      violations: isNamed ? [] : [violation("LiesAreFound", `${result}; expected ${guaranteesOf(lie).join(" or ")}`)],
       reached: { [reported]: 1 },
       notes: [
         result,
-        ...(verbose || reported !== violates ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : []),
+        ...(verbose || !isNamed ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : []),
       ],
     }
   },

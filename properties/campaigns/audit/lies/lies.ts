@@ -9,16 +9,25 @@ import { liesAboutSessions } from "./sessions.ts"
 import { liesAboutWatches } from "./watches.ts"
 import { liesAboutWrites } from "./writes.ts"
 
+/** `resembles` is another guarantee whose violation can look the same to clients. */
+type Entry = { readonly lie: Lie; readonly violates: Guarantee; readonly resembles?: Guarantee }
+
 export const lies = {
   ...liesAboutWrites,
   ...liesAboutReads,
   ...liesAboutWatches,
   ...liesAboutSessions,
-} as const satisfies Readonly<Record<string, { readonly lie: Lie; readonly violates: Guarantee }>>
+} as const satisfies Readonly<Record<string, Entry>>
 
 export type LieName = keyof typeof lies
 
 export const lieNames = Object.keys(lies) as readonly LieName[]
+
+/** The guarantees that the audit may name for a lie. */
+export const guaranteesOf = (name: LieName): readonly string[] => {
+  const { violates, resembles }: Entry = lies[name]
+  return resembles === undefined ? [violates] : [violates, resembles]
+}
 
 export const lyingThreads = (count: number): Threads<Lying> => simulationThreads(new URL("run.ts", import.meta.url), count)
 

@@ -119,8 +119,9 @@ export const liesAboutWatches = {
     repeatRecursiveEvent: replaceEvent(isQueued, (told) => [told, told]),
     tellOther: replaceEvent(isDataChange, (told) => [told, withEvent(told, { path: `${told.event.path}0` })]),
     changeEventType: replaceEvent(isDataChange, (told) => [withEvent(told, { type: eventType.deleted })]),
-    inventEvent,
   }),
+  // If the node changes later, the clients cannot tell an invented event from an early one.
+  inventEvent: { lie: inventEvent, violates: "WatchesNotRepeated", resembles: "WatchesInOrder" },
   ...violating("WatchesInOrder", { swapEvents: swapEvents(isDataChange), swapRecursiveEvents: swapEvents(isQueued) }),
   ...violating("ValidReplies", {
     swapAnswers: holdAnswer((first, second) => [second, first]),
@@ -128,4 +129,4 @@ export const liesAboutWatches = {
     repeatAnswer: (_, lied) => ({ answered: (answer, { xid }) => (xid < 0 ? undefined : lied(answer, answer)) }),
     cutAnswer: changeAnswer((answer) => (answer.reply?._tag === "getData" ? { ...answer, reply: { _tag: "sync", path: "/" } } : undefined)),
   }),
-}
+} as const
