@@ -1,0 +1,4 @@
+/** Replays the third quarter of the stored runs that find a mutant. */
+import { replayAll } from "./replays.ts"
+
+replayAll(3)
