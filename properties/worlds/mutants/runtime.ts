@@ -346,6 +346,10 @@ protocol/extensions/identity/origins.ts
 protocol/extensions/heartbeats/reach.ts
 -epoch > known && view.isOwnEnsemble(ensembleIdOf(state, id))
 +epoch > known`,
+  FormerHistoryCounts: mutant("a leader resigns for a restarted server because of the history of its former files", withProcedures)`
+protocol/server/order.ts
+-if (leads(state)) step.forget(input.peer, "history")
++void leads`,
   ForeignVolumeVotes: mutant("a server with the volume of another ensemble votes, and can lead", withProcedures)`
 protocol/extensions/identity/origins.ts
 -id !== noId && id !== identity.id

@@ -42,7 +42,7 @@ import type { Notification } from "../zookeeper/election/notification.ts"
 import type { Hooks } from "../zookeeper/peer/draft.ts"
 import * as Peer from "../zookeeper/peer/peer.ts"
 import * as Ports from "../zookeeper/peer/ports.ts"
-import { awaitsDisk } from "../zookeeper/peer/roles.ts"
+import { awaitsDisk, leads } from "../zookeeper/peer/roles.ts"
 import { elect, startElectionTimer } from "../zookeeper/peer/steps.ts"
 import type { ZabHooks } from "../zookeeper/zab/hooks.ts"
 import type { Packet } from "../zookeeper/zab/packet.ts"
@@ -83,6 +83,9 @@ export const take = (step: Draft, input: Input): void => {
       return halfTick(step, input.unloggedBytes ?? 0)
     case "PeerConnected":
       if (isKnown(state, input.peer)) step.note(input.peer, { connection: "open" })
+      // The server can have restarted with other files. If it connects as a learner before its next
+      // vote arrives, the leader would resign because of its former history.
+      if (leads(state)) step.forget(input.peer, "history")
       return Heartbeats.connectionOpened(step, input.peer)
     case "PeerDisconnected":
       if (!isKnown(state, input.peer)) return
