@@ -62,4 +62,7 @@ protocol/extensions/identity/origins.ts
 protocol/extensions/identity/identity.ts
 -store(step, { id })
 +store(step, { id: step.state.identity.newId })`,
+  PingWithoutRenewal: mutant("a server answers without a lease")`
+service/extensions/leases/gate.ts
+- && timeOfCall(parts.time) - lease.beganAtMs < leaseMs`,
 }

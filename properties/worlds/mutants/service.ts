@@ -105,9 +105,6 @@ service/extensions/leases/gate.ts
 service/service.ts
 -    sendEvents(watching, result)
 +    if (!guard.keepsConnections()) sendEvents(watching, result)`,
-  PingWithoutRenewal: mutant("a server answers without a lease", { conditions: ["hangs"] })`
-service/extensions/leases/gate.ts
-- && timeOfCall(parts.time) - lease.beganAtMs < leaseMs`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
 service/service.ts
 -    const pending = firstPending(connection)
