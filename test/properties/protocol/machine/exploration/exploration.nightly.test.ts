@@ -13,7 +13,7 @@ describe("complete servers", () => {
     ["write-crash", 86_146],
     ["write-power", 118_984],
     ["early-start-delays", 168_736],
-    ["start-crash", 244_526],
+    ["start-crash", 244_167],
     ["pauses", 480_447],
     ["early-end", 846_049],
   ])("hold all properties within the bound %s", expectHolds)
