@@ -23,35 +23,47 @@ export type Player = {
   readonly close: () => Promise<void>
 }
 
-export const createPlayer = (campaign: AnyCampaign, { mutant, only, without, ...tested }: Tested = {}): Player => {
-  const options = tested.options ?? readOptions([], campaign.options ?? {})
-  let thread: Threads<Functions> | undefined
-  const call: Threads<Functions>["call"] = (name, argument) => {
-    if (campaign.simulator === undefined) throw new Error(`the campaign ${campaign.name} has no simulator`)
-    return (thread ??= campaign.simulator(mutant)).call(name, argument)
-  }
+/**
+ * Creates the players of several campaigns. Those with the same simulator share a thread, because a new one loads and compiles the server
+ * for as long as some runs take. The `close` of each player ends all threads.
+ */
+export const createPlayers = ({ mutant, only, without, ...tested }: Tested = {}) => {
+  const threads = new Map<AnyCampaign["simulator"], Threads<Functions>>()
   const close = async (): Promise<void> => {
-    const closing = thread?.close()
-    thread = undefined
-    await closing
+    const closing = [...threads.values()].map((thread) => thread.close())
+    threads.clear()
+    await Promise.all(closing)
   }
-  return {
-    close,
-    play: async (scenario, isRecorded = false) => {
-      try {
-        const result = await campaign.play(scenario, { options, call, only, without, isRecorded })
-        if (result.coverage !== undefined) addCoverage(result.coverage)
-        return only === undefined ? result : { ...result, violations: result.violations.filter(({ property }) => property === only) }
-      } catch (error) {
-        if (error instanceof UsageError) throw error
-        // The thread may be in any state.
-        await close()
-        const message = error instanceof Error ? (error.stack ?? error.message) : String(error)
-        return { violations: [violation(simulationWorks, message)], reached: {}, hasThrown: true }
-      }
-    },
+  const playerOf = (campaign: AnyCampaign): Player => {
+    const { simulator } = campaign
+    const options = tested.options ?? readOptions([], campaign.options ?? {})
+    const call: Threads<Functions>["call"] = (name, argument) => {
+      if (simulator === undefined) throw new Error(`the campaign ${campaign.name} has no simulator`)
+      const thread = threads.get(simulator) ?? simulator(mutant)
+      threads.set(simulator, thread)
+      return thread.call(name, argument)
+    }
+    return {
+      close,
+      play: async (scenario, isRecorded = false) => {
+        try {
+          const result = await campaign.play(scenario, { options, call, only, without, isRecorded })
+          if (result.coverage !== undefined) addCoverage(result.coverage)
+          return only === undefined ? result : { ...result, violations: result.violations.filter(({ property }) => property === only) }
+        } catch (error) {
+          if (error instanceof UsageError) throw error
+          // The thread may be in any state.
+          await close()
+          const message = error instanceof Error ? (error.stack ?? error.message) : String(error)
+          return { violations: [violation(simulationWorks, message)], reached: {}, hasThrown: true }
+        }
+      },
+    }
   }
+  return { playerOf, close }
 }
+
+export const createPlayer = (campaign: AnyCampaign, tested?: Tested): Player => createPlayers(tested).playerOf(campaign)
 
 /** Runs a function with a player, and closes it. */
 export const withPlayer = <Result>(campaign: AnyCampaign, tested: Tested, use: (player: Player) => Promise<Result>): Promise<Result> => {

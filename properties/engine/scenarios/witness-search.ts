@@ -4,7 +4,7 @@ import { processCpuMs } from "../processor-time.ts"
 import { runSeedOf } from "../run-seed.ts"
 import { textOf } from "../violation.ts"
 import { type AnyCampaign, limitsOf } from "./definition.ts"
-import { createPlayer, type Player, simulationWorks } from "./player.ts"
+import { createPlayers, simulationWorks } from "./player.ts"
 import { type Failure, playSeed } from "./runs.ts"
 import { fileOfFinding, missingIn, type StoredRun, storeRun, type Witness } from "./stored.ts"
 
@@ -28,11 +28,7 @@ const wrongRunsMax = 5
 
 /** Opens a series of searches. They share the threads with the unchanged code. `say` reports the runs that fail with this code. */
 export const openWitnessSearch = (say: (line: string) => void) => {
-  const players = new Map<unknown, Player>()
-  const correctOf = (campaign: AnyCampaign): Player => {
-    if (!players.has(campaign)) players.set(campaign, createPlayer(campaign))
-    return players.get(campaign)!
-  }
+  const { playerOf: correctOf, close } = createPlayers()
   let wrongRuns = 0
 
   const keepWrong = (campaign: AnyCampaign, { scenario, result, property }: Failure): void => {
@@ -55,7 +51,7 @@ export const openWitnessSearch = (say: (line: string) => void) => {
   const find = async (sources: readonly Source[], wanted: Wanted, { seed, seconds, runs }: Effort) => {
     const begunMs = processCpuMs()
     const used = (): number => Math.round((processCpuMs() - begunMs) / 100) / 10
-    const changed = new Map<AnyCampaign, Player>()
+    const changed = createPlayers("reaches" in wanted ? {} : { ...wanted, only: wanted.property })
     try {
       for (let run = 0; run < runs && used() < seconds && sources.length > 0; run += 1) {
         if (wrongRuns >= wrongRunsMax) break
@@ -69,7 +65,6 @@ export const openWitnessSearch = (say: (line: string) => void) => {
           if (result === undefined || missingIn(wanted.reaches, result).length > 0) continue
           return { campaign, run: { campaign: campaign.name, about: "", witness: wanted, scenario } satisfies StoredRun }
         }
-        if (!changed.has(campaign)) changed.set(campaign, createPlayer(campaign, { ...wanted, only: wanted.property }))
         let first: Failure | undefined
         const claims = (failure: Failure): boolean => {
           if (failure.property === simulationWorks) throw new Error(`the run itself fails: ${failure.result.violations[0]?.message}`)
@@ -77,7 +72,7 @@ export const openWitnessSearch = (say: (line: string) => void) => {
           first = failure
           return true
         }
-        const shrunk = await playSeed(changed.get(campaign)!, { seed: runSeed, scenarios, attempts: limitsOf(campaign).attempts, claims })
+        const shrunk = await playSeed(changed.playerOf(campaign), { seed: runSeed, scenarios, attempts: limitsOf(campaign).attempts, claims })
         if (shrunk === undefined) continue
         // The shrunk run can have a violation that the mutant does not cause.
         const isOwn = async ({ scenario }: Failure): Promise<boolean> => (await passing(campaign, scenario)) !== undefined
@@ -89,7 +84,7 @@ export const openWitnessSearch = (say: (line: string) => void) => {
       }
       return undefined
     } finally {
-      await Promise.all([...changed.values()].map(({ close }) => close()))
+      await changed.close()
     }
   }
 
@@ -98,7 +93,7 @@ export const openWitnessSearch = (say: (line: string) => void) => {
     /** Returns the first run that has the witness, and that the unchanged code passes. */
     find,
     hasWrongRuns: (): boolean => wrongRuns > 0,
-    close: async (): Promise<void> => void (await Promise.all([...players.values()].map(({ close }) => close()))),
+    close,
   }
 }
 

@@ -1,7 +1,7 @@
 /** Replays stored scenarios. The unchanged code passes each, and each has its witness. */
 import { afterAll, expect, it } from "vitest"
 import { scenarioCampaigns } from "../../../properties/commands/campaign/campaigns.ts"
-import { createPlayer } from "../../../properties/engine/scenarios/player.ts"
+import { createPlayers } from "../../../properties/engine/scenarios/player.ts"
 import { replayStored, storedRunsOf } from "../../../properties/engine/scenarios/stored.ts"
 
 export const campaigns = await scenarioCampaigns()
@@ -12,12 +12,12 @@ export const storedRuns = campaigns.flatMap((campaign) => storedRunsOf(campaign)
 const partOf = ({ file }: (typeof storedRuns)[number], at: number) => (file.startsWith("mutant-") ? 1 + (at % 4) : "regressions")
 
 export const replayAll = (part: ReturnType<typeof partOf>): void => {
-  const players = new Map(campaigns.map((campaign) => [campaign, createPlayer(campaign)]))
-  afterAll(() => Promise.all([...players.values()].map(({ close }) => close())))
+  const { playerOf, close } = createPlayers()
+  afterAll(close)
 
   const runs = storedRuns.filter((run, at) => partOf(run, at) === part)
   it.each(runs)("$file passes, and has its witness", async ({ campaign, file, finding }) => {
     const remedy = `if only the witness is missed: npm run campaign -- mutants renew --file ${file}`
-    expect(await replayStored(campaign, players.get(campaign)!, finding), remedy).toEqual({ violations: [], missed: [] })
+    expect(await replayStored(campaign, playerOf(campaign), finding), remedy).toEqual({ violations: [], missed: [] })
   })
 }
