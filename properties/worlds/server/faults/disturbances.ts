@@ -88,15 +88,17 @@ const watch = async (scene: Scene, watcher: Client, writer: Client, isActive: ()
   }
 }
 
+const openClient = async (scene: Scene, member: SimulatedMember, shortestMs: number, kind: string, library: Library) => {
+  const [path, timeoutMs] = [scene.newPath(), pick(scene.random, [1, 1, 1.25]) * shortestMs]
+  const name = `the ${kind} of server ${member.id} (${library}, timeout ${timeoutMs} ms)`
+  const handle = await openWithNode(scene, member, timeoutMs, path, library)
+  if (handle === undefined) scene.found(violation("EverybodyIsServed", `${name} gets no session at ${seconds(now())}, without a fault`))
+  return handle && ({ name, member, handle, timeoutMs, path, onlyReads: kind !== "writer", lateEvents: [], changes: 0 } as Client)
+}
+
 /** Starts the clients of one server. */
 const clientsAt = async (scene: Scene, member: SimulatedMember, shortestMs: number, isActive: () => boolean) => {
-  const open = async (kind: string, library: Library): Promise<Client | undefined> => {
-    const [path, timeoutMs] = [scene.newPath(), pick(scene.random, [1, 1, 1.25]) * shortestMs]
-    const name = `the ${kind} of server ${member.id} (${library}, timeout ${timeoutMs} ms)`
-    const handle = await openWithNode(scene, member, timeoutMs, path, library)
-    if (handle === undefined) scene.found(violation("EverybodyIsServed", `${name} gets no session at ${seconds(now())}, without a fault`))
-    return handle && { name, member, handle, timeoutMs, path, onlyReads: kind !== "writer", lateEvents: [], changes: 0 }
-  }
+  const open = (kind: string, library: Library) => openClient(scene, member, shortestMs, kind, library)
   const all = await Promise.all([
     open("writer", "Java"),
     open("reader", "Java"),
@@ -120,6 +122,22 @@ const checkReads = ({ found }: Scene, clients: readonly Client[]): void => {
       if (tag !== "create" && untilMs - fromMs > atOnceMs)
         report(`waits ${Math.round(untilMs - fromMs)} ms for its ${tag} of ${seconds(fromMs)}`)
   }
+}
+
+/** Stalls all disks for longer than a lease, while the leader proposes an expiry. Writers would give up their connections, so all clients read. */
+const stallBeyondLease = async (scene: Scene): Promise<void> => {
+  const { ensemble, leader, tickMs } = scene
+  let isActive = true
+  const opened = await Promise.all(ensemble.members.map((member) => openClient(scene, member, 3 * tickMs, "reader", "Java")))
+  const readers = opened.filter((one) => one !== undefined)
+  for (const reader of readers) void read(scene, reader, () => isActive)
+  const dead = await openWithNode(scene, leader, 2 * tickMs)
+  dead?.die()
+  await sleep(1.9 * tickMs)
+  await stallDisks(scene, ensemble.members, 3 * tickMs)
+  checkReads(scene, readers)
+  isActive = false
+  await Promise.all(readers.map(({ handle }) => handle.ask({ _tag: "closeSession" })))
 }
 
 /** A scene with running clients. */
@@ -250,6 +268,15 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
     await moved.ask({ _tag: "closeSession" })
   }
 
+  const stallBriefly = short(async (scene, ms) => {
+    const dead = await openWithNode(scene, scene.victim, 2 * tickTimeMs)
+    dead?.die()
+    await sleep(scene.random.between(1.5 * tickTimeMs, 2.5 * tickTimeMs))
+    // After syncLimit without a commit, the leader would resign.
+    await stallDisks(scene, scene.ensemble.members, Math.min(ms, 3 * tickTimeMs))
+    checkReads(scene, scene.clients)
+  })
+
   const scenes: Scenes = {
     none: withClients(async (scene) => {
       await sleep(2 * scene.shortestMs)
@@ -263,14 +290,7 @@ export const disturbanceFaults = (simulation: Simulation, { participants, tickTi
       return sleep(ms).then(process.resume)
     }),
     "stalled disk": short((scene, ms) => stallDisks(scene, [scene.victim], ms)),
-    "stalled disks while a session expires": short(async (scene, ms) => {
-      const dead = await openWithNode(scene, scene.victim, 2 * tickTimeMs)
-      dead?.die()
-      await sleep(scene.random.between(1.5 * tickTimeMs, 2.5 * tickTimeMs))
-      // After syncLimit without a commit, the leader would resign.
-      await stallDisks(scene, scene.ensemble.members, Math.min(ms, 3 * tickTimeMs))
-      checkReads(scene, scene.clients)
-    }),
+    "stalled disks while a session expires": (scene) => (scene.random.chance(0.5) ? stallBeyondLease : stallBriefly)(scene),
     "reset connection": short(async ({ random, ensemble, leader, learners }, ms) => {
       const { id } = pick(random, learners)
       // Packets of one direction are lost first, so that the learner cannot know the results of its writes.
