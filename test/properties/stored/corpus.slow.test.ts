@@ -1,6 +1,7 @@
 /** The stored scenarios are complete and valid. The nightly tests replay them. */
 import { readdirSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
+import { familyNames, searchedMutantsOf } from "../../../properties/campaigns/server/mutant-families.ts"
 import { exemptions } from "../../../properties/engine/exemptions.ts"
 import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { folderOf } from "../../../properties/engine/scenarios/stored.ts"
@@ -22,6 +23,12 @@ it("each run has a valid scenario, and names a witness", () => {
     if ("mutant" in witness) expect(campaign.mutants, file).toContain(witness.mutant)
     expect("reaches" in witness ? witness.reaches : witness.property, file).not.toHaveLength(0)
   }
+})
+
+it("each mutant of the full-server simulation has a run that finds it", () => {
+  const found = new Set(witnesses.flatMap((witness) => ("mutant" in witness ? witness.mutant : [])))
+  const missing = familyNames.flatMap(searchedMutantsOf).filter((name) => !found.has(name))
+  expect(missing, "npm run campaign -- mutants renew --mutant NAME stores a run").toEqual([])
 })
 
 it("each exemption of complete servers has a run that needs it", () => {
