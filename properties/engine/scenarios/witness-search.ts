@@ -72,7 +72,12 @@ export const openWitnessSearch = (say: (line: string) => void) => {
           first = failure
           return true
         }
-        const shrunk = await playSeed(changed.playerOf(campaign), { seed: runSeed, scenarios, attempts: limitsOf(campaign).attempts, claims })
+        const shrunk = await playSeed(changed.playerOf(campaign), {
+          seed: runSeed,
+          scenarios,
+          attempts: limitsOf(campaign).attempts,
+          claims,
+        })
         if (shrunk === undefined) continue
         // The shrunk run can have a violation that the mutant does not cause.
         const isOwn = async ({ scenario }: Failure): Promise<boolean> => (await passing(campaign, scenario)) !== undefined

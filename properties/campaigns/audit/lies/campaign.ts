@@ -39,10 +39,7 @@ The checks of zoocheck audit live must report each lie with the right guarantee.
     return {
       violations: isNamed ? [] : [violation("LiesAreFound", `${result}; expected ${guaranteesOf(lie).join(" or ")}`)],
       reached: { [reported]: 1 },
-      notes: [
-        result,
-        ...(verbose || !isNamed ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : []),
-      ],
+      notes: [result, ...(verbose || !isNamed ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : [])],
     }
   },
   summary: ({ runs }) => [`${runs} lies`],
