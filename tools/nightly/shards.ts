@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from "node:fs"
 import type { Result } from "./results.ts"
 
 /** The matrix of .github/workflows/ci.yml has the same number. */
-export const shardCount = 12
+export const shardCount = 20
 
 const durationsFile = new URL("seconds.json", import.meta.url)
 
-/** The measured durations of the files, with one worker. */
+/** The durations of the files, in seconds. They come from a slow and busy machine, so most machines need less. */
 export const readDurations = (): Readonly<Record<string, number>> =>
   JSON.parse(readFileSync(durationsFile, "utf8")) as Record<string, number>
 
