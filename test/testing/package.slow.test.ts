@@ -156,11 +156,12 @@ describe("the published package", () => {
     expect([status, output]).toEqual([0, expect.stringContaining("All properties hold in every reachable state")])
   })
 
+  // With an empty build cache, Go compiles its standard library first.
   it.for([
     ["election.py", 1, "OfficesInOwnRound is broken after 21 steps"],
     ["lowest-id.mjs", 0, "All properties hold in every reachable state"],
     ["follower.go", 0, "All properties hold in every reachable state"],
-  ] as const)("gives the documented verdict for the example %s", ([name, expected, text], context) => {
+  ] as const)("gives the documented verdict for the example %s", { timeout: 900_000 }, ([name, expected, text], context) => {
     if (name.endsWith(".go") && run("go", ["version"]).status !== 0) skipWithout(context, "go")
     const { status, output } = run(join(packageFolder, "bin", "zoocheck"), [
       "explore",

@@ -1,4 +1,5 @@
 /** Runs a subject that is a program. It exchanges JSON objects with zoocheck, one per line. */
+import { spawnSync } from "node:child_process"
 import { accessSync, constants, readFileSync } from "node:fs"
 import { extname, resolve } from "node:path"
 import { isObject } from "effect/Predicate"
@@ -46,6 +47,14 @@ const commandOf = (file: string): Command => {
     ? `use chmod +x ${file}`
     : "if it is source code, compile it and name the compiled program, or name the interpreter in the first line, as in #!/usr/bin/env lua"
   throw new UsageError(`--subject: ${file} is no JavaScript module, and cannot be executed; ${remedy}`)
+}
+
+/**
+ * Fills Go's build cache before the time limit for the first answer begins. With an empty cache, `go run` also compiles the standard library,
+ * which takes minutes on a busy machine. Errors are left to `go run`, which prints them.
+ */
+const precompile = (file: string): void => {
+  if (extname(file) === ".go") spawnSync("go", ["list", "-export", resolve(file)], { stdio: "ignore" })
 }
 
 /** Leaves out maps, and writes large integers as numbers. */
@@ -140,6 +149,7 @@ const introductionIn = (file: string, answer: unknown) => {
 /** Starts a program, and asks for its parts. @throws UsageError if it cannot be started, or provides no part */
 export const openProgram = (file: string): OpenSubject => {
   const program = new Program(commandOf(file))
+  precompile(file)
   try {
     const { parts, keepsState, declared } = introductionIn(file, program.ask('{"call":"parts"}\n', false))
     const open = (name: PartName) =>

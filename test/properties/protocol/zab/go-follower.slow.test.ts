@@ -23,7 +23,8 @@ const campaignWith = (text: string, ...options: string[]): { readonly code: numb
   return { code: status, out: stdout }
 }
 
-describe("the follower in Go", needs("go", hasGo), () => {
+// With an empty build cache, Go compiles its standard library first.
+describe("the follower in Go", { ...needs("go", hasGo), timeout: 900_000 }, () => {
   it("violates no property", () => {
     const { code, out } = campaignWith(source, "--seconds", "10")
     expect(out).toContain("no property is violated by follower")
