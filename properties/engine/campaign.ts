@@ -3,6 +3,7 @@ import { pageOf, pageParts } from "../../packages/viewer/page.ts"
 import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run } from "../../packages/viewer/run.ts"
 import { type Coverage, coverageLines, takeCoverage } from "./exemptions.ts"
+import { type Saturation, saturationLines } from "./features.ts"
 import { withFormerNames } from "./former-names.ts"
 import { withSubject } from "./subject/subject.ts"
 import { count, rate, table } from "./report/table.ts"
@@ -214,6 +215,8 @@ const missingText = (missing: readonly Missing[]): readonly string[] =>
 type Result<Tally, Finding> = {
   readonly tally: Tally
   readonly coverage: Coverage
+  /** Missing for a replayed run. */
+  readonly features?: Saturation
   readonly findings: readonly Finding[]
   readonly noted: readonly Finding[]
   readonly seconds: number
@@ -269,7 +272,7 @@ const page = (
 const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
-  { tally, coverage, findings, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
+  { tally, coverage, features, findings, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
 ): Promise<void> => {
   const { exitCode, sentence, missing } = judgement
   const violations = await Promise.all(
@@ -287,7 +290,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
   const differences = (await campaign.differencesIn?.(noted, options)) ?? []
   const own = campaign.summaryOf(tally, seconds, options)
-  const summary = { ...own, lines: [...own.lines, ...coverageLines(coverage)], json: { ...own.json, coverage } }
+  const lines = [...own.lines, ...coverageLines(coverage), ...(features === undefined ? [] : saturationLines(features))]
+  const summary = { ...own, lines, json: { ...own.json, coverage, features } }
   if (options.json) {
     const result = {
       campaign: campaign.nameOf(options),

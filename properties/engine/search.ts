@@ -1,6 +1,7 @@
 /** Searches for violations with several threads until the time is over, and shows the progress. */
 import { parentPort, threadId, Worker, workerData } from "node:worker_threads"
 import { addCoverage, type Coverage, noCoverage, takeCoverage } from "./exemptions.ts"
+import { addReached, nothingReached, type Reached, type Saturation, saturationOf, takeReached } from "./features.ts"
 import { closeSubject, openSubject } from "./subject/subject.ts"
 import { progressOn } from "./report/progress.ts"
 import type { Counters } from "./counters.ts"
@@ -35,6 +36,7 @@ export type Search<Options, Tally, Finding> = {
 export type SearchResult<Tally, Finding> = {
   readonly tally: Tally
   readonly coverage: Coverage
+  readonly features: Saturation
   readonly findings: readonly Finding[]
   /** The runs that the threads have noted without ending the search. */
   readonly noted: readonly Finding[]
@@ -44,14 +46,20 @@ export type SearchResult<Tally, Finding> = {
 /** The input of a thread. All threads stop when the first number in `stop` is not 0. */
 type Work<Options> = { readonly options: Options; readonly index: number; readonly stop: SharedArrayBuffer }
 
-/** A message from a thread. `tally` has the counts since the thread's previous `Progress` message. */
+/** A message from a thread. `tally` and `reached` have the counts since the thread's previous `Progress` message. */
 type Message<Tally, Finding> =
-  | { readonly _tag: "Progress"; readonly tally: Tally }
+  | { readonly _tag: "Progress"; readonly tally: Tally; readonly reached: Reached }
   /** A violation was found. Next, the thread shortens the run. */
   | { readonly _tag: "Violated"; readonly property: string; readonly seed: number; readonly lines: readonly string[] }
   | { readonly _tag: "Shortening"; readonly line: string }
   | { readonly _tag: "Noted"; readonly finding: Finding }
-  | { readonly _tag: "Done"; readonly tally: Tally; readonly coverage: Coverage; readonly finding: Finding | undefined }
+  | {
+      readonly _tag: "Done"
+      readonly tally: Tally
+      readonly reached: Reached
+      readonly coverage: Coverage
+      readonly finding: Finding | undefined
+    }
 
 /** Runs until the time is over, a thread has found a violation, or the user presses Ctrl+C. */
 export const search = async <Options extends SearchOptions, Tally extends { cpuMs: number }, Finding>(
@@ -68,6 +76,9 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
   const seconds = (): number => (performance.now() - begun) / 1000
   const tally = counters.empty()
   const coverage = noCoverage()
+  const reached = nothingReached()
+  // This thread may have played other runs before.
+  takeReached()
   const findings: Finding[] = []
   const noted: Finding[] = []
   const stop = new SharedArrayBuffer(4)
@@ -87,6 +98,7 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
         if (message._tag === "Shortening") return progress.show(message.line, seconds())
         if (message._tag === "Noted") return void noted.push(message.finding)
         counters.add(tally, message.tally)
+        addReached(reached, message.reached)
         if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
         addCoverage(message.coverage, coverage)
@@ -110,7 +122,7 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
     process.off("SIGINT", stopAll)
     progress.end()
   }
-  return { tally, coverage, findings, noted, seconds: seconds() }
+  return { tally, coverage, features: saturationOf(reached), findings, noted, seconds: seconds() }
 }
 
 export type Share<Options, Tally> = {
@@ -157,7 +169,7 @@ const searchShare = async <Options extends SearchOptions, Tally extends { cpuMs:
     const now = performance.now()
     if (now - reportedAt > reportEveryMs) {
       measure()
-      report({ _tag: "Progress", tally })
+      report({ _tag: "Progress", tally, reached: takeReached() })
       tally = empty()
       reportedAt = now
     }
@@ -179,7 +191,7 @@ const searchShare = async <Options extends SearchOptions, Tally extends { cpuMs:
   begun = performance.now()
   const finding = await find({ options, numbers: numbers(), tally: () => tally, isOver, isStopped, violated, shortening, note })
   measure()
-  report({ _tag: "Done", tally, coverage: beforeViolation ?? takeCoverage(), finding })
+  report({ _tag: "Done", tally, reached: takeReached(), coverage: beforeViolation ?? takeCoverage(), finding })
   if (options.subject !== undefined) closeSubject(options.subject)
 }
 

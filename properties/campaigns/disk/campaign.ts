@@ -1,5 +1,6 @@
 /** The campaign `disk`: crashes the database of a server at every change of its disk, damages its files, and checks its recovery. */
 import * as fc from "fast-check"
+import { RunFeatures } from "../../engine/features.ts"
 import { flag } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { defineCampaign, type Played } from "../../engine/scenarios/definition.ts"
@@ -60,7 +61,10 @@ A mutant gets only the fixed sequences, with several seeds.`,
     const result = await run(threads, test)
     const { failure } = result
     const isRandom = test.script === "random"
+    const features = new RunFeatures()
+    for (const { _tag } of operationsOf(test)) features.step(0, `${_tag}, ${test.kind}`)
     return {
+      features: features.reached,
       violations: failure === undefined ? [] : [violation(failure.property, failure.what)],
       reached:
         "images" in result ? { [test.kind]: result.points } : Object.fromEntries(damages.map((kind) => [kind, result.tried[kind].all])),

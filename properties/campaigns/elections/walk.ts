@@ -256,6 +256,11 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   take,
   placesOf,
   compare,
+  observe: (features, { event, action, after }) => {
+    const at = placesOf(event)[0]!
+    const { peer } = after.servers[at]!
+    features.step(at, action, peer?.election.state, peer?.synced === 0 ? "" : "synchronized")
+  },
   counters,
   count: (tally, step) => {
     tally.events[step.event._tag] += 1

@@ -5,6 +5,7 @@ import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { isChosen, notNext } from "../../engine/conformance.ts"
 import { Violated } from "../../engine/falsify.ts"
+import { type Feature, RunFeatures } from "../../engine/features.ts"
 import { stateOf } from "../../engine/formulas.ts"
 import type { Scenario } from "../../engine/walk/scenarios.ts"
 import { type Run, type RunOptions, runScenario, type Step, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
@@ -67,6 +68,7 @@ export type EnsembleRun = Run<Event, Bound> & {
   readonly actions: number
   /** All steps of a run with a clock, for each of its events. */
   readonly moments: readonly (readonly Moment[])[]
+  readonly features: ReadonlySet<Feature>
 }
 
 export type Ensemble = {
@@ -134,7 +136,9 @@ export const ensembleWith = (
     const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
     const first = taken[0]?.before ?? walk.beginning(played.constants, options)
     const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
-    const run = { ...played, first, steps: judgedSteps(taken), actions: actionsIn(taken), moments }
+    const features = new RunFeatures()
+    for (const step of taken) walk.observe(features, step)
+    const run = { ...played, first, steps: judgedSteps(taken), actions: actionsIn(taken), moments, features: features.reached }
     const isCompared =
       played.violated === undefined &&
       only === undefined &&

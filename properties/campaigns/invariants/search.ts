@@ -3,6 +3,7 @@ import type * as fc from "fast-check"
 import { notNext } from "../../engine/conformance.ts"
 import { countersOf } from "../../engine/counters.ts"
 import { type Batch, type Counterexample, falsify } from "../../engine/falsify.ts"
+import { countFeatures } from "../../engine/features.ts"
 import { runSeedOf } from "../../engine/run-seed.ts"
 import type { Share } from "../../engine/search.ts"
 import { played, shorten } from "../../engine/shrinking.ts"
@@ -90,6 +91,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     if (counted === undefined) return
     const tally = tallyOf()
     tally.runs += 1
+    countFeatures(run.features)
     tally.properties[counted] += 1
     tally.steps += run.steps.length
     if (counted !== recovery || (only ?? mutant) === undefined) {

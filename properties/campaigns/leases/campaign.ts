@@ -5,7 +5,7 @@ import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { serviceMutants } from "../../worlds/mutants/service.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { openJudge, propertyNames } from "./judge.ts"
-import { rareSituations, situations, timelineOf } from "./report.ts"
+import { featuresOf, rareSituations, situations, timelineOf } from "./report.ts"
 import type { Recording, Runs } from "./run.ts"
 import { type Scenario, scenarios } from "./scenarios.ts"
 
@@ -33,6 +33,7 @@ files. The specification judges each step of leases and holds, and the replies t
           Object.entries({ ...situations, ...rareSituations }).flatMap(([name, occurs]) => (occurs(recording) ? [[name, 1]] : [])),
         ),
       },
+      features: featuresOf(recording),
       recording,
     }
   },

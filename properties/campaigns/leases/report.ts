@@ -1,5 +1,6 @@
 /** The texts of the campaign `leases`. */
 import * as Zxid from "../../../src/base/zxid.ts"
+import { type Feature, RunFeatures } from "../../engine/features.ts"
 import type { Conversation } from "./client.ts"
 import { nameOf } from "./observation.ts"
 import type { Recording } from "./run.ts"
@@ -29,6 +30,14 @@ export const situations: Readonly<Record<string, (recording: Recording) => boole
 /** Situations of past bugs, which stored runs name. They are too rare for every campaign to reach. */
 export const rareSituations: typeof situations = {
   "a session moves at the moment of an expiry": inTraces(/"ProposeEnd".*("to":\d+\})\n(?:.*\1\n)*?.*"kind":"move".*\1/),
+}
+
+/** The pairs of successive actions in the traces. */
+export const featuresOf = ({ traces }: Recording): ReadonlySet<Feature> => {
+  const features = new RunFeatures()
+  for (const [process, text] of traces.entries())
+    for (const [, action] of text.matchAll(/"action":"(\w+)"/g)) features.step(process, action!)
+  return features.reached
 }
 
 type Line = readonly [atMs: number, text: string]

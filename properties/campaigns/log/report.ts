@@ -59,7 +59,7 @@ const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
   }
 }
 
-const actorOf = ({ event, after }: Step): number | undefined => (event._tag === "Elapse" ? after.effects[0]?.server : event.server)
+export const actorOf = ({ event, after }: Step): number | undefined => (event._tag === "Elapse" ? after.effects[0]?.server : event.server)
 
 const effectTexts = (step: Step): readonly string[] => {
   const phrases: string[][] = []

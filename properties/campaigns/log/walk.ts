@@ -1,16 +1,18 @@
 /** The random walk of the campaign `log`. */
+import type { RunFeatures } from "../../engine/features.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
 import { declaredIn } from "../../engine/subject/declared.ts"
 import { partOf } from "../../engine/subject/subject.ts"
 import { count } from "../../engine/report/table.ts"
 import { log } from "../../worlds/log/peer.ts"
+import { unflushed } from "../../worlds/log/disk.ts"
 import { nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
-import { lines, picture, repetitions, view } from "./report.ts"
+import { actorOf, lines, picture, repetitions, view } from "./report.ts"
 import { logScenarios, tags } from "./scenarios.ts"
 import { firstWorld, take } from "../../worlds/log/step.ts"
-import { type Constants, type Event, kindOfEvent, serverIn, type World } from "../../worlds/log/world.ts"
+import { type Constants, type Event, kindOfEvent, type Server, serverIn, type World } from "../../worlds/log/world.ts"
 
 export type LogOptions = RunOptions & { readonly servers: number | undefined; readonly progressMs: number }
 
@@ -40,6 +42,19 @@ const countStep = ({ events, situations: seen }: LogTally, { before, event, afte
   const { recovered } = serverIn(after, id)
   if (recovered !== serverIn(before, id).recovered) seen.Recoveries += Number(recovered.values.length > 0)
   else if (after.effects.some((effect) => "output" in effect && effect.output._tag === "Restore")) seen.Snapshots += 1
+}
+
+const roleOf = ({ leaders }: World, { process }: Server): string => {
+  if (process === undefined) return "down"
+  return process.epoch === undefined ? "follower" : process.epoch === leaders.at(-1)?.epoch ? "leader" : "former leader"
+}
+
+/** Another library shows only the kinds of its messages, its leaders, and its unflushed data. */
+const observe = (features: RunFeatures, step: Step<World, Event>): void => {
+  const id = actorOf(step)
+  if (id === undefined) return
+  const server = serverIn(step.after, id)
+  features.step(id, kindOfEvent(step.event), roleOf(step.after, server), unflushed(server.disk).length > 0 ? "unflushed" : "")
 }
 
 /** The compiler checks the answers of zoocheck's own peer. */
@@ -73,6 +88,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   effort: { others: 30, attempts: 20 },
   attemptsMax: 2000,
   compare: () => Promise.resolve({ steps: 0 }),
+  observe,
   counters,
   count: countStep,
   lines,

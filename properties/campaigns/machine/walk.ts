@@ -316,6 +316,10 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   placesOf: ({ _tag, server, other }) =>
     ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal", "Ping", "Request"].includes(_tag) ? [server, other] : [server],
   compare,
+  observe: (features, { event: { server }, action, after: world }) => {
+    const { peer } = partOf(world, world.stage.layout.server(server))
+    features.step(server, action, peer?.zab.role, peer?.zab.phase)
+  },
   counters,
   count: ({ events, actions: counted }, { event, action }) => {
     events[event._tag] += 1

@@ -324,6 +324,11 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
         : disagreement
     return steps.slice(-1).some(({ before, after }) => judge.violated(before, after).includes(violated)) ? violated : disagreement
   },
+  observe: (features, { event, action, after }) => {
+    const at = placesOf(event)[0]!
+    const { peer } = after.servers[at]!
+    features.step(at, action, peer?.role, peer?.phase)
+  },
   counters,
   count: countStep,
   lines,

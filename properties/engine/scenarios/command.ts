@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises"
 import { type Campaign, campaignCommand } from "../campaign.ts"
 import { countersOf } from "../counters.ts"
 import type { Origin } from "../falsify.ts"
+import { countFeatures } from "../features.ts"
 import { helpOf } from "../options.ts"
 import { replayCommandOf } from "../replay.ts"
 import { count } from "../report/table.ts"
@@ -34,8 +35,9 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
   let explanationJson: object | undefined
   let [next, isViolated] = [0, false]
 
-  const add = (tally: Tally, { amounts = {}, reached, notes: more = [] }: Played): void => {
+  const add = (tally: Tally, { amounts = {}, reached, features, notes: more = [] }: Played): void => {
     counters.add(tally, { runs: 1, steps: amounts["steps"] ?? 0, cpuMs: 0, amounts, reached })
+    countFeatures(features ?? Object.keys(reached))
     notes.push(...more)
   }
   const testedIn = ({ own, mutant, only }: ScenarioOptions) => ({ options: own, mutant, only })

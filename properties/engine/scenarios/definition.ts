@@ -5,6 +5,7 @@
 import type * as fc from "fast-check"
 import type { Run } from "../../../packages/viewer/run.ts"
 import type { Coverage, ExemptionName } from "../exemptions.ts"
+import type { Feature } from "../features.ts"
 import type { Mutation } from "../mutants/loader.ts"
 import type { Options, Values } from "../options.ts"
 import type { Functions, Threads } from "../threads.ts"
@@ -15,6 +16,8 @@ export type Played = {
   readonly violations: readonly Violation[]
   /** The coverage points that the run has reached, and how often. */
   readonly reached: Readonly<Record<string, number>>
+  /** The features that the run has reached; by default, its coverage points. */
+  readonly features?: ReadonlySet<Feature>
   /** Sums for the summary, such as `steps`. */
   readonly amounts?: Readonly<Record<string, number>>
   /** The counts of judged and exempt steps, if the run was in another thread. */

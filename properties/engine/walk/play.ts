@@ -8,13 +8,14 @@ import type { CampaignOptions } from "../campaign.ts"
 import { anySafety, isCompared, notNext } from "../conformance.ts"
 import { writeTrace } from "../corpus.ts"
 import { type Batch, falsify, type Origin, usualEffort, Violated } from "../falsify.ts"
+import { countFeatures, RunFeatures } from "../features.ts"
 import { replayCommandOf } from "../replay.ts"
 import { runSeedOf } from "../run-seed.ts"
 import { serveSearch } from "../search.ts"
 import { startTimekeeper, type Timekeeper } from "../shrinking.ts"
 import { type Finding, findingsOf } from "./finding.ts"
 import { mustBeEqual } from "./results.ts"
-import { type Run, type RunOptions, runScenario, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
+import { type Run, type RunOptions, runScenario, type Step, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
 /** The command that repeats a run. */
 export const commandOf = <Options extends RunOptions>(
@@ -86,7 +87,13 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
       withCommand(commandOf(walk, options, origin), async () => {
         const isShrinking = started !== undefined
         const tally = isShrinking ? walk.counters.empty() : tallyOf()
-        const run = await runScenario(walk, options, scenario, isShrinking ? undefined : (step) => walk.count(tally, step))
+        const features = new RunFeatures()
+        const watch = (step: Step<World, Event>): void => {
+          walk.count(tally, step)
+          walk.observe(features, step)
+        }
+        const run = await runScenario(walk, options, scenario, isShrinking ? undefined : watch)
+        if (!isShrinking) countFeatures(features.reached)
         tally.runs += 1
         tally.steps += run.events.length
         for (const name of walk.promises ?? [])

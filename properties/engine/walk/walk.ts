@@ -12,6 +12,7 @@ import type { CampaignOptions, Summary } from "../campaign.ts"
 import { anySafety, type Rejection } from "../conformance.ts"
 import { type Counters, countersOf } from "../counters.ts"
 import type { Effort } from "../falsify.ts"
+import type { RunFeatures } from "../features.ts"
 import type { Tested } from "../replay.ts"
 import type { View } from "./explanation.ts"
 import { type Draw, eventsOf, type Scenario } from "./scenarios.ts"
@@ -127,6 +128,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
 
   readonly counters: Counters<Tally>
   readonly count: (tally: Tally, step: Step<World, Event>) => void
+  /** Adds the features of a step. */
+  readonly observe: (features: RunFeatures, step: Step<World, Event>) => void
   /** The coverage points of a step, if they are not those that `count` counts. */
   readonly pointsIn?: (step: Step<World, Event>) => readonly string[]
   readonly lines: (steps: readonly Step<World, Event>[]) => readonly string[]

@@ -9,7 +9,7 @@ import { aboutText, linesOf, notableIn } from "./report.ts"
 import { allScenarios } from "./scenarios.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { compare } from "./traces.ts"
-import { beginning, type Constants, fitsSpecification, type Moment, type World } from "../../../worlds/timed/world.ts"
+import { beginning, type Constants, fitsSpecification, type Moment, serverAt, type World } from "../../../worlds/timed/world.ts"
 import { aimNames, aims } from "../../../worlds/timed/aims.ts"
 
 export type MomentJudge = (moment: Moment) => string | undefined
@@ -41,6 +41,9 @@ const judgesWith = (hasProbes: boolean) => async (first: World, only: string | u
 
 const counters = walkCounters({})
 
+/** Most steps are of these kinds, which would separate all pairs of actions. */
+const idle: ReadonlySet<string> = new Set(["Ignore", "Heartbeat", "Alarm"])
+
 /** The most steps that a diagram shows. */
 const diagramMax = 24
 
@@ -64,6 +67,13 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
   placesOf: (event) => ("server" in event ? [event.server] : []),
   attemptsMax: 200,
   compare,
+  observe: (features, { after: { through = [] } }) => {
+    for (const { event, action, after: world } of through) {
+      if (!("server" in event) || idle.has(action)) continue
+      const { peer } = serverAt(world, event.server)
+      features.step(event.server, action, peer?.zab.role, peer?.zab.phase)
+    }
+  },
   counters,
   count: () => undefined,
   pointsIn: ({ event, after: world }) => [
