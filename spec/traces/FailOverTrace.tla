@@ -36,6 +36,10 @@ Get(f, key, default) == IF key \in DOMAIN f THEN f[key] ELSE default
 Only(f, keys) == [k \in keys |-> f[k]]
 Without(f, key) == Only(f, DOMAIN f \ {key})
 
+\* In an action, a checker follows each true disjunct as a branch. Under \A, the branches would
+\* double with each session, so such a condition is evaluated as a value.
+Holds(condition) == condition = TRUE
+
 \* The time of something that has not happened.
 Never == -1
 Age(now, then) == IF then = Never THEN 2147483647 ELSE now - then
@@ -121,7 +125,7 @@ OfLeader ==
 (***************************************************************************)
 (* The lease of the server. A leader needs no reports of its own clients.  *)
 (***************************************************************************)
-AreReported(sessions) == role.name = "learner" => \A s \in sessions : clients[s].hasEnded \/ L!IsReported(clients[s].served)
+AreReported(sessions) == role.name = "learner" => Holds(\A s \in sessions : clients[s].hasEnded \/ L!IsReported(clients[s].served))
 
 \* Any report can be the echo of a poll, so it must be complete.
 Report ==
@@ -233,7 +237,7 @@ OfConnection ==
 (***************************************************************************)
 Serve ==
     LET kept == Open \ e.closes IN
-    /\ \A s \in kept : H!MayContinue(role.epoch, e.epoch, e.allRecord) /\ lease.lastCheck > clients[s].checkAfter
+    /\ Holds(\A s \in kept : H!MayContinue(role.epoch, e.epoch, e.allRecord) /\ lease.lastCheck > clients[s].checkAfter)
     /\ role' = [role EXCEPT !.name = e.role, !.epoch = e.epoch, !.formerEpoch = role.epoch, !.beganAt = e.from,
                             !.records = (e.role = "leader" \/ e.allRecord), !.isSynced = FALSE]
     /\ ChangeClients(LAMBDA s, c : [c EXCEPT !.served = L!Rejoined(@, e.epoch = role.epoch, s \in kept)])

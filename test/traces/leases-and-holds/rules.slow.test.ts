@@ -98,3 +98,12 @@ it("names an invalid field", async () => {
   await expect(check([{ ...hear, session: 1, from: 0, to: 0 }])).rejects.toThrow("t:2: 'session' is 1")
   await expect(check([hear])).rejects.toThrow("t:2: 'from' is missing")
 })
+
+// A condition that branches for each session would need 2^60 evaluations.
+it("checks a trace in which many sessions outlast a failover, and end", async () => {
+  const sessions = Array.from({ length: 60 }, (_, at) => `0x${at + 1}`)
+  const ofAll = (step: FailOverStep): Steps => sessions.map((one) => ({ ...step, session: one }))
+  const reportAll = { ...report, sessions }
+  const failover = [serve(1), ...ofAll(open), reportAll, ...leased(1, true), hold, serve(2), endHold, reportAll]
+  expect(await rejectedOf([...failover, ...ofAll({ ...apply, kind: "end" }), begin(2)])).toBe(0)
+})
