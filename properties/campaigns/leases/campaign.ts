@@ -4,6 +4,7 @@ import { violation } from "../../engine/violation.ts"
 import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { serviceMutants } from "../../worlds/mutants/service.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
+import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { openJudge, propertyNames } from "./judge.ts"
 import { featuresOf, rareSituations, situations, timelineOf } from "./report.ts"
 import type { Recording, Runs } from "./run.ts"
@@ -23,7 +24,8 @@ files. The specification judges each step of leases and holds, and the replies t
   expected: Object.fromEntries(Object.keys(situations).map((name) => [name, ""])),
   scenarios: () => scenarios,
   play: async (scenario, { call, only }) => {
-    const [recording, judged] = await Promise.all([call("play", scenario), (judge ??= openJudge())])
+    const playing = withSignsOfLife((signs) => call("play", { scenario, signs }))
+    const [recording, judged] = await Promise.all([playing, (judge ??= openJudge())])
     const verdict = await judged(scenario, recording, only)
     return {
       violations: verdict === undefined ? [] : [violation(verdict.property, verdict.explain().join("\n"))],

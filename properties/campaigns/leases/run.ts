@@ -9,7 +9,7 @@ import type { TxnRecord } from "../../../src/store/tree/txn.ts"
 import { isMalformed } from "../../../src/wire/jute.ts"
 import { keepFailOverTraces } from "../../worlds/server/checks/core-steps.ts"
 import { isBetweenServers, isQuorumPort, routeIn } from "../../worlds/server/addresses.ts"
-import { openSimulated, type SimulatedEnsemble } from "../../worlds/server/ensemble.ts"
+import { type Listener, openSimulated, type SimulatedEnsemble } from "../../worlds/server/ensemble.ts"
 import { beginRun } from "../../worlds/server/running.ts"
 import type { LogEntry } from "../../worlds/server/checks/judging.ts"
 import { serverSizesOf } from "../../worlds/server/system/constants.ts"
@@ -18,10 +18,11 @@ import type { EnterWorld } from "../../worlds/server/system/install.ts"
 import { type Endpoint, networkOf } from "../../worlds/server/system/network.ts"
 import { beganMs } from "../../worlds/server/system/scene.ts"
 import { simulatedSystem } from "../../worlds/server/system/services.ts"
+import { phases } from "../../worlds/server/system/event-queue.ts"
 import { type Conversation, startClient } from "./client.ts"
 import { becomes } from "../../worlds/server/events.ts"
 import { inject, isIntact, type Surroundings } from "./faults.ts"
-import { type Act, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
+import { type Act, type Change, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
 import { takePoints } from "../../worlds/server/points.ts"
 
 /** A transaction, with the simulated time of its proposal. */
@@ -49,7 +50,10 @@ export type Recording = {
   readonly log: readonly LogEntry[]
 }
 
-export type Runs = { readonly play: (scenario: Scenario) => Promise<Recording> }
+/** The run increases the counter in `signs` while its simulated time advances. */
+type Run = { readonly scenario: Scenario; readonly signs: Int32Array }
+
+export type Runs = { readonly play: (run: Run) => Promise<Recording> }
 
 /** The longest wait for servers or replies without a fault. A connection that is lost unnoticed can last for `initLimit`. */
 const settlingMs = 60 * tickMs
@@ -61,6 +65,22 @@ const until = async (holds: () => boolean): Promise<boolean> => {
   for (let leftMs = settlingMs; leftMs > 0 && !holds(); leftMs -= samplingMs) await sleep(samplingMs)
   return holds()
 }
+
+/** The longest wait for a change. Many faults cause none. */
+const changeMs = 3 * tickMs
+
+/** Resolves with the server of the next such change; with undefined if there is none in time. */
+const nextChange = ({ world, ensemble: { listeners } }: Surroundings, change: Change): Promise<number | undefined> =>
+  new Promise((resolve) => {
+    const own = world.current()
+    const end = (id?: number): void => {
+      // The change occurs in the process of a server, which the next fault can kill.
+      if (listeners.delete(listener)) world.schedule(own, 0, phases.immediate, () => resolve(id))
+    }
+    const listener: Listener = { happened: ({ id }, event) => (event._tag === change ? end(id) : undefined) }
+    listeners.add(listener)
+    setTimeout(() => end(), changeMs)
+  })
 
 const logIn = (folder: string): readonly Logged[] => {
   const logged: Logged[] = []
@@ -129,9 +149,11 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   const areIdle = (): boolean => clients.every(({ isIdle }) => isIdle())
   await until(areIdle)
 
+  let changed: number | undefined
   const perform = async (act: Act): Promise<void> => {
     if (act._tag === "Fault") {
-      const server = act.target === "leader" ? leader : clients[act.target % clients.length]!.server()
+      const { target } = act
+      const server = typeof target === "number" ? clients[target % clients.length]!.server() : ({ leader, changed }[target] ?? leader)
       const note = (text: string): void => {
         ensemble.note(`${text} "${act.kind}" at server ${server} (${act.direction}, ${act.ms} ms)`)
         changes.push(world.now())
@@ -152,8 +174,11 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
     if (members.some((one) => epochs.has(one.id) && one.process.running() !== undefined && !isIntact(one))) repairs.push(world.now())
   }, samplingMs)
   const running: Promise<void>[] = []
-  for (const { afterMs, act } of scenario.steps) {
-    await sleep(afterMs)
+  for (const { awaits, afterMs, act } of scenario.steps) {
+    if (awaits === "recovery") await Promise.all(running).then(() => until(serveAll))
+    else if (awaits !== undefined) changed = await nextChange(surroundings, awaits)
+    // Even the shortest timer can outlast a step of a synchronization.
+    if (awaits === undefined || afterMs > 0) await sleep(afterMs)
     running.push(perform(act))
   }
   await Promise.all(running)
@@ -165,11 +190,11 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   return { conversations, history, changes, repairs, ids, hasSettled, unexpectedEnds: ensemble.unexpectedEnds, log: ensemble.entries }
 }
 
-const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recording> => {
+const play = async (enterWorld: EnterWorld, { scenario, signs }: Run): Promise<Recording> => {
   const { seed, voters, observers, latencyMs } = scenario
   let ensemble: SimulatedEnsemble | undefined
   let recording: Omit<Recording, "traces" | "points"> | undefined
-  const { world, runUntil } = beginRun(seed, new Int32Array(1), () => ensemble?.members ?? [])
+  const { world, runUntil } = beginRun(seed, signs, () => ensemble?.members ?? [])
   const traces = keepFailOverTraces(world)
   const quorumEndpoints = new Set<Endpoint>()
   const network = networkOf(world, routeIn(world.machineAt), {
@@ -191,4 +216,4 @@ const play = async (enterWorld: EnterWorld, scenario: Scenario): Promise<Recordi
 }
 
 /** Creates the functions of a thread. */
-export const functionsOf = (enterWorld: EnterWorld): Runs => ({ play: (scenario) => play(enterWorld, scenario) })
+export const functionsOf = (enterWorld: EnterWorld): Runs => ({ play: (run) => play(enterWorld, run) })

@@ -9,8 +9,13 @@ export const samplingMs = 20
 /** `set` changes the data of the root, which each connection watches. `lock` creates the same ephemeral node for all clients. */
 export type Operation = "set" | "read" | "sync" | "lock" | "close"
 
-/** A server at the time of a step: the newest leader, or the server of the client with this number. */
-export type Target = "leader" | number
+/** A server at the time of a step: the newest leader, the server of the last awaited change, or the server of the client with this number. */
+export type Target = "leader" | "changed" | number
+
+/** The events of servers at which a step can aim. */
+const changes = ["Established", "RoleEnds", "NewRole", "Synchronizes", "Started"] as const
+
+export type Change = (typeof changes)[number]
 
 export const faultKinds = [
   "late",
@@ -46,7 +51,8 @@ export type Act =
   | { readonly _tag: "Crash"; readonly client: number }
   | Fault
 
-export type Step = { readonly afterMs: number; readonly act: Act }
+/** The delay `afterMs` begins after the wait for `awaits`: a change at any server, or the end of all earlier faults and of the recovery. */
+export type Step = { readonly awaits?: Change | "recovery"; readonly afterMs: number; readonly act: Act }
 
 export type Scenario = {
   /** Decides the order of simultaneous events, and the small delays of disks and links. */
@@ -72,9 +78,10 @@ const operations = weighted<readonly Operation[]>(
   [1, fc.constant(["set", "close"])],
 )
 
-/** Steps that concern one client and its server, or the leader. Independent steps would rarely meet within a round trip. */
-const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step[]> => {
-  const brief = fc.nat(40)
+const brief = fc.nat(40)
+
+/** The acts of one client, and the faults of its server or of the leader. */
+const actsOf = (timeoutMs: number, client: number) => {
   const long = fc.integer({ min: timeoutMs, max: timeoutMs + 3 * tickMs })
   const ms = weighted([1, fc.nat(200)], [3, fc.nat(timeoutMs)], [3, long])
   const send = operations.map((all): Act => ({ _tag: "Send", client, operations: all }))
@@ -90,6 +97,12 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
         ms,
       })
       .map((fault) => ({ _tag: "Fault", ...fault }))
+  return { send, move, silence, crash, faultOf }
+}
+
+/** Steps that concern one client. Independent steps would rarely meet within a round trip. */
+const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step[]> => {
+  const { send, move, silence, crash, faultOf } = actsOf(timeoutMs, client)
   const fault = faultOf(...faultKinds)
   const step = (afterMs: fc.Arbitrary<number>, act: fc.Arbitrary<Act>): fc.Arbitrary<Step> => fc.record({ afterMs, act })
   const any = weighted<Act>([3, send], [2, move], [1, silence], [1, crash], [4, fault])
@@ -140,15 +153,50 @@ const episodes = (timeoutMs: number, client: number): fc.Arbitrary<readonly Step
   )
 }
 
+const clientNumbers = [0, 1, 2]
+
+type Schedules = (timeoutMs: number) => fc.Arbitrary<readonly (readonly Step[])[]>
+
+const someEpisodes: Schedules = (timeoutMs) =>
+  fc.array(fc.oneof(...clientNumbers.map((number) => episodes(timeoutMs, number))), { minLength: 1, maxLength: 4 })
+
+/**
+ * Each fault follows a change or a recovery, together with acts of a client. A run has only a few kinds of faults, so they repeat, and meet
+ * the state that the earlier ones have left in a process.
+ */
+const reactions: Schedules = (timeoutMs) =>
+  fc.noShrink(fc.array(fc.constantFrom(...faultKinds), { minLength: 2, maxLength: 3 })).chain((kinds) => {
+    const reactionOf = (client: number): fc.Arbitrary<readonly Step[]> => {
+      const { send, move, silence, crash, faultOf } = actsOf(timeoutMs, client)
+      return fc
+        .record({
+          awaits: fc.oneof(fc.constant("recovery" as const), fc.constantFrom(...changes)),
+          afterMs: fc.oneof(fc.constant(0), brief),
+          target: fc.constantFrom<Target>("leader", "leader", "changed", client),
+          fault: faultOf(...kinds),
+          other: weighted<Act>([4, send], [2, move], [1, silence], [1, crash]),
+          isFaultFirst: fc.boolean(),
+        })
+        .map(({ awaits, afterMs, target, fault, other, isFaultFirst }) => {
+          const [first, second] = isFaultFirst ? [{ ...fault, target }, other] : [other, { ...fault, target }]
+          return [
+            { awaits, afterMs: 0, act: first },
+            { afterMs, act: second },
+          ]
+        })
+    }
+    return fc.array(fc.oneof(...clientNumbers.map(reactionOf)), { minLength: 1, maxLength: 10, size: "max" })
+  })
+
 const client = fc.record({
   server: fc.nat(59),
   routine: fc.constantFrom<readonly Operation[]>([], ["set"], ["sync", "read"], ["sync", "read", "set"], ["lock"]),
 })
 
-const scenariosWith = (timeoutMs: number): fc.Arbitrary<Scenario> =>
+const scenariosWith = (timeoutMs: number, schedules = someEpisodes): fc.Arbitrary<Scenario> =>
   fc
     .record({
-      schedule: fc.array(fc.oneof(...[0, 1, 2].map((number) => episodes(timeoutMs, number))), { minLength: 1, maxLength: 4 }),
+      schedule: schedules(timeoutMs),
       clients: fc.array(client, { minLength: 2, maxLength: 3 }),
       // Among three voters, a follower and its leader are a quorum. Only the other ensembles need confirmations for the syncs of learners.
       size: fc.constantFrom({ voters: 3, observers: 0 }, { voters: 3, observers: 1 }, { voters: 5, observers: 0 }),
@@ -175,4 +223,10 @@ const lateCommits = fc.tuple(scenariosWith(6 * tickMs), fc.integer({ min: 350, m
 }))
 
 /** With the longer timeout, a lease outlasts an election. */
-export const scenarios = weighted([9, scenariosWith(3 * tickMs)], [3, scenariosWith(6 * tickMs)], [1, lateCommits])
+export const scenarios = weighted(
+  [9, scenariosWith(3 * tickMs)],
+  [3, scenariosWith(6 * tickMs)],
+  [1, lateCommits],
+  [4, scenariosWith(3 * tickMs, reactions)],
+  [2, scenariosWith(6 * tickMs, reactions)],
+)
