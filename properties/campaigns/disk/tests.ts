@@ -35,6 +35,8 @@ export const run = (threads: Pick<Threads<Tests>, "call">, test: Test): Promise<
     : threads.call("crashes", { script: operations, crashes: kind === "one crash" ? 1 : 2, seed })
 }
 
-/** All tests of the fixed sequences with a seed. */
-export const fixedTests = (seed: number): readonly Test[] =>
-  kinds.flatMap((kind) => scriptNames.map((script): Test => ({ kind, script, seed })))
+/** All tests of the fixed sequences with a seed. The slow kinds alternate, so that a bug that needs two crashes does not wait for all other tests. */
+export const fixedTests = (seed: number): readonly Test[] => [
+  ...scriptNames.map((script): Test => ({ kind: "one crash", script, seed })),
+  ...scriptNames.flatMap((script) => kinds.slice(1).map((kind): Test => ({ kind, script, seed }))),
+]
