@@ -53,7 +53,7 @@ export type Extent<Event> = {
    * events depend on them.
    */
   readonly serversOf?: (event: Event) => readonly number[]
-  /** The kind of an event. Next, all events of a kind are omitted at once: the next heartbeat would do the work of a single omitted one. */
+  /** The kind of an event. Next, all events of a kind are omitted at once, or all at one server: the next heartbeat would do the work of a single omitted one. */
   readonly kindOf?: ((event: Event) => string) | undefined
   /** Limit of tried runs. It is a number and not a time, so that the result is the same on every machine. */
   readonly attemptsMax?: number
@@ -95,12 +95,41 @@ export const shorten = async <Event>(
   }
   for (let server = 0; server < 8; server++) await isShorter(best.filter((event) => !serversOf(event).includes(server)))
   const omitKinds = async (): Promise<boolean> => {
+    if (kindOf === undefined) return false
     const { length } = best
-    if (kindOf !== undefined) for (const kind of new Set(best.map(kindOf))) await isShorter(best.filter((event) => kindOf(event) !== kind))
+    for (const groupOf of [kindOf, (event: Event) => `${kindOf(event)} ${serversOf(event).join()}`])
+      for (const group of new Set(best.map(groupOf))) await isShorter(best.filter((event) => groupOf(event) !== group))
     return best.length < length
   }
   await omitKinds()
   do await omitParts()
   while ((await omitKinds()) || (best.length <= pairsLengthMax && (await omitPair())))
   return best
+}
+
+/**
+ * Like `shorten`, for an expensive `attempt`. The cheap `estimate` also accepts some runs that pass. If it has led to such a run, `attempt`
+ * continues from an earlier one that really fails.
+ */
+export const shortenByEstimate = async <Event>(
+  run: readonly Event[],
+  estimate: Attempt<Event>,
+  attempt: Attempt<Event>,
+  extent: Extent<Event>,
+): Promise<readonly Event[]> => {
+  const accepted = [run]
+  const recording: Attempt<Event> = async (events) => {
+    const possible = await estimate(events)
+    if (possible !== undefined) accepted.push(possible)
+    return possible
+  }
+  const confirmed = await attempt(await shorten(run, recording, extent))
+  if (confirmed !== undefined) return confirmed
+  let [failing, passing] = [0, accepted.length - 1]
+  while (passing - failing > 1) {
+    const middle = (failing + passing) >> 1
+    if ((await attempt(accepted[middle]!)) === undefined) passing = middle
+    else failing = middle
+  }
+  return shorten(accepted[failing]!, attempt, extent)
 }

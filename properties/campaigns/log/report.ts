@@ -6,17 +6,7 @@ import { linesOf } from "../../../packages/viewer/lines.ts"
 import { runOf } from "../../engine/report/picture.ts"
 import { type Change, unflushed } from "../../worlds/log/disk.ts"
 import { textOf } from "../../worlds/log/step.ts"
-import {
-  type Effect,
-  type Event,
-  kindOf,
-  kindOfEvent,
-  linkOf,
-  type Packet,
-  type Server,
-  serverIn,
-  type World,
-} from "../../worlds/log/world.ts"
+import { type Effect, type Event, kindOf, linkOf, type Packet, type Server, serverIn, type World } from "../../worlds/log/world.ts"
 
 type Step = WalkStep<World, Event>
 
@@ -91,7 +81,9 @@ const stall = { steps: 300, kinds: 16 }
 /** The last step of each kind at the end of a stalled run, with the number of its repetitions. */
 export const repetitions = (steps: readonly Step[]): readonly string[] => {
   const last = steps.slice(-stall.steps).filter((step) => actorOf(step) !== undefined)
-  const kindOfStep = (step: Step): string => [kindOfEvent(step.event), actorOf(step), "from" in step.event && step.event.from].join()
+  // A refusal often has the same first word as the reply to a heartbeat.
+  const wordsOf = (event: Event): string => ("text" in event ? `${event.from} ${event.text.replaceAll(/[\d\s,]+/g, "")}` : "")
+  const kindOfStep = (step: Step): string => [step.event._tag, actorOf(step), wordsOf(step.event)].join()
   const names = last.map(kindOfStep)
   const kinds = [...new Set(names)].map((name) => last.filter((_, at) => names[at] === name)).filter(({ length }) => length > 1)
   const shown = kinds.toSorted((one, other) => other.length - one.length).slice(0, stall.kinds)

@@ -81,6 +81,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   judges,
   settle,
   liveness: ["Progress"],
+  usualSettlingSteps: ({ servers }) => 150 * servers.length,
   take,
   placesOf: (event) => (event._tag === "Elapse" ? [] : [event.server - 1]),
   kindOf: kindOfEvent,

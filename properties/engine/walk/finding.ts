@@ -4,7 +4,7 @@ import { notNext, shortenedDifference } from "../conformance.ts"
 import { fileOfRun, keepLongRun, keepRun, type Kept, readFindings } from "../corpus.ts"
 import type { Counterexample } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
-import { type Attempt, played, shorten, type Timekeeper } from "../shrinking.ts"
+import { type Attempt, played, shorten, shortenByEstimate, type Timekeeper } from "../shrinking.ts"
 import { explanationOf } from "./explanation.ts"
 import { type Run, runFaultFreePhase, type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
@@ -46,11 +46,11 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   const beginningOf = ({ constants, ...tested }: Pick<Found, "constants"> & Tested): World => walk.beginning(constants, tested)
 
   /** Returns a function that tries events. If they violate the property, it returns the possible ones, and otherwise undefined. */
-  const attemptFor = async (first: World, property: string): Promise<Attempt<Event>> => {
+  const attemptFor = async (first: World, property: string, stepsMax?: number): Promise<Attempt<Event>> => {
     if (liveness.includes(property))
       return (events) => {
         const run = played(take, first, events)
-        const end = runFaultFreePhase(walk, run.world, new Random(phaseSeed), (world, event) => walk.step(world, event).world)
+        const end = runFaultFreePhase(walk, run.world, new Random(phaseSeed), (world, event) => walk.step(world, event).world, stepsMax)
         return end.violated.includes(property) ? run.events : undefined
       }
     const judges = await walk.judges(first, property)
@@ -96,7 +96,13 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     const attempt = await attemptFor(first, property)
     if (!liveness.includes(property)) return { constants, events: await shorten(events, attempt, { ...extent, timekeeper }) }
     // Each attempt can take many steps, so the shortest run is tried first.
-    const shorter = (await attempt([])) ?? (await shorten(events.slice(0, faulty), attempt, { kindOf, timekeeper }))
+    const stepsMax = walk.usualSettlingSteps?.(first)
+    const faults = events.slice(0, faulty)
+    const shorter =
+      (await attempt([])) ??
+      (await (stepsMax === undefined
+        ? shorten(faults, attempt, { kindOf, timekeeper })
+        : shortenByEstimate(faults, await attemptFor(first, property, stepsMax), attempt, { serversOf: placesOf, kindOf, timekeeper })))
     return { constants, events: shorter.length === 0 ? firstSteps(first) : shorter }
   }
 

@@ -105,6 +105,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   /** Continues a run without faults, and returns the violated ones of the properties `liveness`. */
   readonly settle: (phase: FaultFreePhase<World, Event>) => readonly string[]
   readonly liveness: readonly string[]
+  /** The steps within which this phase usually settles, if a stall takes far more. The engine stops there where it needs no verdict. */
+  readonly usualSettlingSteps?: (first: World) => number
 
   /** Applies an event of a changed run. Returns undefined if it is impossible or changes nothing. */
   readonly take: (world: World, event: Event) => World | undefined
@@ -163,12 +165,13 @@ export type Run<Event, Constants> = {
   readonly slowest: number
 }
 
-/** Runs the phase without faults. `take` returns the next state, or undefined to end the run. */
+/** Runs the phase without faults. `take` returns the next state, or undefined to end the run. After `stepsMax` steps, it counts as stalled. */
 export const runFaultFreePhase = <World, Event>(
   walk: Pick<Walk<World, Event, never, never, never>, "faultFree" | "settle">,
   first: World,
   random: Random,
   take: (world: World, event: Event) => World | undefined,
+  stepsMax = Number.POSITIVE_INFINITY,
 ): { readonly violated: readonly string[]; readonly steps: number; readonly isSettled: boolean } => {
   const draw = walk.faultFree(first)
   let isSettled = true
@@ -176,6 +179,7 @@ export const runFaultFreePhase = <World, Event>(
     world: first,
     steps: 0,
     take: (event: Event): boolean => {
+      if (phase.steps >= stepsMax) return false
       const after = take(phase.world, event)
       phase.steps += 1
       phase.world = after ?? phase.world
@@ -232,7 +236,8 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
       }
       faulty = events.length
       if (violated !== undefined) return
-      const end = runFaultFreePhase(walk, world, random, take)
+      const needsVerdict = only === undefined || walk.liveness.includes(only)
+      const end = runFaultFreePhase(walk, world, random, take, needsVerdict ? undefined : walk.usualSettlingSteps?.(first))
       if (end.isSettled) slowest = Math.max(slowest, end.steps)
       violated ??= end.violated.find((name) => only === undefined || name === only)
       if (violated !== undefined) return
