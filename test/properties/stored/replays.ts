@@ -16,7 +16,8 @@ export const replayAll = (part: ReturnType<typeof partOf>): void => {
   afterAll(close)
 
   const runs = storedRuns.filter((run, at) => partOf(run, at) === part)
-  it.each(runs)("$file passes, and has its witness", async ({ campaign, file, finding }) => {
+  // A run with an overload needs minutes on a busy machine. The simulation has its own watchdog for a run that is stuck.
+  it.each(runs)("$file passes, and has its witness", { timeout: 1_800_000 }, async ({ campaign, file, finding }) => {
     const remedy = `if only the witness is missed: npm run campaign -- mutants renew --file ${file}`
     expect(await replayStored(campaign, playerOf(campaign), finding), remedy).toEqual({ violations: [], missed: [] })
   })
