@@ -1,6 +1,6 @@
 /**
  * Features: the kinds of steps that runs reach. They come from actions and coarse states, not from known bugs, so their growth shows whether
- * a search is saturated. They do not guide it (docs/decisions.md).
+ * a search is saturated.
  */
 import { count } from "./report/table.ts"
 
