@@ -72,7 +72,7 @@ export type {
   StepResult as ServerStep,
 } from "./adapter.ts"
 
-export type { LogInput, LogOutput, LogRecovered, LogSettings } from "./log-part.ts"
+export type { LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
 export { partNames } from "./subject.ts"
 export type {
   Answer,

@@ -15,10 +15,17 @@ export type LogSettings = {
 }
 
 /** The contents of a server's files, by their names. All of it is durable. */
-export type LogRecovered = { readonly files: Readonly<Record<string, string>> }
+export type LogRecovered = {
+  readonly files: Readonly<Record<string, string>>
+  /** True if there are no files because the disk was lost. Only for parts with `toleratesLostDisk`. */
+  readonly hasLostDisk?: boolean
+}
 
-/** The inputs of a replicated log. `nowMs` is the time since the start of the server. */
-export type LogInput = { readonly nowMs: number } & (
+/**
+ * The inputs of a replicated log. `nowMs` is the time since the start of the server. With
+ * `isDiskFailing`, syncs fail; only parts with `toleratesFailedSync` get it.
+ */
+export type LogInput = { readonly nowMs: number; readonly isDiskFailing?: boolean } & (
   | { readonly _tag: "Propose"; readonly value: number }
   | { readonly _tag: "Received"; readonly from: ServerId; readonly message: string }
   | { readonly _tag: "TimerEnded"; readonly timer: string }
@@ -29,6 +36,17 @@ export type LogInput = { readonly nowMs: number } & (
   /** Messages from and to this server may be lost. Only for parts with `needsOrderedLinks`. */
   | { readonly _tag: "Disconnected"; readonly from: ServerId }
 )
+
+/** The inputs that a replicated log gets only if it declares them. */
+export type LogRequest = Pick<LogInput, "nowMs" | "isDiskFailing"> &
+  /** A client asks for a linearizable read of all values. */
+  (
+    | { readonly _tag: "Read"; readonly id: number }
+    /** An operator asks for a leadership transfer. */
+    | { readonly _tag: "Command"; readonly leader: ServerId }
+    /** An operator asks for a membership change, or for its first step. */
+    | { readonly _tag: "Command"; readonly voters: readonly ServerId[] }
+  )
 
 /** The outputs of a replicated log, which take effect in their order. */
 export type LogOutput =
@@ -50,5 +68,9 @@ export type LogOutput =
   | { readonly _tag: "Deliver"; readonly value: number }
   /** The application replaces all its values by those of a snapshot. */
   | { readonly _tag: "Restore"; readonly values: readonly number[] }
+  /** Replies to a read or a proposal with all values. The `id` of a proposal is its value. */
+  | { readonly _tag: "Reply"; readonly id: number; readonly values: readonly number[] }
+  /** The server now counts quorums among these voters. A joint configuration also has `outgoing`. */
+  | { readonly _tag: "Voters"; readonly voters: readonly ServerId[]; readonly outgoing?: readonly ServerId[] }
   /** The server cannot continue without an operator. */
   | { readonly _tag: "Fail"; readonly why: string }

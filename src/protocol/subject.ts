@@ -9,7 +9,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "./zookeeper/election/election.ts"
-import type { LogInput, LogOutput, LogRecovered, LogSettings } from "./log-part.ts"
+import type { LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
 import type { Output as OwnOutput } from "./server/state.ts"
 import type { DiskTask } from "./zookeeper/zab/disk-task.ts"
 import type { Txn } from "./zookeeper/zab/packet.ts"
@@ -131,6 +131,20 @@ export type Declared = {
    * repeated and reordered. (default: false)
    */
   readonly needsOrderedLinks?: boolean
+  /** True if the part `log` needs clocks that run at the same rate, as leases do. (default: false) */
+  readonly needsBoundedDrift?: boolean
+  /** True if the part `log` delivers each proposal at most once. (default: false) */
+  readonly deliversOnce?: boolean
+  /** True if the part `log` accepts `Read`. (default: false) */
+  readonly supportsReads?: boolean
+  /** True if the part `log` accepts `Command` with `leader`. (default: false) */
+  readonly supportsTransfers?: boolean
+  /** True if the part `log` accepts `Command` with `voters`, and reports `Voters`. (default: false) */
+  readonly supportsMembershipChanges?: boolean
+  /** True if the part `log` handles `isDiskFailing`. (default: false) */
+  readonly toleratesFailedSync?: boolean
+  /** True if one server of the part `log` may lose all its files. (default: false) */
+  readonly toleratesLostDisk?: boolean
 }
 
 export type ElectionPart<State extends VisibleElection = VisibleElection> = Part<
@@ -158,8 +172,18 @@ export type ServerPart<State extends VisibleServer = VisibleServer> = Part<
 > &
   Declared
 
-/** A replicated log with its own messages and files. Its state has no visible fields. */
-export type LogPart<State = unknown> = Part<LogSettings, LogRecovered, State, LogInput, LogOutput> & Declared
+/**
+ * A replicated log with its own messages and files. Its state has no visible fields. A part with
+ * reads or commands has `LogRequest` as `Request`.
+ */
+export type LogPart<State = unknown, Request extends LogRequest = never> = Part<
+  LogSettings,
+  LogRecovered,
+  State,
+  LogInput | Request,
+  LogOutput
+> &
+  Declared
 
 /** The exports of a subject: at least one part. */
 export type Subject = {

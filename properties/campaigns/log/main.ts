@@ -30,8 +30,8 @@ const options = {
 export const logCampaign = walkCommand<World, Event, Constants, LogOptions & WalkOptions<Event, Constants>, LogTally>(logWalk, {
   help: helpOf({
     usage: "npm run campaign -- log [options]",
-    about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: only the four promises judge
-the leaders and the values that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
+    about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: the campaign checks only
+the leaders, values and replies that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
 continues until it has them.`,
     options,
     notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",

@@ -5,7 +5,8 @@ import type { Step as WalkStep } from "../../engine/walk/walk.ts"
 import { linesOf } from "../../../packages/viewer/lines.ts"
 import { runOf } from "../../engine/report/picture.ts"
 import { type Change, unflushed } from "../../worlds/log/disk.ts"
-import { textOf } from "../../worlds/log/step.ts"
+import { textOf } from "../../worlds/log/outputs.ts"
+import { countsAllServers } from "../../worlds/log/voters.ts"
 import { type Effect, type Event, kindOf, linkOf, type Packet, type Server, serverIn, type World } from "../../worlds/log/world.ts"
 
 type Step = WalkStep<World, Event>
@@ -17,16 +18,24 @@ const valuesText = (values: readonly number[]): string =>
 
 const filesOf = (changes: readonly Change[]): string => [...new Set(changes.map(({ file }) => file))].join(" ")
 
-const serverText = ({ process, failure }: Server): string => {
+const votersText = (voters: readonly number[], outgoing: readonly number[] = []): string =>
+  `{${voters.join(", ")}}${outgoing.length === 0 ? "" : ` and outgoing {${outgoing.join(", ")}}`}`
+
+const serverText = (world: World, server: Server): string => {
+  const { process, failure } = server
   if (process === undefined) return failure === undefined ? "down" : `has failed: ${failure}`
   const role = process.epoch === undefined ? "no Lead since its start" : `has led epoch ${process.epoch}`
-  return `has delivered ${valuesText(process.delivered)}, ${role}${process.timers.length === 0 ? ", no timer" : ""}`
+  const voters = countsAllServers(world, server) ? "" : `, voters ${votersText(server.voters, server.outgoing)}`
+  return `has delivered ${valuesText(process.delivered)}, ${role}${voters}${process.timers.length === 0 ? ", no timer" : ""}`
 }
 
 /** A verb and its object. */
 const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
   if ("packet" in effect) return undefined
   if ("lost" in effect) return ["loses changes of", effect.lost.file]
+  if ("failed" in effect) return ["fails to sync", effect.failed.file ?? "its files"]
+  if ("reply" in effect)
+    return [`REPLIES to ${effect.reply.isRead ? "read" : "proposal"} ${effect.reply.id}:`, valuesText(effect.reply.values)]
   const { output } = effect
   switch (output._tag) {
     case "Send":
@@ -42,6 +51,8 @@ const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
       return ["DELIVERS", String(output.value)]
     case "Restore":
       return ["RESTORES", valuesText(output.values)]
+    case "Voters":
+      return ["VOTERS", votersText(output.voters, output.outgoing)]
     case "Fail":
       return ["FAILS:", output.why]
     default:
@@ -69,7 +80,10 @@ const eventText = (step: Step): string => {
   if (first !== undefined && "packet" in first) return `${first.server} from ${first.packet.from}: ${first.packet.text}`
   if (event._tag === "Elapse") return `${actorOf(step) ?? "no effect"} after ${after.elapsedMs - before.elapsedMs} ms`
   if ("from" in event) return `${event.server} and ${event.from}`
-  return event._tag === "Propose" ? `${event.server}: value ${after.proposed}` : String(event.server)
+  if ("leader" in event) return `${event.server}: to ${event.leader}`
+  if ("voters" in event) return `${event.server}: to ${votersText(event.voters)}`
+  if (event._tag === "Read") return `${event.server}: read ${after.requested}`
+  return event._tag === "Propose" ? `${event.server}: value ${after.requested}` : String(event.server)
 }
 
 export const lines = (steps: readonly Step[]): readonly string[] =>
@@ -95,12 +109,12 @@ export const repetitions = (steps: readonly Step[]): readonly string[] => {
 
 export const view = (world: World): View => ({
   ids: world.servers.map(({ id }) => id),
-  server: (at) => serverText(world.servers[at]!),
+  server: (at) => serverText(world, world.servers[at]!),
   messages: (from, to) => linkOf(world, from + 1, to + 1),
-  text: (at) => serverText(world.servers[at]!),
+  text: (at) => serverText(world, world.servers[at]!),
 })
 
-const faults: ReadonlySet<Event["_tag"]> = new Set(["Duplicate", "Lose", "Break", "Cut", "PowerLoss", "Reboot"])
+const faults: ReadonlySet<Event["_tag"]> = new Set(["Duplicate", "Lose", "Break", "Cut", "PowerLoss", "Reboot", "FailDisk", "LoseDisk"])
 
 export const picture = runOf<World, Step>({
   lanesOf: ({ servers }) => servers.map(({ id }) => ({ name: `server ${id}` })),
@@ -108,9 +122,10 @@ export const picture = runOf<World, Step>({
   laneOf: (position) => position,
   valuesOf: ({ servers, committed }) => [
     [-1, "committed", valuesText(committed)],
-    ...servers.flatMap(({ process, disk, failure }, at) => [
+    ...servers.flatMap(({ process, disk, failure, voters, outgoing }, at) => [
       [at, standing, process === undefined ? (failure === undefined ? "down" : "failed") : valuesText(process.delivered)] as const,
       [at, "last led epoch", process?.epoch ?? "none"] as const,
+      [at, "voters", votersText(voters, outgoing)] as const,
       [at, "not durable", filesOf(unflushed(disk))] as const,
     ]),
   ],

@@ -14,7 +14,18 @@ import {
   weighted,
 } from "../../engine/walk/scenarios.ts"
 import { nextFlush, unflushed } from "../../worlds/log/disk.ts"
-import { type Constants, type Event, kindOf, nameOf, type Packet, type Server, takesInputs, type World } from "../../worlds/log/world.ts"
+import {
+  type Constants,
+  declarations,
+  type Event,
+  isDeclared,
+  kindOf,
+  nameOf,
+  type Packet,
+  type Server,
+  takesInputs,
+  type World,
+} from "../../worlds/log/world.ts"
 
 type Tag = Event["_tag"]
 
@@ -34,6 +45,12 @@ const usual: Readonly<Record<Tag, number>> = {
   PowerLoss: 0.02,
   Reboot: 0.1,
   Start: 1,
+  Read: 0.15,
+  Transfer: 0.02,
+  Reconfigure: 0.04,
+  FailDisk: 0.05,
+  RepairDisk: 1,
+  LoseDisk: 0.03,
 }
 
 export const tags = Object.keys(usual) as readonly Tag[]
@@ -59,6 +76,11 @@ const aimed = {
   Elapse: 0,
   PowerLoss: 0.2,
   Reboot: 0.8,
+  Read: 2,
+  Transfer: 0.7,
+  Reconfigure: 1,
+  FailDisk: 0.3,
+  LoseDisk: 0.1,
 }
 
 /** The conditions of one stretch. `aim` is the probability that the event after a change has the frequencies `afterChange`. `side` and `slowDisks` are sets of servers, as bits. */
@@ -108,7 +130,18 @@ const factorOf = (world: World, server: Server, tag: Tag, hasPackets: boolean): 
     case "Duplicate":
     case "Lose":
       return hasPackets && !world.part.declared.needsOrderedLinks ? ready : 0
+    case "Read":
+      // A deposed leader is the likeliest server to reply with stale values.
+      return ready * (process.epoch === undefined ? 3 : 30)
+    case "FailDisk":
+      return world.badDisk === undefined ? ready : 0
+    case "RepairDisk":
+      return world.badDisk === id ? ready : 0
+    case "LoseDisk":
+      return Number(world.lostDisk === undefined && world.committed.length > 0)
     case "Propose":
+    case "Transfer":
+    case "Reconfigure":
       return ready * (process.epoch === undefined ? 1 : world.leaders.at(-1)?.leader === id ? 30 : 5)
     case "Compact":
       return process.delivered.length > 0 ? ready : 0
@@ -130,11 +163,25 @@ const factorOf = (world: World, server: Server, tag: Tag, hasPackets: boolean): 
   }
 }
 
+/** Each optional event occurs in half of the runs, so that it does not crowd out the others. */
+const occursIn = (world: World, tag: Tag): boolean =>
+  isDeclared(world, tag) &&
+  (declarations[tag] === undefined || tag === "RepairDisk" || has(new Random(world.constants.variant).bits(), tags.indexOf(tag)))
+
+/** Adds or removes one server, or sometimes several. At least two remain. */
+const otherVoters = ({ servers }: World, { voters }: Server, random: Random): readonly ServerId[] => {
+  const all = servers.map(({ id }) => id)
+  const changed = (1 << random.between(1, all.length)) | (random.chance(0.3) ? random.bits() : 0)
+  const others = all.filter((id) => voters.includes(id) !== has(changed, id))
+  return others.length < 2 ? all : others
+}
+
 const drawIn =
   (given: Conditions) =>
   (first: World): Draw<World, Event> => {
     const leader = leaderIn(first)
-    const candidates = first.servers.flatMap((_, at) => tags.map((tag) => ({ at, tag })))
+    const occurring = tags.filter((tag) => occursIn(first, tag))
+    const candidates = first.servers.flatMap((_, at) => occurring.map((tag) => ({ at, tag })))
     return (choice, world) => {
       const arriving = world.servers.map(({ id }) => world.packets.filter((packet) => packet.to === id && !isCut(given, leader, packet)))
       const random = new Random(Math.floor(choice * choiceLimit))
@@ -167,6 +214,10 @@ const drawIn =
         case "PowerLoss":
         case "Reboot":
           return { _tag, server, seed: random.chance(0.3) ? 0 : random.bits(), ...disk }
+        case "Transfer":
+          return { _tag, server, leader: any(world.servers).id, ...disk }
+        case "Reconfigure":
+          return { _tag, server, voters: otherVoters(world, world.servers[at]!, random), ...disk }
         case "Elapse":
           return { _tag, ms: 10_000, ...disk }
         default:
@@ -175,7 +226,19 @@ const drawIn =
     }
   }
 
-const calm = { ...usual, Receive: 200, Flush: 200, Duplicate: 0, Lose: 0, Break: 0, Timeout: 0, PowerLoss: 0, Reboot: 0 }
+const calm = {
+  ...usual,
+  Receive: 200,
+  Flush: 200,
+  Duplicate: 0,
+  Lose: 0,
+  Break: 0,
+  Timeout: 0,
+  PowerLoss: 0,
+  Reboot: 0,
+  FailDisk: 0,
+  LoseDisk: 0,
+}
 
 /** The limit of steps in `calmUntilCommit`, for each link. */
 const calmStepsMax = 12
@@ -249,12 +312,12 @@ const failover = (given: Conditions): Script<World, Event> =>
   }
 
 /**
- * The fault that stays when the others end: the leader is down, or a link is bad. Random faults rarely end like this, although it is the
+ * The fault that stays when the others end: the leader is down, or a link or disk is bad. Random faults rarely end like this, although it is the
  * ordinary failover. The running servers may also time out together, which splits their votes.
  */
 const lastFault = fc
   .record({
-    fault: among("none", "none", "leader", "leader", "link"),
+    fault: among("none", "none", "leader", "leader", "link or disk"),
     isServing: among(false, true),
     isSplit: among(false, true),
     given: conditions,
@@ -271,7 +334,10 @@ const lastFault = fc
         }
         const server = leaderIn(present()) ?? any()
         if (fault === "leader") yield { _tag: "PowerLoss", server, seed: random.bits() }
-        if (fault === "link") yield { _tag: "Cut", server: random.chance(0.7) ? server : any(), from: any() }
+        if (fault === "link or disk") {
+          const victim = random.chance(0.7) ? server : any()
+          yield occursIn(present(), "FailDisk") ? { _tag: "FailDisk", server: victim } : { _tag: "Cut", server: victim, from: any() }
+        }
         if (isSplit) for (const { id } of servers) yield { _tag: "Timeout", server: id }
       },
   )

@@ -7,7 +7,7 @@ import { partOf } from "../../engine/subject/subject.ts"
 import { count } from "../../engine/report/table.ts"
 import { log } from "../../worlds/log/peer.ts"
 import { unflushed } from "../../worlds/log/disk.ts"
-import { nextWork, settle } from "../../worlds/log/progress.ts"
+import { missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
 import { actorOf, lines, picture, repetitions, view } from "./report.ts"
 import { logScenarios, tags } from "./scenarios.ts"
@@ -24,6 +24,10 @@ const situations = {
   Recoveries: "a server reported values at its start; 0 is normal if servers wait for a leader",
   Snapshots: "a running server replaced its values",
   LostWrites: "a power loss undid changes of files",
+  ProposalReplies: "a proposal got a reply",
+  ReadReplies: "a read got a reply",
+  VoterChanges: "a server changed its voters",
+  FailedSyncs: "a sync failed",
 }
 
 const situationNames = Object.keys(situations) as readonly (keyof typeof situations)[]
@@ -37,6 +41,11 @@ const countStep = ({ events, situations: seen }: LogTally, { before, event, afte
   seen.Leaders += after.leaders.length - before.leaders.length
   seen.Commits += after.committed.length - before.committed.length
   if (after.effects.some((effect) => "lost" in effect)) seen.LostWrites += 1
+  for (const effect of after.effects) {
+    if ("reply" in effect) seen[effect.reply.isRead ? "ReadReplies" : "ProposalReplies"] += 1
+    else if ("failed" in effect) seen.FailedSyncs += 1
+    else if ("output" in effect && effect.output._tag === "Voters") seen.VoterChanges += 1
+  }
   const id = after.effects[0]?.server
   if (id === undefined) return
   const { recovered } = serverIn(after, id)
@@ -66,6 +75,22 @@ const ownPart = {
   step: (_, state, input) => log.step(state as never, input as never),
 } as CheckedPart
 
+export const partFor = (subject: string | undefined): CheckedPart => (subject === undefined ? ownPart : partOf(subject, "log"))
+
+const untestedLines = ({ events, situations: seen }: LogTally, { subject }: LogOptions): readonly string[] => {
+  const uses = {
+    "replies to proposals": seen.ProposalReplies,
+    reads: seen.ReadReplies,
+    "at-most-once delivery": Number(partFor(subject).declared.deliversOnce),
+    transfers: events.Transfer,
+    "membership changes": seen.VoterChanges,
+    "failed syncs": seen.FailedSyncs,
+    "a lost disk": events.LoseDisk,
+  }
+  const untested = Object.entries(uses).flatMap(([name, times]) => (times === 0 ? name : []))
+  return untested.length === 0 ? [] : [`not tested: ${untested.join(", ")}`]
+}
+
 export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   nameOf: () => "log",
   argumentsOf: ({ servers, progressMs }) => [
@@ -74,8 +99,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   ],
   folder: "log",
   scenarios: ({ servers, progressMs }) => logScenarios(servers, progressMs),
-  beginning: (constants, { subject }) =>
-    firstWorld(subject ?? "the peer", subject === undefined ? ownPart : partOf(subject, "log"), constants),
+  beginning: (constants, { subject }) => firstWorld(subject ?? "the peer", partFor(subject), constants),
   faultFree: () => (_, world) => nextWork(world),
   step: (world, event) => ({ world: take(world, event) ?? world, action: event._tag }),
   judges,
@@ -98,10 +122,11 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
     section: "replicated log",
     causeOf,
     repetitions,
+    missedGoal,
     view,
     picture: (first, steps) => picture(first, steps, true),
-    summary: (tally) => ({
-      lines: [],
+    summary: (tally, options) => ({
+      lines: untestedLines(tally, options),
       tables: {
         events: tags.map((tag) => [tag, tally.events[tag]]),
         situations: situationNames.map((name) => [name, tally.situations[name], situations[name]]),

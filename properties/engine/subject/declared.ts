@@ -7,6 +7,13 @@ const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
   preferredId: ["highest", "lowest"],
   appliesLater: [false, true],
   needsOrderedLinks: [false, true],
+  needsBoundedDrift: [false, true],
+  deliversOnce: [false, true],
+  supportsReads: [false, true],
+  supportsTransfers: [false, true],
+  supportsMembershipChanges: [false, true],
+  toleratesFailedSync: [false, true],
+  toleratesLostDisk: [false, true],
 }
 
 /** Returns the declared values. Missing ones have their defaults. `refuse` gets the description of an invalid value. */

@@ -6,7 +6,7 @@ import type { Counterexample } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
 import { type Attempt, played, shorten, shortenByEstimate, type Timekeeper } from "../shrinking.ts"
 import { explanationOf } from "./explanation.ts"
-import { type Run, runFaultFreePhase, type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
+import { type Run, runFaultFreePhase, type RunOptions, type Step, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
 /** A violating run as data, with everything that is necessary to repeat it. */
 export type Finding<Event, Constants> = {
@@ -72,18 +72,27 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return found && { ...found, action: rejected.action }
   }
 
-  /** The events of the phase without faults that follows a state. */
-  const faultFreeAfter = (start: World): readonly Event[] => {
-    const events: Event[] = []
-    runFaultFreePhase(walk, start, new Random(phaseSeed), (world, event) => {
-      events.push(event)
-      return walk.step(world, event).world
-    })
-    return events
+  /** The steps of the phase without faults that follows a state, and the goal that it misses. */
+  const faultFreeAfter = (start: World, stepsMax?: number) => {
+    const { missedGoal } = walk.report
+    const steps: Step<World, Event>[] = []
+    let goal: string | undefined
+    const settle: typeof walk.settle = (phase) => {
+      if (missedGoal === undefined) return walk.settle(phase)
+      goal = missedGoal(phase)
+      return []
+    }
+    const record = (before: World, event: Event): World => {
+      const { world: after, action } = walk.step(before, event)
+      if (after !== before) steps.push({ before, event, action, after })
+      return after
+    }
+    runFaultFreePhase({ ...walk, settle }, start, new Random(phaseSeed), record, stepsMax)
+    return { steps, goal }
   }
 
   /** The first steps without faults, for a run that needs no other events to violate a liveness property. */
-  const firstSteps = (first: World): readonly Event[] => faultFreeAfter(first).slice(0, firstStepsMax)
+  const firstSteps = (first: World): readonly Event[] => faultFreeAfter(first, firstStepsMax).steps.map(({ event }) => event)
 
   /** Shortens a violating run. A phase without faults is not stored, because `attemptFor` repeats it. */
   const shortened = async (
@@ -164,9 +173,12 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     const first = beginningOf(finding)
     const steps = stepsFrom(walk.step, first, finding.events)
     const last = steps.at(-1)?.after ?? first
-    const faultFree = liveness.includes(finding.property) ? stepsFrom(walk.step, last, faultFreeAfter(last)) : []
+    const { steps: faultFree = [], goal } = liveness.includes(finding.property) ? faultFreeAfter(last) : {}
     const correct = finding.mutant === undefined ? undefined : beginningOf({ ...finding, mutant: undefined })
-    return explanationOf({ steps, faultFree, correct, repetitions: walk.report.repetitions?.(faultFree) }, walk.report.view, take)
+    return [
+      ...(goal === undefined ? [] : [`missed goal: ${goal}`]),
+      ...explanationOf({ steps, faultFree, correct, repetitions: walk.report.repetitions?.(faultFree) }, walk.report.view, take),
+    ]
   }
 
   return { beginningOf, explain, findingOf, violatesAgain, repeated, pointsOf, fileOf, keep, keepLong, readCorpus }

@@ -14,8 +14,8 @@ type Named = { readonly folder: string; readonly liveness: readonly string[] }
 /** A violated property. For `Next`, `action` is the name of the differing step. */
 type Result = { readonly property: string; readonly action?: string | undefined }
 
-/** The four promises of properties/invariants.ts. */
-const promises: readonly string[] = ["OneLeaderPerEpoch", "PrefixAgreement", "Progress", "RecoveryIsPrefix"]
+/** The four promises of properties/invariants.ts, and those of a replicated log to its clients. */
+const promises: readonly string[] = ["OneLeaderPerEpoch", "PrefixAgreement", "Progress", "RecoveryIsPrefix", "Linearizable", "AtMostOnce"]
 
 export const kindOf = ({ liveness }: Named, property: string): "promise" | "supporting rule" | "difference" => {
   if (property === notNext) return "difference"

@@ -144,6 +144,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     readonly section?: string
     /** The steps that repeat at the end of a phase without faults that does not settle. Without it, the report only names the last steps. */
     readonly repetitions?: (steps: readonly Step<World, Event>[]) => readonly string[]
+    /** Runs the phase without faults like `settle`, and describes the goal that it misses. */
+    readonly missedGoal?: (phase: FaultFreePhase<World, Event>) => string | undefined
     readonly view: (world: World) => View
     readonly diagram?: (first: World, steps: readonly Step<World, Event>[]) => readonly string[]
     readonly picture: (first: World, steps: readonly Step<World, Event>[]) => Pick<Picture, "lanes" | "initial" | "steps" | "messages">

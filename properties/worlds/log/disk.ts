@@ -21,8 +21,8 @@ const apply = (files: Map<string, string>, change: Change): void => {
   else files.set(change.file, (change._tag === "Append" ? (files.get(change.file) ?? "") : "") + change.data)
 }
 
-/** Finishes the oldest flush. It covers only changes that were requested before it. */
-export const afterFlush = (disk: Disk): Disk => {
+/** Finishes the oldest flush. It covers only changes that were requested before it, and discards them if it fails, as Linux does. */
+export const afterFlush = (disk: Disk, fails: boolean): Disk => {
   const end = disk.queue.findIndex(isFlush)
   const files = new Map(disk.files)
   const queue: (Change | Flush)[] = []
@@ -30,7 +30,7 @@ export const afterFlush = (disk: Disk): Disk => {
     if (at < end && !isFlush(task) && task.file === (disk.queue[end]?.file ?? task.file)) apply(files, task)
     else if (at !== end) queue.push(task)
   }
-  return { files, queue }
+  return { files: fails ? disk.files : files, queue }
 }
 
 /** Each file keeps its first changes, independently of the other files. With the seed 0, no change survives. */

@@ -1,15 +1,15 @@
 /** Judges the promise `Progress`: runs a replicated log without further faults, with a limit of simulated time. */
+import type { ServerId } from "../../../src/base/ensemble.ts"
 import { count } from "../../engine/report/table.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import type { FaultFreePhase } from "../../engine/walk/walk.ts"
 import { nextFlush } from "./disk.ts"
-import { type Event, isHeldBack, nameOf, type Server, serverIn, takesInputs, type World } from "./world.ts"
+import { countsAllServers, missingVoter, toleratesFault } from "./voters.ts"
+import { type Event, isHeldBack, nameOf, runningIn, type Server, serverIn, takesInputs, type World } from "./world.ts"
 
 type Phase = FaultFreePhase<World, Event>
 
 const hasFailure = ({ servers }: World): boolean => servers.some(({ failure }) => failure !== undefined)
-
-const runningIn = ({ servers }: World): readonly Server[] => servers.filter(({ process }) => process !== undefined)
 
 const leadersIn = (world: World): readonly Server[] => runningIn(world).filter(({ process }) => process?.epoch !== undefined)
 
@@ -21,7 +21,7 @@ export const nextWork = (world: World): Event | undefined => {
   return packet && { _tag: "Receive", ...nameOf(world, packet) }
 }
 
-const proposalEveryMs = 1000
+const requestEveryMs = 1000
 
 /** Time also passes while servers are busy: `ms` for this number of steps. */
 const burst = { steps: 100, ms: 10 }
@@ -35,74 +35,136 @@ const endlessSteps = 1000
 const stepsMax = 50_000
 
 type Demand = {
-  /** The values after this one are new. */
-  readonly after: number
-  /** The number of servers that must deliver a new value. */
-  readonly servers: number
-  /** True if the proposals stop as soon as one server has delivered a new value, so that the others must catch up without them. */
-  readonly isQuiet: boolean
+  /** The goal, for reports. */
+  readonly text: string
+  readonly isMet: (world: World) => boolean
+  /** The requests for a server, which clients and operators repeat. */
+  readonly requests: (server: ServerId) => readonly Event[]
+  /** If defined, the requests stop as soon as one server has delivered a higher value, so that the others must catch up without them. */
+  readonly quietAfter?: number
+  /** True if servers stay down unless a quorum needs them. */
+  readonly keepsDown?: boolean
 }
 
-/** Returns true as soon as there is a leader, and enough servers have delivered a new value. */
-const meets = (phase: Phase, { after, servers, isQuiet }: Demand): boolean => {
+/** Runs the servers until the demand is met. Returns false if the time is over first. */
+const meets = (phase: Phase, { text, isMet, requests, quietAfter, keepsDown = false }: Demand): boolean => {
   const { elapsedMs: begunMs, constants, name } = phase.world
   const begunSteps = phase.steps
-  const hasNewValue = ({ process }: Server): boolean => process?.delivered.some((value) => value > after) === true
-  let [proposalMs, busySteps, burstEnd] = [0, 0, burst.steps]
-  let term = { leaders: phase.world.leaders, after }
+  let [requestMs, busySteps, burstEnd] = [0, 0, burst.steps]
+  let term = { leaders: phase.world.leaders, after: quietAfter ?? 0 }
   while (!hasFailure(phase.world)) {
     const { world } = phase
-    if (leadersIn(world).length > 0 && world.servers.filter(hasNewValue).length >= servers) return true
+    const missing = keepsDown ? missingVoter(world) : world.servers.find(({ process }) => process === undefined)
+    if (missing === undefined && isMet(world)) return true
     const passedMs = world.elapsedMs - begunMs
     if (passedMs >= constants.progressMs) return false
     if (phase.steps - begunSteps >= stepsMax) {
-      const problem = `${count(stepsMax)} steps without faults took only ${count(passedMs)} ms, and no new value has reached all servers`
+      const problem = `${count(stepsMax)} steps without faults took only ${count(passedMs)} ms, and have not reached the goal that ${text}`
       throw new SubjectError(name, `Progress is not decided: ${problem}; use longer timers, or lower --progress-ms`)
     }
     // A new leader may learn what is committed only by a proposal of its own.
-    if (world.leaders !== term.leaders) term = { leaders: world.leaders, after: world.proposed }
+    if (world.leaders !== term.leaders) term = { leaders: world.leaders, after: world.requested }
     const work = nextWork(world)
     if (work === undefined) busySteps = 0
     let events: readonly Event[]
-    if (work !== undefined && busySteps < burstEnd) {
+    if (missing !== undefined) events = [{ _tag: "Start", server: missing.id }]
+    else if (work !== undefined && busySteps < burstEnd) {
       busySteps += 1
       events = [work]
-    } else if (passedMs >= proposalMs) {
-      proposalMs = passedMs + proposalEveryMs
-      const isCommitted = leadersIn(world).length > 0 && world.committed.some((value) => value > term.after)
+    } else if (passedMs >= requestMs) {
+      requestMs = passedMs + requestEveryMs
+      const isQuiet = quietAfter !== undefined && leadersIn(world).length > 0 && world.committed.some((value) => value > term.after)
       // Some protocols elect a leader only for a proposal, so each repetition goes to all servers.
-      const proposers = isQuiet && isCommitted ? [] : passedMs === 0 ? leadersIn(world) : runningIn(world)
-      events = proposers.map(({ id }) => ({ _tag: "Propose", server: id }))
+      const asked = isQuiet ? [] : passedMs === 0 ? leadersIn(world) : runningIn(world)
+      events = asked.flatMap(({ id }) => requests(id))
     } else {
       const isEndless = busySteps >= endlessSteps
       burstEnd = busySteps + (isEndless ? world.packets.length + world.servers.length ** 2 : burst.steps)
-      events = [{ _tag: "Elapse", ms: work === undefined || isEndless ? proposalMs - passedMs : burst.ms }]
+      events = [{ _tag: "Elapse", ms: work === undefined || isEndless ? requestMs - passedMs : burst.ms }]
     }
     if (!events.every(phase.take)) return false
   }
   return false
 }
 
-/** Starts servers until this number is running. */
-const starts = (phase: Phase, running: number): boolean =>
-  phase.world.servers
-    .filter(({ process }) => process === undefined)
-    .slice(0, Math.max(0, running - runningIn(phase.world).length))
-    .every(({ id }) => phase.take({ _tag: "Start", server: id }))
+const proposal = (server: ServerId): readonly Event[] => [{ _tag: "Propose", server }]
 
-const progresses = (phase: Phase): boolean => {
-  const { badLink, servers } = phase.world
-  const [all, majority] = [servers.length, Math.floor(servers.length / 2) + 1]
-  if (badLink !== undefined) {
-    const [server, from] = badLink
-    const isServed = starts(phase, all) && meets(phase, { after: phase.world.proposed, servers: majority, isQuiet: false })
-    if (!isServed || !phase.take({ _tag: "Heal", server, from })) return false
+const hasValueAfter = ({ process }: Server, after: number): boolean => process?.delivered.some((value) => value > after) === true
+
+const majorityDelivers = (after: number): Demand => ({
+  text: "a majority delivers a new value, despite one bad link or disk",
+  isMet: (world) =>
+    !toleratesFault(world) ||
+    leadersIn(world).some(({ voters }) => 2 * voters.filter((id) => hasValueAfter(serverIn(world, id), after)).length > voters.length),
+  requests: proposal,
+})
+
+const votersDeliver = (after: number): Demand => ({
+  text: "a server leads, and all its running voters deliver a new value",
+  isMet: (world) =>
+    leadersIn(world).some((leader) =>
+      runningIn(world).every((server) => hasValueAfter(server, after) || (server !== leader && !leader.voters.includes(server.id))),
+    ),
+  requests: proposal,
+  quietAfter: after,
+})
+
+const allVote = (voters: readonly ServerId[]): Demand => ({
+  text: "membership changes make all servers voters again",
+  isMet: (world) => world.servers.every((server) => countsAllServers(world, server)),
+  requests: (server) => [{ _tag: "Reconfigure", server, voters }, ...proposal(server)],
+})
+
+/** Clients keep writing during a transfer. */
+const transfers = ({ leaders, servers }: World): Demand => {
+  const leader = 1 + (leaders.at(-1)!.leader % servers.length)
+  return {
+    text: `a transfer makes server ${leader} the leader`,
+    isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
+    requests: (server) => [{ _tag: "Transfer", server, leader }, ...proposal(server)],
   }
-  const after = phase.world.proposed
-  const reachesRunning = (last: number): boolean => meets(phase, { after: last, servers: runningIn(phase.world).length, isQuiet: true })
-  if (!starts(phase, majority) || !reachesRunning(after)) return false
-  return runningIn(phase.world).length === all || (starts(phase, all) && reachesRunning(after) && reachesRunning(phase.world.proposed))
 }
 
-/** Demands progress of a majority, while a link stays bad or the other servers stay down, and then of all servers. */
-export const settle = (phase: Phase): readonly string[] => (!hasFailure(phase.world) && progresses(phase) ? [] : ["Progress"])
+const reads = (after: number): Demand => ({
+  text: "a read gets a reply",
+  isMet: ({ lastRead }) => lastRead > after,
+  requests: (server) => [{ _tag: "Read", server }, ...proposal(server)],
+})
+
+/** A disk cannot be repaired during a sync. */
+function* repair(phase: Phase): Generator<Demand | Event> {
+  const server = phase.world.badDisk
+  if (server === undefined) return
+  yield { text: `server ${server} stops syncing`, isMet: (world) => takesInputs(serverIn(world, server)), requests: () => [] }
+  yield { _tag: "RepairDisk", server }
+}
+
+/** Demands progress of a majority, while a fault lasts or the other servers stay down, and then of all servers. */
+function* stages(phase: Phase): Generator<Demand | Event> {
+  const { badLink, badDisk, servers, used } = phase.world
+  // Together, the two faults can affect a majority.
+  if (badLink !== undefined) yield* repair(phase)
+  if (badLink !== undefined || badDisk !== undefined) yield majorityDelivers(phase.world.requested)
+  if (badLink !== undefined) yield { _tag: "Heal", server: badLink[0], from: badLink[1] }
+  yield* repair(phase)
+  const after = phase.world.requested
+  yield { ...votersDeliver(after), keepsDown: true }
+  const hasStarts = runningIn(phase.world).length < servers.length
+  if (hasStarts) yield votersDeliver(after)
+  if (used.Reconfigure === true) yield allVote(servers.map(({ id }) => id))
+  if (used.Transfer === true && servers.length > 1) yield transfers(phase.world)
+  if (hasStarts || used.Reconfigure === true || used.Transfer === true) yield votersDeliver(phase.world.requested)
+  if (used.Read === true) yield reads(phase.world.requested)
+}
+
+/** Runs all stages. Returns the first goal that the servers miss. */
+export const missedGoal = (phase: Phase): string | undefined => {
+  for (const stage of stages(phase)) {
+    const isDone = "_tag" in stage ? phase.take(stage) : meets(phase, stage)
+    if (hasFailure(phase.world)) return "no server fails"
+    if (!isDone) return "_tag" in stage ? "the faults end" : stage.text
+  }
+  return undefined
+}
+
+export const settle = (phase: Phase): readonly string[] => (missedGoal(phase) === undefined ? [] : ["Progress"])

@@ -1,11 +1,11 @@
-/** Judges a replicated log: three promises by the formulas of the module LogOutcomes. progress.ts has the fourth. */
+/** Checks the safety of a replicated log by the formulas of the module LogOutcomes. progress.ts checks its liveness. */
 import { type Cause, loadFiles, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 import { causeIn } from "../../../src/cli/spec/cause.ts"
 import type { Judge } from "../../engine/walk/walk.ts"
 import type { World } from "./world.ts"
 
-export const promises = ["OneLeaderPerEpoch", "PrefixAgreement", "RecoveryIsPrefix", "Progress"] as const
+export const promises = ["OneLeaderPerEpoch", "PrefixAgreement", "RecoveryIsPrefix", "Linearizable", "AtMostOnce", "Progress"] as const
 
 /** A compiled specification never frees its values, so it is replaced after this number of uses. */
 const usesPerCompilation = 200
@@ -20,24 +20,28 @@ const specification = async (): Promise<Spec> => {
   return compiled
 }
 
-const abstraction = ({ leaders, committed, servers }: World): PlainState => ({
+const abstraction = ({ leaders, committed, servers, effects }: World): PlainState => ({
   initial: leaders,
   committed,
   running: servers.map(({ process }) => process !== undefined),
   delivered: servers.map(({ process }) => process?.delivered ?? []),
   recovered: servers.map(({ recovered }) => recovered),
+  replies: effects.flatMap((effect) => ("reply" in effect ? [effect.reply] : [])),
 })
 
-/** Only these outputs can make a formula false. */
+/** Only replies and these outputs can make a formula false. */
 const reports: ReadonlySet<string> = new Set(["Lead", "Deliver", "Restore", "Fail"])
 
-export const judges = async (_first: World, only: string | undefined): Promise<() => Judge<World>> => {
+export const judges = async ({ part }: World, only: string | undefined): Promise<() => Judge<World>> => {
   const { inspector } = await specification()
-  const inspections = inspector.inspections.filter(({ check }) => check === (only ?? check))
+  const inspections = inspector.inspections.filter(
+    ({ check }) => check === (only ?? check) && (check !== "AtMostOnce" || part.declared.deliversOnce),
+  )
   return () => {
     let isFirst = true
     return (world) => {
-      if (!isFirst && !world.effects.some((effect) => "output" in effect && reports.has(effect.output._tag))) return undefined
+      if (!isFirst && !world.effects.some((effect) => "reply" in effect || ("output" in effect && reports.has(effect.output._tag))))
+        return undefined
       isFirst = false
       const state = abstraction(world)
       return inspections.find((one) => !inspector.inspect(one, (variable) => state[inspector.variables[variable]!]!).holds)?.check

@@ -1,134 +1,35 @@
-/** Applies events to the world of a replicated log: calls the subject, and carries out its outputs. */
+/** Applies events to the world of a replicated log, and calls the subject. */
 import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
-import type { LogInput, LogOutput } from "../../../src/protocol/log-part.ts"
+import type { LogInput, LogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
-import { afterFlush, afterPowerLoss, emptyDisk, nextFlush } from "./disk.ts"
+import { afterFlush, emptyDisk, nextFlush } from "./disk.ts"
+import { carryOut, type Draft, endConnection, losePower, processIn, setProcess, setServer } from "./outputs.ts"
 import {
   type Constants,
-  type Effect,
   type Event,
+  isDeclared,
   isHeldBack,
   kindOf,
-  linkOf,
   type Packet,
   packetNamed,
-  type Process,
+  runningIn,
   type Server,
   serverIn,
   takesInputs,
   type World,
 } from "./world.ts"
 
-/** The next world, while an event changes it. */
-type Draft = { -readonly [Field in Exclude<keyof World, "effects">]: World[Field] } & { readonly effects: Effect[] }
-
 type Untimed<Input> = Input extends unknown ? Omit<Input, "nowMs"> : never
 
 /** The limit of timers, and of flushes, that one event ends. */
 const repetitionsMax = 200
-const packetsMax = 10_000
-const textMax = 60
 
-const processIn = (world: World, id: ServerId): Process => serverIn(world, id).process!
-
-const setServer = (draft: Draft, id: ServerId, fields: Partial<Server>): void => {
-  draft.servers = draft.servers.with(id - 1, { ...serverIn(draft, id), ...fields })
-}
-
-const setProcess = (draft: Draft, id: ServerId, fields: Partial<Process>): void =>
-  setServer(draft, id, { process: { ...processIn(draft, id), ...fields } })
-
-const isEnd = (packet: Packet | undefined): boolean => packet !== undefined && packet.message === undefined
-
-/** Tells a server, after the messages under way, that its connection has ended. */
-const endConnection = (draft: Draft, from: ServerId, to: ServerId): void => {
-  if (!draft.part.declared.needsOrderedLinks || from === to || serverIn(draft, to).process === undefined) return
-  if (!isEnd(linkOf(draft, from, to).at(-1))) draft.packets = [...draft.packets, { from, to, text: "Disconnected" }]
-}
-
-export const textOf = ({ text, message }: Extract<LogOutput, { _tag: "Send" }>): string =>
-  (text ?? message).slice(0, textMax).replaceAll(/\p{Cc}/gu, " ")
-
-const send = (draft: Draft, packet: Packet): void => {
-  // A server writes into a broken connection until it hears of the end.
-  if (serverIn(draft, packet.to).process === undefined || linkOf(draft, packet.to, packet.from).some(isEnd)) return
-  if (draft.packets.length >= packetsMax)
-    throw new SubjectError(draft.name, `${packetsMax} messages are under way; check that the adapter returns each message only once`)
-  draft.packets = [...draft.packets, packet]
-}
-
-const stop = (draft: Draft, id: ServerId): void => {
-  setServer(draft, id, { process: undefined })
-  draft.packets = draft.packets.filter(({ from, to }) => to !== id || (from !== id && !draft.part.declared.needsOrderedLinks))
-  for (const other of draft.servers) endConnection(draft, id, other.id)
-}
-
-/** Records the values of a server's application. */
-const show = (draft: Draft, id: ServerId, values: readonly number[]): void => {
-  const invented = values.find((value) => value < 1 || value > draft.proposed)
-  if (invented !== undefined) {
-    const remedy = "leave out the library's own entries, and keep nothing from before a start"
-    throw new SubjectError(draft.name, `server ${id} delivers ${invented}, which nobody has proposed in this run; ${remedy}`)
-  }
-  const { isStarting } = processIn(draft, id)
-  setProcess(draft, id, { delivered: values })
-  if (isStarting) setServer(draft, id, { recovered: { values, why: "" } })
-  if (values.length > draft.committed.length) draft.committed = [...draft.committed, ...values.slice(draft.committed.length)]
-}
-
-const execute = (draft: Draft, id: ServerId, output: LogOutput): void => {
-  const process = processIn(draft, id)
-  if (output._tag === "SetTimer" || output._tag === "StopTimer") {
-    const timers = process.timers.filter(({ timer }) => timer !== output.timer)
-    if (output._tag === "SetTimer") timers.push({ timer: output.timer, atMs: process.nowMs + output.afterMs })
-    return setProcess(draft, id, { timers: timers.toSorted((one, other) => one.atMs - other.atMs) })
-  }
-  if (output._tag === "Lead" && String(output.epoch) === process.epoch) return
-  draft.effects.push({ server: id, output })
-  switch (output._tag) {
-    case "Send":
-      return send(draft, { from: id, to: output.to, message: output.message, text: textOf(output) })
-    case "Lead": {
-      const epoch = String(output.epoch)
-      // Some correct protocols let a leader resume its epoch after a restart.
-      if (!draft.leaders.some((one) => one.epoch === epoch && one.leader === id)) draft.leaders = [...draft.leaders, { epoch, leader: id }]
-      draft.heard = new Set()
-      draft.changed = id
-      return setProcess(draft, id, { epoch })
-    }
-    case "Deliver":
-      return show(draft, id, [...process.delivered, output.value])
-    case "Restore": {
-      draft.changed = id
-      // The formulas see only the end of an event, so a snapshot must not hide a wrong value of the same event.
-      const isNew = draft.effects.filter((effect) => "output" in effect && ["Deliver", "Restore"].includes(effect.output._tag)).length > 1
-      return isNew && process.delivered.some((value, at) => value !== draft.committed[at]) ? undefined : show(draft, id, output.values)
-    }
-    case "Fail": {
-      const why = output.why === "" ? "no reason" : output.why
-      setServer(draft, id, { failure: why, ...(process.isStarting && { recovered: { values: [], why } }) })
-      return stop(draft, id)
-    }
-    default: {
-      const { disk } = serverIn(draft, id)
-      return setServer(draft, id, { disk: { ...disk, queue: [...disk.queue, output] } })
-    }
-  }
-}
-
-const carryOut = (draft: Draft, id: ServerId, outputs: readonly LogOutput[]): void => {
-  for (const [at, output] of outputs.entries()) {
-    execute(draft, id, output)
-    if (output._tag === "Fail") return
-    if (output._tag === "Sync") return setProcess(draft, id, { blocked: outputs.slice(at + 1) })
-  }
-}
-
-const feed = (draft: Draft, id: ServerId, input: Untimed<LogInput>): void => {
+const feed = (draft: Draft, id: ServerId, input: Untimed<LogInput | LogRequest>): void => {
   const { settings, state: before, nowMs } = processIn(draft, id)
-  const { state, outputs } = draft.part.step<unknown, LogOutput>(settings, before, { ...input, nowMs })
+  const fault = draft.badDisk === id && { isDiskFailing: true }
+  const { state, outputs } = draft.part.step<unknown, LogOutput>(settings, before, { ...input, nowMs, ...fault })
   setProcess(draft, id, { state, isStarting: false })
   carryOut(draft, id, outputs)
 }
@@ -138,8 +39,20 @@ const start = (draft: Draft, id: ServerId): void => {
   const { variant } = draft.constants
   const ids = draft.servers.map((server) => server.id)
   const settings = { ensemble: majority(ids), self: id, seed: new Random(variant + starts * ids.length + id).bits() >>> 1, variant }
-  const { state, outputs } = draft.part.start<unknown, LogOutput>(settings, { files: Object.fromEntries(disk.files) })
-  const process = { settings, state, nowMs: 0, timers: [], blocked: outputs, flushed: 0, isStarting: true, epoch: undefined, delivered: [] }
+  const loss = draft.lostDisk === id && disk.files.size === 0 && { hasLostDisk: true }
+  const { state, outputs } = draft.part.start<unknown, LogOutput>(settings, { files: Object.fromEntries(disk.files), ...loss })
+  const process = {
+    settings,
+    state,
+    nowMs: 0,
+    timers: [],
+    blocked: outputs,
+    flushed: 0,
+    isStarting: true,
+    epoch: undefined,
+    delivered: [],
+    waiting: [],
+  }
   setServer(draft, id, { process, starts: starts + 1, recovered: { values: [], why: "" } })
   // The others may have sent messages while this server was down.
   if (starts > 0) for (const other of ids) endConnection(draft, id, other)
@@ -156,7 +69,9 @@ const finishFlush = (draft: Draft, id: ServerId): boolean => {
   const { disk, process } = serverIn(draft, id)
   const flush = nextFlush(disk)
   if (process === undefined || flush === undefined) return false
-  setServer(draft, id, { disk: afterFlush(disk) })
+  const fails = draft.badDisk === id
+  setServer(draft, id, { disk: afterFlush(disk, fails) })
+  if (fails) draft.effects.push({ server: id, failed: flush })
   if (flush._tag === "Sync") unblock(draft, id)
   else setProcess(draft, id, { flushed: process.flushed + 1 })
   while (takesInputs(serverIn(draft, id)) && processIn(draft, id).flushed > 0) {
@@ -175,15 +90,19 @@ const msUntilTimer = (server: Server): number => {
   return takesInputs(server) && timers[0] !== undefined ? Math.max(0, timers[0].atMs - nowMs) : Number.POSITIVE_INFINITY
 }
 
-/** Advances the clocks of running servers until a timer has an effect, so that idle ticks are no steps. Returns the time that has passed. */
+/**
+ * Advances the clocks of these running servers until a timer has an effect, so that idle ticks are no steps. Returns the time that has passed.
+ * With bounded drift, the other clocks advance too, and their timers end late.
+ */
 const advance = (draft: Draft, ids: readonly ServerId[], mostMs: number): number => {
+  const clocks = draft.part.declared.needsBoundedDrift ? runningIn(draft).map(({ id }) => id) : ids
   let passedMs = 0
   for (let left = repetitionsMax; left > 0 && draft.effects.length === 0; left--) {
     const waits = ids.map((id) => msUntilTimer(serverIn(draft, id)))
     const ms = Math.min(mostMs - passedMs, ...waits)
     if (!Number.isFinite(ms)) break
     passedMs += ms
-    if (ms > 0) for (const id of ids) setProcess(draft, id, { nowMs: processIn(draft, id).nowMs + ms })
+    if (ms > 0) for (const id of clocks) setProcess(draft, id, { nowMs: processIn(draft, id).nowMs + ms })
     const due = ids[waits.indexOf(ms)]
     if (due === undefined) break
     const [first, ...timers] = processIn(draft, due).timers
@@ -205,15 +124,22 @@ const hear = (draft: Draft, { from, to, text }: Packet): void => {
   draft.changed = to
 }
 
+const request = (draft: Draft, server: ServerId, isRead: boolean): void => {
+  const id = ++draft.requested
+  setProcess(draft, server, { waiting: [...processIn(draft, server).waiting, { id, isRead, earlier: draft.replied }] })
+  if (isRead) draft.used = { ...draft.used, Read: true }
+  feed(draft, server, isRead ? { _tag: "Read", id } : { _tag: "Propose", value: id })
+}
+
 /** Returns false if the event is impossible. */
 const apply = (draft: Draft, event: Event): boolean => {
   if (event._tag === "Elapse") {
-    const running = draft.servers.filter(({ process }) => process !== undefined).map(({ id }) => id)
+    const running = runningIn(draft).map(({ id }) => id)
     draft.elapsedMs += advance(draft, running, event.ms)
     return true
   }
   const server = draft.servers[event.server - 1]
-  if (server === undefined) return false
+  if (server === undefined || !isDeclared(draft, event._tag)) return false
   const { id } = server
   switch (event._tag) {
     case "Receive":
@@ -245,9 +171,30 @@ const apply = (draft: Draft, event: Event): boolean => {
       draft.badLink = undefined
       return true
     case "Propose":
+    case "Read":
     case "Compact":
       if (!takesInputs(server)) return false
-      feed(draft, id, event._tag === "Propose" ? { _tag: "Propose", value: ++draft.proposed } : { _tag: "Compact" })
+      if (event._tag === "Compact") feed(draft, id, { _tag: "Compact" })
+      else request(draft, id, event._tag === "Read")
+      return true
+    case "Transfer":
+    case "Reconfigure":
+      if (!takesInputs(server) || (event._tag === "Reconfigure" && draft.lostDisk !== undefined)) return false
+      draft.used = { ...draft.used, [event._tag]: true }
+      feed(draft, id, "leader" in event ? { _tag: "Command", leader: event.leader } : { _tag: "Command", voters: event.voters })
+      return true
+    case "FailDisk":
+    case "RepairDisk":
+      // A blocked server has already been told whether its sync fails.
+      if (!takesInputs(server) || draft.badDisk !== (event._tag === "FailDisk" ? undefined : id)) return false
+      draft.badDisk = event._tag === "FailDisk" ? id : undefined
+      return true
+    case "LoseDisk":
+      // Fewer than three voters have no quorum without this one.
+      if (draft.lostDisk !== undefined || draft.used.Reconfigure === true || draft.servers.length < 3) return false
+      draft.lostDisk = id
+      setServer(draft, id, { disk: emptyDisk })
+      losePower(draft, id, 0)
       return true
     case "Flush":
       return finishFlush(draft, id)
@@ -262,32 +209,29 @@ const apply = (draft: Draft, event: Event): boolean => {
       draft.changed = id
       return true
     case "PowerLoss":
-    case "Reboot": {
+    case "Reboot":
       if (server.process === undefined) return false
-      const { disk, lost } = afterPowerLoss(server.disk, event.seed)
-      draft.effects.push(...lost.map((change) => ({ server: id, lost: change })))
-      setServer(draft, id, { disk })
-      stop(draft, id)
+      losePower(draft, id, event.seed)
       return event._tag === "PowerLoss" || apply(draft, { _tag: "Start", server: id })
-    }
   }
 }
 
-const ofLinks: ReadonlySet<Event["_tag"]> = new Set(["Lose", "Break", "Cut", "Heal"])
+const withoutInput: ReadonlySet<Event["_tag"]> = new Set(["Lose", "Break", "Cut", "Heal", "FailDisk", "RepairDisk"])
 
 /** The world after an event; undefined if the event is impossible. */
 export const take = (world: World, event: Event): World | undefined => {
   const draft: Draft = { ...world, changed: undefined, effects: [] }
   if (!apply(draft, event)) return undefined
   const id = event._tag === "Elapse" ? draft.effects[0]?.server : event.server
-  if (id !== undefined && event.hasSlowDisk !== true && !ofLinks.has(event._tag)) finishFlushes(draft, id)
+  if (id !== undefined && event.hasSlowDisk !== true && !withoutInput.has(event._tag)) finishFlushes(draft, id)
   return draft
 }
 
 /** Starts all servers with empty disks. @throws SubjectError if one fails */
 export const firstWorld = (name: string, part: CheckedPart, constants: Constants): World => {
   const down = { disk: emptyDisk, starts: 0, process: undefined, recovered: { values: [], why: "" }, failure: undefined }
-  const servers = Array.from({ length: constants.servers }, (_, at) => ({ ...down, id: at + 1 }))
+  const voters = Array.from({ length: constants.servers }, (_, at) => at + 1)
+  const servers = voters.map((id) => ({ ...down, id, voters, outgoing: [] }))
   const draft: Draft = {
     constants,
     name,
@@ -295,8 +239,13 @@ export const firstWorld = (name: string, part: CheckedPart, constants: Constants
     servers,
     packets: [],
     badLink: undefined,
+    badDisk: undefined,
+    lostDisk: undefined,
     elapsedMs: 0,
-    proposed: 0,
+    requested: 0,
+    replied: [],
+    lastRead: 0,
+    used: {},
     leaders: [],
     committed: [],
     heard: new Set(),

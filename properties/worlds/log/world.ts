@@ -1,14 +1,20 @@
 /** The world of the campaign `log`: servers whose messages and files are opaque. Servers have the ids from 1. */
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import type { LogOutput, LogSettings } from "../../../src/protocol/log-part.ts"
+import type { Declared } from "../../../src/protocol/subject.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
-import type { Change, Disk } from "./disk.ts"
+import type { Change, Disk, Flush } from "./disk.ts"
 
 /** `progressMs` is the limit of simulated time for the promise `Progress`. */
 export type Constants = { readonly servers: number; readonly variant: number; readonly progressMs: number }
 
 /** A message under way. Without `message`, it is the end of a connection. */
 export type Packet = { readonly from: ServerId; readonly to: ServerId; readonly message?: string; readonly text: string }
+
+/** A read or a proposal. `earlier` has the values of the longest reply before its arrival. */
+export type Request = { readonly id: number; readonly isRead: boolean; readonly earlier: readonly number[] }
+
+export type Reply = Request & { readonly values: readonly number[] }
 
 /** The part of a server that a power loss erases. */
 export type Process = {
@@ -26,6 +32,8 @@ export type Process = {
   /** The last epoch that this process has led. */
   readonly epoch: string | undefined
   readonly delivered: readonly number[]
+  /** The requests without a reply. */
+  readonly waiting: readonly Request[]
 }
 
 export type Server = {
@@ -36,6 +44,9 @@ export type Server = {
   readonly recovered: { readonly values: readonly number[]; readonly why: string }
   /** The reason of `Fail`. Such a server never starts again. */
   readonly failure: string | undefined
+  /** The last report of `Voters`, sorted. */
+  readonly voters: readonly ServerId[]
+  readonly outgoing: readonly ServerId[]
 }
 
 /** Something that has happened at a server, for reports and counters. */
@@ -43,6 +54,8 @@ export type Effect = { readonly server: ServerId } & (
   | { readonly output: LogOutput }
   | { readonly lost: Change }
   | { readonly packet: Packet }
+  | { readonly reply: Reply }
+  | { readonly failed: Flush }
 )
 
 export type World = {
@@ -54,15 +67,23 @@ export type World = {
   readonly packets: readonly Packet[]
   /** The two servers between which no message arrives. */
   readonly badLink: readonly [ServerId, ServerId] | undefined
+  /** The server whose syncs fail, and the one that has lost its files in this run. */
+  readonly badDisk: ServerId | undefined
+  readonly lostDisk: ServerId | undefined
   /** The time that has passed for all servers together. */
   readonly elapsedMs: number
-  /** The last proposed value. Values are the numbers from 1. */
-  readonly proposed: number
+  /** The number of the last request. Reads and proposals share the numbers from 1, and the number of a proposal is its value. */
+  readonly requested: number
+  /** The values of the longest reply, and the highest number of a read with a reply. */
+  readonly replied: readonly number[]
+  readonly lastRead: number
+  /** The optional inputs that have occurred. `Progress` demands that they work. */
+  readonly used: Readonly<Partial<Record<"Read" | "Transfer" | "Reconfigure", true>>>
   readonly leaders: readonly { readonly epoch: string; readonly leader: ServerId }[]
   readonly committed: readonly number[]
   /** The kinds of message that each link has carried since the last new leader. */
   readonly heard: ReadonlySet<string>
-  /** The server that has started, begun to lead, restored a snapshot, or received a new kind of message in the last event. Faults aim at it. */
+  /** The server that has started, begun to lead, restored a snapshot, changed its voters, or received a new kind of message in the last event. Faults aim at it. */
   readonly changed: ServerId | undefined
   /** The effects of the last event, without timers. */
   readonly effects: readonly Effect[]
@@ -82,7 +103,11 @@ export type Event = { readonly hasSlowDisk?: true } & (
   /** `Cut` holds back all messages between two servers, also after the other faults have ended, until `Heal`. */
   | { readonly _tag: "Cut" | "Heal"; readonly server: ServerId; readonly from: ServerId }
   /** `Timeout` advances the clock of one server until a timer has an effect. */
-  | { readonly _tag: "Propose" | "Compact" | "Flush" | "Timeout" | "Start"; readonly server: ServerId }
+  | { readonly _tag: "Propose" | "Read" | "Compact" | "Flush" | "Timeout" | "Start"; readonly server: ServerId }
+  | { readonly _tag: "Transfer"; readonly server: ServerId; readonly leader: ServerId }
+  | { readonly _tag: "Reconfigure"; readonly server: ServerId; readonly voters: readonly ServerId[] }
+  /** `FailDisk` lets syncs fail until `RepairDisk` or a restart. `LoseDisk` stops a server, and deletes its files. */
+  | { readonly _tag: "FailDisk" | "RepairDisk" | "LoseDisk"; readonly server: ServerId }
   /** `Reboot` is a power loss and a start. `seed` selects the changes that survive. */
   | { readonly _tag: "PowerLoss" | "Reboot"; readonly server: ServerId; readonly seed: number }
   /** Advances all clocks until a timer has an effect, but at most by `ms`. */
@@ -90,6 +115,23 @@ export type Event = { readonly hasSlowDisk?: true } & (
 )
 
 export const serverIn = ({ servers }: Pick<World, "servers">, id: ServerId): Server => servers[id - 1]!
+
+export const runningIn = ({ servers }: World): readonly Server[] => servers.filter(({ process }) => process !== undefined)
+
+/** The events that need a declaration. */
+export const declarations: Readonly<Partial<Record<Event["_tag"], keyof Declared>>> = {
+  Read: "supportsReads",
+  Transfer: "supportsTransfers",
+  Reconfigure: "supportsMembershipChanges",
+  FailDisk: "toleratesFailedSync",
+  RepairDisk: "toleratesFailedSync",
+  LoseDisk: "toleratesLostDisk",
+}
+
+export const isDeclared = ({ part }: World, tag: Event["_tag"]): boolean => {
+  const name = declarations[tag]
+  return name === undefined || part.declared[name] === true
+}
 
 export const takesInputs = ({ process }: Server): boolean => process !== undefined && process.blocked === undefined
 
