@@ -115,13 +115,13 @@ const allVote = (voters: readonly ServerId[]): Demand => ({
   requests: (server) => [{ _tag: "Reconfigure", server, voters }, ...proposal(server)],
 })
 
-/** Clients keep writing during a transfer. */
+/** The proposals pause, because some libraries give up a transfer if its target lags. */
 const transfers = ({ leaders, servers }: World): Demand => {
   const leader = 1 + (leaders.at(-1)!.leader % servers.length)
   return {
     text: `a transfer makes server ${leader} the leader`,
     isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
-    requests: (server) => [{ _tag: "Transfer", server, leader }, ...proposal(server)],
+    requests: (server) => [{ _tag: "Transfer", server, leader }],
   }
 }
 
