@@ -1,5 +1,5 @@
 // An adapter for etcd's raft library, as a subject with the part "log" (docs/replicated-logs.md).
-// This file talks to zoocheck, and server.go uses the library.
+// This file talks to zoocheck, server.go uses the library, and requests.go adds reads and membership changes.
 //
 //	go build -C node_modules/zoocheck/examples/etcd-raft -o "$PWD/etcd-raft"
 //	npx zoocheck campaign --subject etcd-raft
@@ -16,7 +16,7 @@ import (
 )
 
 // MISTAKE in the environment plants one of these mistakes in the use of the library.
-var mistakes = []string{"send-before-flush", "lose-vote", "apply-before-commit", "cut-before-snapshot"}
+var mistakes = []string{"send-before-flush", "lose-vote", "apply-before-commit", "cut-before-snapshot", "read-locally", "ignore-failed-sync"}
 var mistake = os.Getenv("MISTAKE")
 
 type object = map[string]any
@@ -27,9 +27,12 @@ type settings struct {
 }
 
 type input struct {
-	Tag     string `json:"_tag"`
-	Value   int
-	Message []byte // Base64 in JSON
+	Tag           string `json:"_tag"`
+	Value, ID     int
+	Leader        uint64
+	Voters        []uint64
+	IsDiskFailing bool
+	Message       []byte // Base64 in JSON
 }
 
 type request struct {
@@ -70,7 +73,10 @@ func main() {
 		check(err)
 		switch r.Call {
 		case "parts":
-			check(answers.Encode(object{"parts": []string{"log"}, "keepsState": true}))
+			check(answers.Encode(object{
+				"parts": []string{"log"}, "keepsState": true,
+				"supportsReads": true, "supportsTransfers": true, "supportsMembershipChanges": true, "toleratesFailedSync": true,
+			}))
 		case "start":
 			s := &server{}
 			servers[r.Server] = s

@@ -19,13 +19,16 @@ import (
 
 // A server has two files: "snapshot", and "log" with one record in each line.
 type server struct {
-	node    *raft.RawNode
-	storage *raft.MemoryStorage
-	members *pb.ConfState
-	random  io.Reader
-	values  []int  // the state of the application
-	applied uint64 // the index of its last entry
-	outputs []object
+	node          *raft.RawNode
+	storage       *raft.MemoryStorage
+	members       *pb.ConfState
+	random        io.Reader
+	values        []int            // the state of the application
+	applied       uint64           // the index of its last entry
+	reads         []raft.ReadState // confirmed reads that wait for their entries
+	variant       uint64
+	isDiskFailing bool
+	outputs       []object
 }
 
 type record struct {
@@ -44,7 +47,13 @@ func (s *server) store(tag, file string, content any) {
 	s.emit(tag, object{"file": file, "data": string(must(json.Marshal(content))) + "\n"})
 }
 
-func (s *server) sync() { s.emit("Sync", object{}) }
+// sync ends the server if it fails, as etcd does.
+func (s *server) sync() {
+	s.emit("Sync", object{})
+	if s.isDiskFailing && mistake != "ignore-failed-sync" {
+		panic("sync failed")
+	}
+}
 
 func (s *server) awaitTick() { s.emit("SetTimer", object{"timer": "tick", "afterMs": 100}) }
 
@@ -55,21 +64,23 @@ func (s *server) start(given settings, files map[string]string) {
 	s.random = rand.NewChaCha8(seed)
 	cryptorand.Reader = s.random
 
+	s.variant = given.Variant
 	s.members = &pb.ConfState{}
 	for _, member := range given.Ensemble.Members {
 		s.members.Voters = append(s.members.Voters, member.ID)
 	}
 	s.load(files)
 	s.node = must(raft.NewRawNode(&raft.Config{
-		ID:              given.Self,
-		Storage:         s.storage,
-		Applied:         s.applied,
-		ElectionTick:    5,
-		HeartbeatTick:   1,
-		MaxInflightMsgs: 8,
-		PreVote:         given.Variant&1 != 0,
-		CheckQuorum:     given.Variant&2 != 0,
-		MaxSizePerMsg:   []uint64{1 << 20, 1}[given.Variant>>2&1],
+		ID:                given.Self,
+		Storage:           s.storage,
+		Applied:           s.applied,
+		ElectionTick:      5,
+		HeartbeatTick:     1,
+		MaxInflightMsgs:   8,
+		StepDownOnRemoval: true,
+		PreVote:           given.Variant&1 != 0,
+		CheckQuorum:       given.Variant&2 != 0,
+		MaxSizePerMsg:     []uint64{1 << 20, 1}[given.Variant>>2&1],
 	}))
 	s.awaitTick()
 	s.handleReady()
@@ -81,6 +92,7 @@ func (s *server) load(files map[string]string) {
 	first := &pb.SnapshotMetadata{Index: new(uint64(1)), Term: new(uint64(1)), ConfState: s.members}
 	snapshot := &pb.Snapshot{Data: []byte("[]"), Metadata: first}
 	if text, found := files["snapshot"]; found {
+		snapshot = &pb.Snapshot{}
 		check(json.Unmarshal([]byte(text), snapshot))
 	}
 	s.storage = raft.NewMemoryStorage()
@@ -121,10 +133,19 @@ func (s *server) load(files map[string]string) {
 
 func (s *server) step(in input) {
 	cryptorand.Reader = s.random
+	s.isDiskFailing = in.IsDiskFailing
 	switch in.Tag {
 	case "Propose":
 		// A server without a leader refuses proposals, also forwarded ones. That breaks no promise.
 		_ = s.node.Propose([]byte(strconv.Itoa(in.Value)))
+	case "Read":
+		s.read(in.ID)
+	case "Command":
+		if in.Voters == nil {
+			s.node.TransferLeader(in.Leader)
+		} else {
+			s.changeVoters(in.Voters)
+		}
 	case "Received":
 		message := &pb.Message{}
 		check(proto.Unmarshal(in.Message, message))
@@ -134,7 +155,7 @@ func (s *server) step(in input) {
 		s.awaitTick()
 	case "Compact":
 		if s.applied >= must(s.storage.FirstIndex()) && s.applied <= s.node.BasicStatus().GetCommit() {
-			snapshot := must(s.storage.CreateSnapshot(s.applied, s.members, must(json.Marshal(s.values))))
+			snapshot := s.snapshot()
 			check(s.storage.Compact(s.applied))
 			s.saveSnapshot(snapshot)
 		}
@@ -163,6 +184,7 @@ func (s *server) handleReady() {
 		if mistake == "apply-before-commit" {
 			s.apply(ready.Entries)
 		}
+		s.replyToReads(ready.ReadStates)
 		s.node.Advance(ready)
 		for _, message := range ready.Messages {
 			// Without this report, a leader waits for ever for the answer to a lost snapshot.
@@ -189,6 +211,14 @@ func (s *server) save(ready raft.Ready) {
 			s.sync()
 		}
 	}
+}
+
+// snapshot brings the snapshot in memory up to date.
+func (s *server) snapshot() *pb.Snapshot {
+	if _, err := s.storage.CreateSnapshot(s.applied, s.members, must(json.Marshal(s.values))); err != raft.ErrSnapOutOfDate {
+		check(err)
+	}
+	return must(s.storage.Snapshot())
 }
 
 func (s *server) saveSnapshot(snapshot *pb.Snapshot) {
@@ -231,6 +261,7 @@ func (s *server) restore(snapshot *pb.Snapshot) {
 	s.values, s.applied = nil, snapshot.Metadata.GetIndex()
 	check(json.Unmarshal(snapshot.Data, &s.values))
 	s.emit("Restore", object{"values": s.values})
+	s.setMembers(snapshot.Metadata.ConfState)
 }
 
 func (s *server) apply(entries []*pb.Entry) {
@@ -239,11 +270,13 @@ func (s *server) apply(entries []*pb.Entry) {
 			continue
 		}
 		s.applied++
-		// A new leader appends an empty entry, which the application does not get.
-		if len(entry.Data) > 0 {
+		if entry.GetType() == pb.EntryConfChangeV2 {
+			s.applyChange(entry.Data)
+		} else if len(entry.Data) > 0 { // A new leader appends an empty entry, which the application does not get.
 			value := must(strconv.Atoi(string(entry.Data)))
 			s.values = append(s.values, value)
 			s.emit("Deliver", object{"value": value})
+			s.reply(value)
 		}
 	}
 }

@@ -2,20 +2,36 @@
  * zoocheck's peer as a subject with the part `log`. This adapter is its host: it keeps the disk tasks in one journal, and carries the connections
  * of the quorum port over ordered links.
  */
-import type { ServerId } from "../../../src/base/ensemble.ts"
+import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import type { LogInput, LogOutput } from "../../../src/protocol/log-part.ts"
-import { execute, type Host, type Timer, timerEnd } from "../../../src/protocol/server/executor.ts"
+import { beatMs } from "../../../src/protocol/extensions/heartbeats/times.ts"
+import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
+import type { LogInput, LogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
+import { execute, type Host, type Prepare, type Timer, timerEnd } from "../../../src/protocol/server/executor.ts"
 import { rules } from "../../../src/protocol/server/rules.ts"
 import { createServer, proposalOf } from "../../../src/protocol/server/server.ts"
 import type { Input, Output, State as PeerState } from "../../../src/protocol/server/state.ts"
 import type { LogPart } from "../../../src/protocol/subject.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
-import { pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
-import type { DiskResult, DiskTask } from "../../../src/protocol/zookeeper/zab/disk-task.ts"
+import { leads, pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
+import { effectiveConfiguration, membersAtStart } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
+import { nextMembers, turnOf } from "../../../src/protocol/zookeeper/reconfiguration/plan.ts"
 import type { Packet, Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { above, lastZxidOf, upTo } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { above, lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
+import {
+  changesVoters,
+  configurationWith,
+  encode,
+  idsOf,
+  lastConfigurationIn,
+  perform,
+  reader,
+  type Stored,
+  storedIn,
+  type Task,
+  valuesIn,
+} from "./peer-journal.ts"
 
 const server = createServer(rules)
 
@@ -23,11 +39,12 @@ const halfTickMs = 500
 /** Both initLimit and syncLimit. */
 const limitMs = 4000
 
-/** The result of the finished disk tasks. `history` includes the snapshot, which ends at `base`. */
-type Stored = { readonly acceptedEpoch: number; readonly currentEpoch: number; readonly base: Zxid.Zxid; readonly history: readonly Txn[] }
-
 /** Without a packet, the message closes the connection. */
-type Message = { readonly notification: Notification } | { readonly connection: string; readonly packet?: Packet }
+type Message =
+  | { readonly notification: Notification }
+  | { readonly connection: string; readonly packet?: Packet }
+  | { readonly heartbeat: Heartbeat }
+  | { readonly needsTransaction: true }
 
 /** `unread` is the first packet of a learner that has connected before this server leads. */
 type Connection = { readonly name: string; readonly heardMs: number; readonly unread?: Packet }
@@ -35,51 +52,19 @@ type Connection = { readonly name: string; readonly heardMs: number; readonly un
 type State = {
   peer: PeerState
   stored: Stored
-  tasks: readonly DiskTask[]
+  tasks: readonly Task[]
   tree: readonly Txn[]
   connections: Map<ServerId, Connection>
   opened: number
+  /** The reads that wait until this leader has confirmed that it still leads. */
+  reads: readonly number[]
 }
 
 /** One call of the part, with the inputs that the peer has yet to take. */
-type Call = { readonly state: State; readonly nowMs: number; readonly inputs: Input[]; readonly outputs: LogOutput[] }
-
-const perform = (stored: Stored, task: DiskTask): readonly [Stored, DiskResult] => {
-  switch (task._tag) {
-    case "WriteAcceptedEpoch":
-      return [
-        { ...stored, acceptedEpoch: task.epoch },
-        { _tag: "AcceptedEpochWritten", epoch: task.epoch },
-      ]
-    case "WriteCurrentEpoch":
-      return [
-        { ...stored, currentEpoch: task.epoch },
-        { _tag: "CurrentEpochWritten", epoch: task.epoch },
-      ]
-    case "Append":
-      return [
-        { ...stored, history: [...stored.history, task.txn] },
-        { _tag: "Logged", zxids: [task.txn.zxid] },
-      ]
-    case "Truncate": {
-      const history = upTo(stored.history, task.zxid)
-      return [
-        { ...stored, history },
-        { _tag: "Truncated", lastZxid: lastZxidOf(history), window: above(history, stored.base) },
-      ]
-    }
-    case "InstallSnapshot": {
-      const history = [...(task.content as readonly Txn[]), ...(task.later ?? [])]
-      return [
-        { ...stored, history, base: task.zxid },
-        { _tag: "SnapshotInstalled", zxid: task.zxid },
-      ]
-    }
-  }
-}
+type Call = { readonly state: State; readonly nowMs: number; readonly inputs: (Input | Prepare)[]; readonly outputs: LogOutput[] }
 
 const post = ({ outputs }: Call, to: ServerId, message: Message, text: string): void =>
-  void outputs.push({ _tag: "Send", to, message: JSON.stringify(message), text })
+  void outputs.push({ _tag: "Send", to, message: encode(message), text })
 
 /** Sends a packet, or without one the end of the connection. */
 const send = (call: Call, to: ServerId, packet?: Packet): void => {
@@ -105,15 +90,36 @@ const acceptLearners = ({ state, inputs, nowMs }: Call): void => {
   for (const [learner, { name, unread }] of state.connections) {
     if (unread === undefined) continue
     state.connections.set(learner, { name, heardMs: nowMs })
-    inputs.push({ _tag: "LearnerConnected", learner }, { _tag: "Received", from: learner, packet: unread })
+    inputs.push({ _tag: "LearnerConnected", learner, role: "participant" }, { _tag: "Received", from: learner, packet: unread })
   }
+}
+
+const submit = ({ state, outputs }: Call, task: Task): void => {
+  state.tasks = [...state.tasks, task]
+  outputs.push({ _tag: "Append", file: "journal", data: `${encode(task)}\n` }, { _tag: "Flush" })
+}
+
+const propose = ({ inputs }: Call, payload: unknown): void => void inputs.push((peer) => proposalOf(peer, () => payload))
+
+const reconfigure = (call: Call, voters: readonly ServerId[]): void => {
+  const { zab, members } = call.state.peer
+  const { ensemble: before, version } = members!.last
+  if (zab.role !== "LEADING" || turnOf(voters, zab, version, undefined, changesVoters) === "blocked") return
+  const next = nextMembers(zab, { before, after: majority(voters), participantsMin: 2 })
+  if (typeof next !== "string") propose(call, idsOf(next))
 }
 
 const hostOf = (call: Call): Host => {
   const { state, inputs, outputs, nowMs } = call
   return {
     notify: (to, notification) =>
-      post(call, to, { notification }, `${notification.state} round ${notification.electionEpoch} for ${notification.leader}`),
+      post(
+        call,
+        to,
+        { notification: { ...notification, version: heartbeatVersion } },
+        `${notification.state} round ${notification.electionEpoch} for ${notification.leader}`,
+      ),
+    sendHeartbeat: (to, heartbeat) => post(call, to, { heartbeat }, "Heartbeat"),
     send: (to, packet) => send(call, to, packet),
     sendSnapshot: (to, zxid) => send(call, to, { _tag: "SNAP", zxid, content: state.tree }),
     close: (other, why) => close(call, other, why),
@@ -124,21 +130,30 @@ const hostOf = (call: Call): Host => {
       state.connections.set(leader, { name: `${state.peer.zab.settings.self}.${++state.opened}`, heardMs: nowMs })
     },
     disconnect: () => closeAll(call),
-    submit: (task) => {
-      state.tasks = [...state.tasks, task]
-      outputs.push({ _tag: "Append", file: "journal", data: `${JSON.stringify(task)}\n` }, { _tag: "Flush" })
+    submit: (task) => submit(call, task),
+    repair: (task) => (task._tag === "ClearLoss" ? submit(call, task) : undefined),
+    requestTransaction: () => {
+      if (state.peer.zab.role === "LEADING") propose(call, null)
+      else for (const leader of state.connections.keys()) post(call, leader, { needsTransaction: true }, "REQUEST")
+    },
+    trySuccessor: (successor) => void inputs.push({ _tag: "SuccessorTried", successor, why: undefined }),
+    leadConfirmed: () => {
+      for (const id of state.reads) outputs.push({ _tag: "Reply", id, values: valuesIn(state.tree) })
+      state.reads = []
     },
     readLog: ({ learner, packet }) => void inputs.push({ _tag: "LogRead", learner, packet, txns: undefined }),
     setTimer: (timer, afterMs) => void outputs.push({ _tag: "SetTimer", timer, afterMs }),
     stopTimer: (timer) => void outputs.push({ _tag: "StopTimer", timer }),
     deliver: (txn, isCommitted) => {
       state.tree = [...state.tree, txn]
-      if (isCommitted) outputs.push({ _tag: "Deliver", value: txn.payload as number })
+      const { payload: value } = txn
+      if (isCommitted && typeof value === "number")
+        outputs.push({ _tag: "Deliver", value }, { _tag: "Reply", id: value, values: valuesIn(state.tree) })
     },
     // Until now, the tree could contain transactions that are not committed.
     established: () => {
       if (state.peer.zab.role === "LEADING") outputs.push({ _tag: "Lead", epoch: state.peer.zab.epoch })
-      outputs.push({ _tag: "Restore", values: state.tree.map(({ payload }) => payload as number) })
+      outputs.push({ _tag: "Restore", values: valuesIn(state.tree) })
     },
   }
 }
@@ -146,6 +161,8 @@ const hostOf = (call: Call): Host => {
 const receive = (call: Call, from: ServerId, message: Message): void => {
   const { state, inputs, nowMs } = call
   if ("notification" in message) return void inputs.push({ _tag: "Notified", notification: { _tag: "Received", from, ...message } })
+  if ("heartbeat" in message) return void inputs.push({ _tag: "HeartbeatReceived", from, ...message })
+  if ("needsTransaction" in message) return propose(call, null)
   const { connection: name, packet } = message
   if (packet?._tag === "FOLLOWERINFO") {
     if (state.peer.zab.role === "FOLLOWING") return post(call, from, { connection: name }, "Close")
@@ -158,25 +175,40 @@ const receive = (call: Call, from: ServerId, message: Message): void => {
   inputs.push({ _tag: "Received", from, packet })
 }
 
+const nextBeat: LogOutput = { _tag: "SetTimer", timer: "beat", afterMs: beatMs }
 const nextHalfTick: LogOutput = { _tag: "SetTimer", timer: "halfTick", afterMs: halfTickMs }
 
-const translate = (call: Call, input: LogInput): void => {
+const translate = (call: Call, input: LogInput | LogRequest): void => {
   const { state, inputs, outputs, nowMs } = call
   switch (input._tag) {
     case "Propose":
-      return void inputs.push(...[proposalOf(state.peer, () => input.value)].filter((one) => one !== undefined))
+      return propose(call, input.value)
+    case "Read":
+      if (!leads(state.peer)) return undefined
+      state.reads = [...state.reads, input.id]
+      return void inputs.push({ _tag: "ConfirmationRequested" })
+    case "Command":
+      return "voters" in input ? reconfigure(call, input.voters) : void inputs.push({ _tag: "HandOverRequested", to: input.leader })
     case "Received":
       return receive(call, input.from, JSON.parse(input.message) as Message)
     case "Disconnected":
+      inputs.push({ _tag: "PeerDisconnected", peer: input.from }, { _tag: "PeerConnected", peer: input.from })
       return lose(call, input.from, "broken")
     case "Flushed": {
+      if (input.isDiskFailing === true) return void outputs.push({ _tag: "Fail", why: "disk operation failed" })
       const [stored, result] = perform(state.stored, state.tasks[0]!)
       state.stored = stored
       state.tasks = state.tasks.slice(1)
-      if (result._tag === "Truncated" || result._tag === "SnapshotInstalled") state.tree = stored.history
-      return void inputs.push(result)
+      inputs.push(result)
+      if (result._tag !== "Truncated" && result._tag !== "SnapshotInstalled") return undefined
+      state.tree = stored.history
+      return void inputs.push({ _tag: "LogReplaced", configuration: lastConfigurationIn(state.tree) })
     }
     case "TimerEnded":
+      if (input.timer === "beat") {
+        outputs.push(nextBeat)
+        return void inputs.push({ _tag: "Beat", busyMs: 0 })
+      }
       if (input.timer !== "halfTick") return void inputs.push(timerEnd(input.timer as Timer))
       for (const [other, { heardMs }] of state.connections) if (nowMs - heardMs > limitMs) close(call, other, "silent")
       outputs.push(nextHalfTick)
@@ -191,22 +223,34 @@ const finish = (call: Call, first: readonly Output[]) => {
   const { state, inputs, outputs } = call
   const host = hostOf(call)
   for (const output of first) execute(host, output)
-  for (const input of inputs) {
+  for (const next of inputs) {
+    const input = typeof next === "function" ? next(state.peer) : next
+    if (input === undefined) continue
     const result = server.step(state.peer, input)
     state.peer = result.state
     for (const output of result.outputs) execute(host, output)
   }
+  outputs.push({ _tag: "Voters", voters: idsOf(state.peer.members!.last.ensemble) })
   return { state, outputs }
 }
 
 /** The peer has its extensions, because a server that has promised a later epoch cannot join its leader without `quick-election`. */
-export const log: LogPart<State> = {
+export const log: LogPart<State, LogRequest> = {
   needsOrderedLinks: true,
-  start: ({ ensemble, self, variant }, { files }) => {
-    let stored: Stored = { acceptedEpoch: 0, currentEpoch: 0, base: Zxid.zero, history: [] }
-    for (const line of (files["journal"] ?? "").split("\n").slice(0, -1)) [stored] = perform(stored, JSON.parse(line) as DiskTask)
-    const member = { ensemble, self, configuration: "" }
+  deliversOnce: true,
+  supportsReads: true,
+  supportsTransfers: true,
+  supportsMembershipChanges: true,
+  toleratesFailedSync: true,
+  toleratesLostDisk: true,
+  start: ({ ensemble: all, self, variant }, { files, hasLostDisk = false }) => {
+    const stored = storedIn(files["journal"] ?? "", hasLostDisk || "loss" in files)
+    const members = membersAtStart({ id: self, role: "participant" }, configurationWith(all, 0n), lastConfigurationIn(stored.history))
+    const { ensemble, text: configuration } = effectiveConfiguration(members)
+    const member = { ensemble, self, configuration }
     const settings = {
+      members,
+      reader,
       election: { ...member, ...times, maxNotificationIntervalMs: limitMs },
       // A short window lets leaders send snapshots.
       zab: { ...member, windowSize: variant % 2 === 0 ? 2 : 500, lastCounter: 2 ** 32 - 1, lastEpoch: Zxid.epochMax },
@@ -214,8 +258,9 @@ export const log: LogPart<State> = {
     }
     const { history, base } = stored
     const first = server.start(settings, { ...stored, lastZxid: lastZxidOf(history), window: above(history, base) })
-    const state: State = { peer: first.state, stored, tasks: [], tree: history, connections: new Map(), opened: 0 }
-    return finish({ state, nowMs: 0, inputs: [], outputs: [nextHalfTick] }, first.outputs)
+    const state: State = { peer: first.state, stored, tasks: [], tree: history, connections: new Map(), opened: 0, reads: [] }
+    const marker: readonly LogOutput[] = hasLostDisk ? [{ _tag: "Write", file: "loss", data: "" }, { _tag: "Sync" }] : []
+    return finish({ state, nowMs: 0, inputs: [], outputs: [...marker, nextBeat, nextHalfTick] }, first.outputs)
   },
   step: (state, input) => {
     const call: Call = { state: { ...state, connections: new Map(state.connections) }, nowMs: input.nowMs, inputs: [], outputs: [] }

@@ -2,10 +2,11 @@ import { expect, it } from "vitest"
 import { searchRuns } from "../../../../properties/engine/walk/play.ts"
 import { logWalk, usualProgressMs } from "../../../../properties/campaigns/log/walk.ts"
 
-it("zoocheck's peer keeps the four promises as a replicated log", async () => {
+it("zoocheck's peer keeps all guarantees of a replicated log, with all optional parts", async () => {
   const tally = logWalk.counters.empty()
   const options = { mutant: undefined, only: undefined, validate: 0, servers: undefined, progressMs: usualProgressMs }
   expect(await searchRuns(logWalk, options, { seed: 1, runs: 40 }, tally)).toBeUndefined()
   expect(tally.situations.Leaders).toBeGreaterThan(tally.runs)
-  expect(tally.situations.LostWrites).toBeGreaterThan(0)
+  const unreached = Object.entries({ ...tally.events, ...tally.situations }).flatMap(([name, times]) => (times === 0 ? name : []))
+  expect(unreached).toEqual(["Duplicate", "Lose", "Recoveries"])
 })

@@ -4,43 +4,16 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { eventsOf } from "../../../../properties/engine/walk/scenarios.ts"
 import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
-import { checkedPart, type RawPart } from "../../../../properties/engine/subject/checked-part.ts"
-import { declaredIn } from "../../../../properties/engine/subject/declared.ts"
 import { judges } from "../../../../properties/worlds/log/promises.ts"
 import { logScenarios } from "../../../../properties/campaigns/log/scenarios.ts"
-import { firstWorld, take } from "../../../../properties/worlds/log/step.ts"
+import { take } from "../../../../properties/worlds/log/step.ts"
 import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
-import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"
+import type { Event, World } from "../../../../properties/worlds/log/world.ts"
 import { Random } from "../../../../src/base/random.ts"
 import { moduleFile } from "../../../../src/cli/spec/files.ts"
-import type { LogInput, LogOutput, LogRecovered } from "../../../../src/protocol/log-part.ts"
+import type { LogOutput } from "../../../../src/protocol/log-part.ts"
+import { after, append, constants, filesOf, type Input, inputsOf, onPropose, propose, reboot, slowly, worldOf } from "./scripted.ts"
 
-const constants = { servers: 3, variant: 0, progressMs: 30_000 }
-
-/** Servers whose state is the list of their inputs. */
-const worldOf = (
-  step: (input: LogInput, earlier: readonly LogInput[]) => readonly LogOutput[],
-  start: (recovered: LogRecovered) => readonly LogOutput[] = () => [],
-  needsOrderedLinks = false,
-): World => {
-  const raw: RawPart = {
-    start: (_, recovered) => ({ state: [], outputs: start(recovered as LogRecovered) }),
-    step: (_, state, input) => ({ state: [...(state as LogInput[]), input], outputs: step(input as LogInput, state as LogInput[]) }),
-  }
-  return firstWorld("subject", checkedPart("subject", "log", raw, declaredIn({ needsOrderedLinks }, expect.unreachable)), constants)
-}
-
-const onPropose =
-  (...outputs: readonly LogOutput[]) =>
-  (input: LogInput) =>
-    input._tag === "Propose" ? outputs : []
-const after = (first: World, ...events: readonly Event[]): World => events.reduce((world, event) => take(world, event)!, first)
-const inputsOf = (world: World, id: number) => (serverIn(world, id).process?.state ?? []) as readonly LogInput[]
-const filesOf = (world: World) => Object.fromEntries(serverIn(world, 1).disk.files)
-const append = (file: string, data: string): LogOutput => ({ _tag: "Append", file, data })
-const propose = (server: number): Event => ({ _tag: "Propose", server })
-const reboot = (seed = 0): Event => ({ _tag: "Reboot", server: 1, seed })
-const slowly = (event: Event): Event => ({ ...event, hasSlowDisk: true })
 const flush: Event = { _tag: "Flush", server: 1 }
 
 describe("the disk", () => {
@@ -67,10 +40,10 @@ describe("the disk", () => {
 describe("the network", () => {
   /** Each message has its number within the connection, as the sender counts. Returns true if a receiver counts differently. */
   const hasGap = (needsOrderedLinks: boolean): boolean => {
-    const since = (inputs: readonly LogInput[], other: number) =>
+    const since = (inputs: readonly Input[], other: number) =>
       inputs.slice(1 + inputs.findLastIndex((one) => one._tag === "Disconnected" && one.from === other))
     let isFound = false
-    const step = (input: LogInput, earlier: readonly LogInput[]): readonly LogOutput[] => {
+    const step = (input: Input, earlier: readonly Input[]): readonly LogOutput[] => {
       if (input._tag === "Received")
         isFound ||= Number(input.message) !== since(earlier, input.from).filter((one) => "from" in one && one.from === input.from).length
       if (input._tag !== "Propose") return []
@@ -81,7 +54,7 @@ describe("the network", () => {
       }))
     }
     for (const { phases } of fc.sample(logScenarios(3, 1), { seed: 1, numRuns: 40, unbiased: true })) {
-      let world = worldOf(step, undefined, needsOrderedLinks)
+      let world = worldOf(step, undefined, { needsOrderedLinks })
       for (const part of phases.flat()) for (const event of eventsOf(part, () => world, constants)) world = take(world, event) ?? world
     }
     return isFound

@@ -1,0 +1,151 @@
+// The optional parts keep the rules of docs/replicated-logs.md, and each of their guarantees can fail.
+import { describe, expect, it } from "vitest"
+import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
+import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
+import { missedGoal } from "../../../../properties/worlds/log/progress.ts"
+import { judges } from "../../../../properties/worlds/log/promises.ts"
+import { take } from "../../../../properties/worlds/log/step.ts"
+import { missingVoter } from "../../../../properties/worlds/log/voters.ts"
+import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"
+import { Random } from "../../../../src/base/random.ts"
+import type { LogOutput } from "../../../../src/protocol/log-part.ts"
+import { after, append, filesOf, inputsOf, onPropose, propose, reboot, slowly, worldOf } from "./scripted.ts"
+
+const read = (server: number): Event => ({ _tag: "Read", server })
+const reconfigure = (server: number, ...voters: number[]): Event => ({ _tag: "Reconfigure", server, voters })
+const kill = (server: number): Event => ({ _tag: "PowerLoss", server, seed: 0 })
+const transfer: Event = { _tag: "Transfer", server: 1, leader: 2 }
+const failDisk: Event = { _tag: "FailDisk", server: 1 }
+const loseDisk: Event = { _tag: "LoseDisk", server: 1 }
+const deliver = (value: number): LogOutput => ({ _tag: "Deliver", value })
+const reply = (id: number, ...values: number[]): LogOutput => ({ _tag: "Reply", id, values })
+const verdictOf = async (world: World) => (await judges(world, undefined))()(world)
+
+it.each([read(1), transfer, reconfigure(1, 1, 2), failDisk, loseDisk])("$_tag needs a declaration", (event) => {
+  expect(take(worldOf(onPropose()), event)).toBeUndefined()
+})
+
+describe("Linearizable", () => {
+  /** Each request causes the outputs at its position. */
+  const replying = (outputs: readonly (readonly LogOutput[])[]) =>
+    worldOf((input) => outputs[("id" in input ? input.id : "value" in input ? input.value : 0) - 1] ?? [], undefined, {
+      supportsReads: true,
+    })
+  const confirmed = [deliver(1), reply(1, 1)]
+
+  it.each<[string, boolean, Event[], LogOutput[][]]>([
+    ["a current read", true, [propose(1), read(2)], [confirmed, [reply(2, 1)]]],
+    ["a read that misses a confirmed value", false, [propose(1), read(2)], [confirmed, [reply(2)]]],
+    ["a read that misses an unconfirmed value", true, [propose(1), read(2)], [[deliver(1)], [reply(2)]]],
+    ["a read that misses the result of a read", false, [propose(1), read(1), read(2)], [[deliver(1)], [reply(2, 1)], [reply(3)]]],
+    ["a read that began before the confirmation", true, [read(1), propose(1)], [[], [deliver(2), reply(2, 2), reply(1)]]],
+    ["a read of an uncommitted value", false, [propose(1), read(1)], [[], [reply(2, 1)]]],
+    ["the reply for another proposal", false, [propose(1), propose(1)], [[], [deliver(1), reply(2, 1)]]],
+    ["a reply at another server", true, [propose(1), read(1), read(2)], [confirmed, [], [reply(2)]]],
+    ["a reply after a restart", true, [propose(1), read(1), reboot(), read(1)], [confirmed, [], [reply(2)]]],
+  ])("for %s: %s", async (_, holds, events, outputs) => {
+    expect(await verdictOf(after(replying(outputs), ...events))).toBe(holds ? undefined : "Linearizable")
+  })
+
+  it("has no verdict for a reply without a request", () => {
+    expect(() => after(replying([[reply(7)]]), read(1))).toThrow("replies to 7, which is no request")
+  })
+})
+
+it.each([
+  [true, "AtMostOnce"],
+  [false, undefined],
+])("a repeated value with deliversOnce %s violates %s", async (deliversOnce, expected) => {
+  expect(await verdictOf(after(worldOf(onPropose(deliver(1), deliver(1)), undefined, { deliversOnce }), propose(1)))).toBe(expected)
+})
+
+it.each([
+  [true, 70],
+  [false, 0],
+])("with needsBoundedDrift %s, a timeout advances another clock by %d ms", (needsBoundedDrift, nowMs) => {
+  const first = worldOf(onPropose(), () => [{ _tag: "SetTimer", timer: "tick", afterMs: 70 }], { needsBoundedDrift })
+  expect(inputsOf(after(first, { _tag: "Timeout", server: 1 }, propose(2)), 2)).toEqual([{ _tag: "Propose", value: 1, nowMs }])
+})
+
+describe("a disk", () => {
+  const writing = (...more: LogOutput[]) =>
+    worldOf(
+      onPropose(append("a", "1"), { _tag: "Sync" }, ...more),
+      ({ hasLostDisk }) => (hasLostDisk === true ? [append("lost", "!"), { _tag: "Sync" }] : []),
+      {
+        toleratesFailedSync: true,
+        toleratesLostDisk: true,
+        supportsMembershipChanges: true,
+      },
+    )
+
+  it("discards the changes of a failed sync, and tells the adapter", () => {
+    const world = after(writing(), failDisk, propose(1), { _tag: "RepairDisk", server: 1 }, propose(1))
+    expect([filesOf(world), inputsOf(world, 1).map(({ isDiskFailing }) => isDiskFailing)]).toEqual([{ a: "1" }, [true, undefined]])
+  })
+
+  it("does not begin to fail during a sync", () => {
+    expect(take(after(writing(), slowly(propose(1))), failDisk)).toBeUndefined()
+  })
+
+  it("excuses Fail only while it fails", () => {
+    const crashed = after(writing({ _tag: "Fail", why: "error" }), failDisk, propose(1))
+    expect(serverIn(crashed, 1)).toMatchObject({ process: undefined, failure: undefined })
+    expect(serverIn(after(crashed, { _tag: "Start", server: 1 }, propose(1)), 1).failure).toBe("error")
+  })
+
+  it("is lost at most once, and never with membership changes", () => {
+    const lost = after(writing(), propose(1), loseDisk, { _tag: "Start", server: 1 }, reboot())
+    expect(filesOf(lost)).toEqual({ lost: "!" })
+    const others = [
+      take(lost, { ...loseDisk, server: 2 }),
+      take(lost, reconfigure(2, 1, 2)),
+      take(after(writing(), reconfigure(2, 1, 2)), loseDisk),
+    ]
+    expect(others).toEqual([undefined, undefined, undefined])
+  })
+})
+
+describe("Progress", () => {
+  const voting = (outgoing: readonly number[] = []) =>
+    worldOf((input) => ("voters" in input ? [{ _tag: "Voters", voters: input.voters, outgoing }] : []), undefined, {
+      supportsMembershipChanges: true,
+    })
+
+  it.each<[string, World, Event[], number | undefined]>([
+    ["one of three voters", voting(), [], undefined],
+    ["a removed server", voting(), [reconfigure(1, 1, 2)], undefined],
+    ["one of two voters", voting(), [reconfigure(1, 1, 3)], 3],
+    ["one of two outgoing voters", voting([1, 3]), [reconfigure(1, 1, 2)], 3],
+  ])("starts %s only if a quorum needs it", (_, first, events, expected) => {
+    expect(missingVoter(after(first, ...events, kill(3)))?.id).toBe(expected)
+  })
+
+  it("has no verdict for an unknown voter", () => {
+    expect(() => after(voting(), reconfigure(1, 0, 1))).toThrow("reports the voter 0")
+  })
+
+  /** The goal that zoocheck's peer misses after these events, if it gets no further event of one kind. */
+  const goalWithout = (ignored: Event["_tag"] | undefined, events: readonly Event[]) => {
+    let world = logWalk.beginning({ servers: 3, variant: 0, progressMs: 5000 }, { mutant: undefined })
+    const walk: typeof logWalk = { ...logWalk, settle: (phase) => [missedGoal(phase) ?? "none"] }
+    const settle = () =>
+      runFaultFreePhase(
+        walk,
+        world,
+        new Random(1),
+        (before, event) => (world = event._tag === ignored ? before : logWalk.step(before, event).world),
+      )
+    settle()
+    world = after(world, ...events)
+    return settle().violated[0]
+  }
+
+  it.each<[Event, string]>([
+    [read(1), "a read gets a reply"],
+    [transfer, "a transfer makes server 1 the leader"],
+    [reconfigure(3, 2, 3), "membership changes make all servers voters again"],
+  ])("demands that $_tag works", (event, goal) => {
+    expect([goalWithout(event._tag, [event]), goalWithout(undefined, [event])]).toEqual([goal, "none"])
+  })
+})
