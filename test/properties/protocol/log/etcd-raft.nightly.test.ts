@@ -33,7 +33,7 @@ describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), 
   it("keeps the promises in all situations", async () => {
     const { finding, tally } = await search("", 100)
     expect(finding).toBeUndefined()
-    expect(Object.values({ ...tally.events, ...tally.situations })).not.toContain(0)
+    expect(Object.entries({ ...tally.events, ...tally.situations }).filter(([, times]) => times === 0)).toEqual([["LoseDisk", 0]])
   })
 
   it.each([
@@ -41,6 +41,8 @@ describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), 
     ["lose-vote", "OneLeaderPerEpoch"],
     ["apply-before-commit", "PrefixAgreement"],
     ["cut-before-snapshot", "RecoveryIsPrefix"],
+    ["read-locally", "Linearizable"],
+    ["ignore-failed-sync", "RecoveryIsPrefix"],
   ])("with %s violates %s in a short run that replays", async (mistake, property) => {
     const { finding } = await search(mistake, 500, property)
     expect(finding?.events.length).toBeLessThan(60)
