@@ -2,6 +2,7 @@
 import { TlaError } from "./error.ts"
 import { Model } from "./model/model.ts"
 import { definitionTaking } from "./model/binding.ts"
+import { innerActions, type NamedAction } from "./explanation/inner-action.ts"
 import { stepAt } from "./explore/trace.ts"
 import type { Program } from "./compile/program.ts"
 import { nounFor } from "./plural.ts"
@@ -37,6 +38,7 @@ export type StateGraph = { readonly states: readonly NativeState[]; readonly ini
 export class Oracle {
   readonly #model: Model
   readonly #operators = new Map<string, Program>()
+  #innerActions: ReturnType<typeof innerActions> | undefined
   readonly #index: ReadonlyMap<string, number>
 
   constructor(model: Model) {
@@ -119,6 +121,12 @@ export class Oracle {
   /** The actions that lead from one state to the other. Empty if the next-state relation does not allow the step. */
   stepsBetween(from: NativeState, to: NativeState): readonly Successor[] {
     return this.successors(from).filter((successor) => this.equal(successor.state, to))
+  }
+
+  /** The action that a step takes inside the wrapper `name`, such as `Next /\ Remembers`. Undefined if `name` is an ordinary action. */
+  innerAction(name: string, from: NativeState, to: NativeState): NamedAction | undefined {
+    this.#innerActions ??= innerActions(this.#model)
+    return this.#innerActions(name, native(from), (state) => this.equal(state, to))
   }
 
   /** True if the configured invariant with this name holds in `state`. */

@@ -18,9 +18,12 @@ const filesOf = ({ specDirectory, model, library }: Job) => ({
   searchPath: library.map((folder) => join(specDirectory, folder)),
 })
 
-/** TLC reports neither the parameters of actions nor the false part of a formula. The embedded engine finds both in TLC's states. */
+/**
+ * TLC reports neither the parameters of actions nor the false part of a formula, and no search names the action inside a wrapper. The embedded
+ * engine finds them in the states.
+ */
 export const explained = async (job: Job, result: RunResult): Promise<RunResult> => {
-  if (result.cause !== undefined || result.trace.length === 0) return result
+  if (result.trace.length === 0) return result
   try {
     const spec = await loadFiles(filesOf(job))
     const data = result.trace
@@ -29,10 +32,13 @@ export const explained = async (job: Job, result: RunResult): Promise<RunResult>
     const states = data.map((state) => spec.oracle.state(state))
     const trace = result.trace.map((step, at) => {
       const [from, to] = [states[at - 1], states[at]]
-      const possible = from === undefined || to === undefined ? [] : spec.oracle.stepsBetween(from, to)
-      const { action, parameters } = possible.find((one) => one.action === step.action) ?? possible[0] ?? step
+      if (from === undefined || to === undefined) return step
+      const possible = result.cause === undefined ? spec.oracle.stepsBetween(from, to) : []
+      const outer = possible.find((one) => one.action === step.action) ?? possible[0] ?? step
+      const { action, parameters } = spec.oracle.innerAction(outer.action ?? "", from, to) ?? outer
       return { ...step, action, parameters }
     })
+    if (result.cause !== undefined) return { ...result, trace }
     const { property } = result
     return { ...result, trace, cause: property === null || data.length < trace.length ? null : causeIn(spec, property, data) }
   } catch (error) {

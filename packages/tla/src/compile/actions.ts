@@ -3,6 +3,7 @@
 // program never has to undo an assignment.
 import { TlaError } from "../error.ts"
 import type { Expr, ExprOf } from "../syntax/ast.ts"
+import { withTrail } from "./action-trail.ts"
 import { Block, appendBlock } from "./block.ts"
 import { bindLetDefinitions } from "./calls.ts"
 import type { AssignedSet, Continuation } from "./continuation.ts"
@@ -342,7 +343,7 @@ const targetAction = (
           const operand = operands[i]
           return bindOperand(g, result, param, operand, b, strict.has(param), primed || mayBranch(g, operand))
         }, target.env)
-        actionCode(g, body.expr, inner.withAssigned(assignedOf(env)), b, outside(g, next))
+        actionCode(g, body.expr, inner.withAssigned(assignedOf(env)), b, withTrail(g, symbol, operands, env, outside(g, next)))
       }),
     )
   }

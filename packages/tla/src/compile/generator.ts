@@ -23,6 +23,7 @@ import type { Linker } from "./references.ts"
 import type { LibraryContext } from "../library/library.ts"
 import type { StoredUpdate } from "../value/update-cache.ts"
 import type { ValueTable } from "../value/value-table.ts"
+import type { ActionCall } from "./action-trail.ts"
 import type { StrictnessAnalysis } from "./strictness.ts"
 import type { UsageAnalysis } from "./usage.ts"
 
@@ -68,6 +69,8 @@ export class Generator {
   readonly storedUpdate: StoredUpdate
   /** Values of declared constants. */
   readonly constantValues: ReadonlyMap<object, Value>
+  /** If defined, the program records its named actions here, and does not split them into subactions. */
+  trail: ActionCall[] | undefined
   #fresh = 0
   #owner: DefinitionSymbol | null = null
 

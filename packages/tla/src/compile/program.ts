@@ -107,7 +107,10 @@ export const compileProgram = (g: Generator, variables: readonly string[], entri
     const body = new Block()
     const root = addSubaction(builder, name, null, [])
     builder.roots.add(root)
-    splitAction(builder, formula.expr, formula.env.withAssigned(new Set()), body, root)
+    const { expr } = formula
+    const env = formula.env.withAssigned(new Set())
+    if (g.trail === undefined) splitAction(builder, expr, env, body, root)
+    else actionCode(g, expr, env, body, { isShort: true, run: (assigned, b) => emitCode(builder, root, expr, assigned, b) })
     g.top.block.push(`function ${js}() {`, body.toString(), "}")
     exported.push(`[${JSON.stringify(name)}, ${js}]`)
   }

@@ -1,4 +1,5 @@
 // A compiled specification with its configuration. `Search`, `Oracle` and `Inspector` use it.
+import type { ActionCall } from "../compile/action-trail.ts"
 import type { Config } from "../config.ts"
 import { formatLocation, type SourceLocation, TlaError } from "../error.ts"
 import { Block } from "../compile/block.ts"
@@ -156,7 +157,15 @@ export class Model {
     return (this.#shared.inspected = { program, inspections: selected.inspections })
   }
 
-  #compile<T extends { readonly entries: Entries }>(
+  /** Compiles the next-state relation into a separate program, which records its named actions in `trail`. */
+  compileNext(trail: ActionCall[]): Program {
+    return this.#compile((builder) => {
+      const { actions } = selectFormulas(this.spec, this.config, builder).entries
+      return { entries: { actions: new Map([...actions].filter(([name]) => name === "Next")), values: new Map() }, trail }
+    }).program
+  }
+
+  #compile<T extends { readonly entries: Entries; readonly trail?: ActionCall[] }>(
     select: (builder: FormulaBuilder) => T,
     args: readonly Value[] = [],
     suppliesVariables = false,
@@ -186,6 +195,7 @@ export class Model {
     })
     if (args.length > 0) top.block.push(`const values_ = ${generator.constant(args)};`)
     const selected = select({ formula: (expr, mode) => formulaIn(frame, expr, mode), linker, usage })
+    generator.trail = selected.trail
     return { program: compileProgram(generator, this.variables, selected.entries), selected }
   }
 
