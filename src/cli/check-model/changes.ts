@@ -1,5 +1,6 @@
 /** `--changed`: finds the models that depend on the files which differ from a commit. */
 import { spawnSync } from "node:child_process"
+import { realpathSync } from "node:fs"
 import { basename, join, normalize, relative, resolve } from "node:path"
 import { counted } from "../../base/plural.ts"
 import { configurationFiles } from "../spec/configuration.ts"
@@ -9,7 +10,9 @@ import { inOrder } from "./selection.ts"
 
 /** @throws Error with the message of Git */
 const git = (folder: string, ...args: readonly string[]): string => {
-  const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: folder, encoding: "utf8", maxBuffer: 2 ** 26 })
+  // A hook of a linked worktree gets GIT_DIR alone, with which Git takes any folder for the top of the worktree.
+  const env = process.env["GIT_WORK_TREE"] === undefined ? { ...process.env, GIT_DIR: undefined } : process.env
+  const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: folder, env, encoding: "utf8", maxBuffer: 2 ** 26 })
   if (status === 0) return stdout
   const reason = error?.message ?? stderr.split("\n")[0]
   throw new Error(`Git cannot list the changed files (${reason}); name a commit with --since, or select models with --module`)
@@ -33,7 +36,9 @@ type Changes = {
 }
 
 /** @throws Error if Git fails, or if a file of a model is unreadable */
-export const changesSince = (commit: string, models: readonly Model[], specDirectory: string, library: readonly string[]): Changes => {
+export const changesSince = (commit: string, models: readonly Model[], directory: string, library: readonly string[]): Changes => {
+  // Git reports paths from the real folder.
+  const specDirectory = realpathSync(directory)
   const files = changedFiles(specDirectory, commit)
   const folders = library.map((folder) => join(specDirectory, folder))
   const roots = new Set(models.map(({ spec }) => spec))

@@ -1,5 +1,5 @@
 /** `--changed` and `--update`, in a repository with the toy specification. */
-import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { appendFileSync, cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { modulesUsedIn } from "../../../src/cli/spec/dependencies.ts"
@@ -37,6 +37,18 @@ describe("check:model --changed", () => {
     expect(check("--changed")).toMatchObject({ code: 2, stderr: expect.stringContaining("--since") })
     expect(check("--since nowhere")).toMatchObject({ code: 2, stderr: expect.stringContaining("nowhere") })
     expect(check("--since HEAD~ --dry-run").stdout.match(/--model \w+/g)).toEqual(["--model step"])
+  })
+
+  it("selects the same models in a Git hook, and behind a symbolic link", () => {
+    const [top, link] = [scratch(), join(scratch(), "link")]
+    const folder = join(top, "spec")
+    cpSync(dirname(toyManifest), folder, { recursive: true, filter: (file) => !file.includes("/.manifest-") })
+    commitAll(top)
+    appendFileSync(join(folder, "models/step.cfg"), "\n")
+    symlinkSync(folder, link)
+    const selected = (place: string, env = {}) =>
+      checkModel(["--manifest", join(place, "manifest.json"), "--changed", "--dry-run"], env).stdout.match(/--model \w+/g)
+    expect([selected(folder, { GIT_DIR: join(top, ".git") }), selected(link)]).toEqual([["--model step"], ["--model step"]])
   })
 
   it("stops at the first violation or error, and renews nothing", () => {
