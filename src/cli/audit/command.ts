@@ -12,7 +12,7 @@ import { wireCommand } from "./wire.ts"
 /** The command for `effect/cli`. It passes its exit code to `finish`. */
 export const auditCommand = (finish: (exitCode: number) => void) =>
   Command.make("audit").pipe(
-    Command.withDescription("Checks, compares and rescues the data directories of zoocheck and Apache ZooKeeper"),
+    Command.withDescription("Checks the replies, the failover, the peer protocol or the data directories of a ZooKeeper implementation"),
     Command.withSubcommands([
       dataCommand(finish),
       historyCommand(finish),

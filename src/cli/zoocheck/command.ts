@@ -1,4 +1,4 @@
-/** The command `zoocheck` with its subcommands, except for those that `bin/zoocheck` starts as separate programs. */
+/** The command `zoocheck` with its subcommands. */
 import * as Effect from "effect/Effect"
 import * as Command from "effect/cli/Command"
 import { ownVersion } from "../../server/administration/version.ts"
@@ -31,6 +31,17 @@ const apacheToolCommand = (finish: (exitCode: number) => void) =>
       finish,
     ),
   ).pipe(Command.withDescription("Runs a data tool of ZooKeeper, such as zkTxnLogToolkit.sh; the scripts in bin have the same names"))
+
+/** Only for the help: `bin/zoocheck` starts these as separate programs. */
+const checkCommands = Object.entries({
+  "check-model": "Model-checks the TLA+ specifications, with TLC or without Java",
+  explore: "Runs the protocol code through every state of a small ensemble",
+  campaign: "Tests zoocheck or another implementation with random faults",
+  "check-trace": "Checks a recorded run against the specification",
+  tla: "Checks any TLA+ specification, with the options of TLC",
+  "setup-tlc": "Downloads TLC",
+  "setup-apache": "Downloads a release of Apache ZooKeeper for comparisons",
+}).map(([name, description]) => Command.make(name).pipe(Command.withDescription(description)))
 
 const versionCommand = Command.make("version", {}, () => Effect.sync(() => processStreams.out(`zoocheck v${ownVersion}\n`))).pipe(
   Command.withDescription("Prints the version, and the commit of the build"),
@@ -67,19 +78,23 @@ export const runZoocheck = (): void => {
   }
   const context = { ...processStreams, environment: process.env }
   const zoocheck = Command.make("zoocheck").pipe(
-    Command.withDescription(
-      "A ZooKeeper-compatible server, checked against its own specification. Further commands, each with its own --help: tla, check-model, explore, campaign, check-trace, setup-tlc, setup-apache",
-    ),
+    Command.withDescription("A ZooKeeper-compatible server, checked against its own specification. Each command has its own --help"),
     Command.withSubcommands([
-      ensembleCommand(finish),
-      serverCommand(context, finish),
-      purgeCommand(context, finish),
-      adminCommand(context, finish),
-      topCommand(finish),
-      shellCommand(finish),
-      apacheToolCommand(finish),
-      auditCommand(finish),
-      versionCommand,
+      { group: "CHECK", commands: checkCommands },
+      { group: "AUDIT", commands: [auditCommand(finish)] },
+      {
+        group: "RUN",
+        commands: [
+          ensembleCommand(finish),
+          serverCommand(context, finish),
+          purgeCommand(context, finish),
+          adminCommand(context, finish),
+          topCommand(finish),
+          shellCommand(finish),
+          apacheToolCommand(finish),
+          versionCommand,
+        ],
+      },
     ]),
   )
   runMain(
