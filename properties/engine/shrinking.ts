@@ -55,6 +55,8 @@ export type Extent<Event> = {
   readonly serversOf?: (event: Event) => readonly number[]
   /** The kind of an event. Next, all events of a kind are omitted at once, or all at one server: the next heartbeat would do the work of a single omitted one. */
   readonly kindOf?: ((event: Event) => string) | undefined
+  /** A variant of an event that makes later ones unnecessary, such as a write with a fast disk. It is tried for all servers, and then for each. */
+  readonly simplified?: ((event: Event) => Event) | undefined
   /** Limit of tried runs. It is a number and not a time, so that the result is the same on every machine. */
   readonly attemptsMax?: number
   /**
@@ -69,15 +71,23 @@ export type Extent<Event> = {
 export const shorten = async <Event>(
   run: readonly Event[],
   attempt: Attempt<Event>,
-  { serversOf = () => [], kindOf, attemptsMax = Number.POSITIVE_INFINITY, pairsLengthMax = 0, timekeeper = () => 0 }: Extent<Event> = {},
+  {
+    serversOf = () => [],
+    kindOf,
+    simplified,
+    attemptsMax = Number.POSITIVE_INFINITY,
+    pairsLengthMax = 0,
+    timekeeper = () => 0,
+  }: Extent<Event> = {},
 ): Promise<readonly Event[]> => {
   const failing = await attempt(run)
   if (failing === undefined) return run
   let best = failing
   let attempts = 0
-  /** Tries a part of the best run, and returns true if it is the best one now. */
+  /** Tries a variant of the best run, and returns true if it is the best one now. */
   const isShorter = async (some: readonly Event[]): Promise<boolean> => {
-    if (some.length === best.length || attempts++ >= attemptsMax || timekeeper(best.length) >= 1) return false
+    const isSame = some.length === best.length && some.every((event, at) => event === best[at])
+    if (isSame || attempts++ >= attemptsMax || timekeeper(best.length) >= 1) return false
     const shorter = await attempt(some)
     if (shorter === undefined || shorter.length >= best.length) return false
     best = shorter
@@ -97,6 +107,9 @@ export const shorten = async <Event>(
   const omitKinds = async (): Promise<boolean> => {
     if (kindOf === undefined) return false
     const { length } = best
+    if (simplified !== undefined && !(await isShorter(best.map(simplified))))
+      for (const server of new Set(best.flatMap(serversOf)))
+        await isShorter(best.map((event) => (serversOf(event).includes(server) ? simplified(event) : event)))
     for (const groupOf of [kindOf, (event: Event) => `${kindOf(event)} ${serversOf(event).join()}`])
       for (const group of new Set(best.map(groupOf))) await isShorter(best.filter((event) => groupOf(event) !== group))
     return best.length < length

@@ -286,7 +286,7 @@ const brokenSnapshot = ([seed, flushes]: readonly [number, number]): Script<Worl
 
 /**
  * The others elect a new leader while the present one is cut off, and does not notice. They continue for a moment. Then it hears any kind of
- * their messages first, and the next event aims at it.
+ * their messages first, and the next event aims at it. Or this event comes first, and then the messages that the partition has delayed.
  */
 const failover = (given: Conditions): Script<World, Event> =>
   function* (present) {
@@ -295,19 +295,22 @@ const failover = (given: Conditions): Script<World, Event> =>
     const server = leaderIn(first)
     if (server === undefined) return
     const random = new Random(given.side)
-    const frequencies = { ...calm, Elapse: 0, Timeout: 1, Propose: random.chance(0.5) ? 0 : 0.2 }
+    const isUnaware = random.chance(0.3)
+    const frequencies = { ...calm, Elapse: 0, Timeout: 1, Propose: !isUnaware && random.chance(0.5) ? 0 : 0.2 }
     const draw = drawIn({ ...given, partition: "leader", aim: 0, frequencies })(first)
     const links = first.servers.length ** 2
     for (let [left, more] = [calmStepsMax * links, random.between(0, 3 * links)]; left > 0 && more > 0; left--) {
       const event = draw(random.fraction(), present())
       if (event !== undefined && !(event._tag === "Timeout" && event.server === server)) yield event
-      if (leaderIn(present()) !== server) more--
+      if (leaderIn(present()) !== server && !(isUnaware && present().committed === first.committed)) more--
     }
     const kinds = new Map(present().packets.flatMap((packet) => (packet.to === server ? [[kindOf(packet.text), packet]] : [])))
     const news = [...kinds.values()][random.between(0, Math.max(0, kinds.size - 1))]
-    if (news !== undefined) yield { _tag: "Receive", ...nameOf(present(), news) }
-    const event = drawIn({ ...given, partition: "none", aim: 1 })(present())(random.fraction(), present())
+    if (news !== undefined && !isUnaware) yield { _tag: "Receive", ...nameOf(present(), news) }
+    const event = drawIn({ ...given, partition: "none", aim: 1 })(present())(random.fraction(), { ...present(), changed: server })
     if (event !== undefined) yield event
+    for (const packet of isUnaware ? present().packets : [])
+      if (packet.to === server) yield { _tag: "Receive", ...nameOf(present(), packet) }
     if (random.chance(0.5)) for (const { id: from } of first.servers) yield { _tag: "Break", server, from }
   }
 

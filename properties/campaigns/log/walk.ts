@@ -109,6 +109,10 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   take,
   placesOf: (event) => (event._tag === "Elapse" ? [] : [event.server - 1]),
   kindOf: kindOfEvent,
+  simplified: (event) => {
+    const { hasSlowDisk, ...fast } = event
+    return hasSlowDisk === true ? fast : event
+  },
   // Omitting events shortens these runs far more quickly than shrinking their schedules.
   effort: { others: 30, attempts: 20 },
   attemptsMax: 2000,

@@ -39,9 +39,9 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   walk: Walk<World, Event, Constants, Options, Tally>,
 ) => {
   type Found = Finding<Event, Constants>
-  const { take, placesOf, kindOf, compare, liveness, folder } = walk
+  const { take, placesOf, kindOf, simplified, compare, liveness, folder } = walk
 
-  const extent = { serversOf: placesOf, kindOf, attemptsMax: walk.attemptsMax ?? 40_000, pairsLengthMax: 90 }
+  const extent = { serversOf: placesOf, kindOf, simplified, attemptsMax: walk.attemptsMax ?? 40_000, pairsLengthMax: 90 }
 
   const beginningOf = ({ constants, ...tested }: Pick<Found, "constants"> & Tested): World => walk.beginning(constants, tested)
 
@@ -111,7 +111,12 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
       (await attempt([])) ??
       (await (stepsMax === undefined
         ? shorten(faults, attempt, { kindOf, timekeeper })
-        : shortenByEstimate(faults, await attemptFor(first, property, stepsMax), attempt, { serversOf: placesOf, kindOf, timekeeper })))
+        : shortenByEstimate(faults, await attemptFor(first, property, stepsMax), attempt, {
+            serversOf: placesOf,
+            kindOf,
+            simplified,
+            timekeeper,
+          })))
     return { constants, events: shorter.length === 0 ? firstSteps(first) : shorter }
   }
 

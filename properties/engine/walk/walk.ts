@@ -114,6 +114,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly placesOf: (event: Event) => readonly number[]
   /** The kind of an event, such as the arrival of a heartbeat. Shortening tries to omit all events of a kind at once. */
   readonly kindOf?: (event: Event) => string
+  /** A variant of an event that makes later ones unnecessary, or else the event itself. */
+  readonly simplified?: (event: Event) => Event
   /** Limit of the changed runs that are tried to shorten a run, if it is not the usual one. */
   readonly attemptsMax?: number
   /** The work of fast-check before that, if it is not the usual one. */

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { played, shorten } from "../../../../properties/engine/shrinking.ts"
 import { eventsOf } from "../../../../properties/engine/walk/scenarios.ts"
 import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
 import { judges } from "../../../../properties/worlds/log/promises.ts"
@@ -35,6 +36,16 @@ describe("the disk", () => {
     const done = after(blocked, flush)
     expect([done.committed, inputsOf(done, 1).map(({ _tag }) => _tag)]).toEqual([[1], ["Propose", "Flushed"]])
   })
+})
+
+it("shrinking replaces slow flushes that a violation does not need", async () => {
+  const first = worldOf(onPropose({ _tag: "Sync" }, { _tag: "Sync" }, { _tag: "Lead", epoch: 1 }))
+  const attempt = (events: readonly Event[]) => {
+    const run = played(take, first, events)
+    return run.world.leaders.length > 0 ? run.events : undefined
+  }
+  const extent = { kindOf: logWalk.kindOf, simplified: logWalk.simplified }
+  expect(await shorten([slowly(propose(1)), slowly(flush), flush], attempt, extent)).toEqual([propose(1)])
 })
 
 describe("the network", () => {
