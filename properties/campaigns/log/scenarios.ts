@@ -86,7 +86,7 @@ const aimed = {
 /** The conditions of one stretch. `aim` is the probability that the event after a change has the frequencies `afterChange`. `side` and `slowDisks` are sets of servers, as bits. */
 const conditions = fc.record({
   frequencies: frequenciesOf(usual, (tag) => factors[tag]),
-  partition: among("none", "none", "none", "leader", "leader", "sides", "one way", "links"),
+  partition: among("none", "none", "none", "leader", "leader", "focus", "sides", "one way", "links"),
   side: bits,
   slowDisks: fc.oneof(fc.constant(0), bits),
   reordering: among(0, 0.1, 0.7),
@@ -100,12 +100,16 @@ const has = (set: number, member: number): boolean => ((set >> (member % 31)) & 
 
 const leaderIn = ({ leaders }: World): ServerId | undefined => leaders.at(-1)?.leader
 
-const isCut = ({ partition, side }: Conditions, leader: ServerId | undefined, { from, to }: Packet): boolean => {
+/** The server that most commands of a stretch name. */
+const focusOf = ({ side }: Conditions, { servers }: World): ServerId => 1 + (side % servers.length)
+
+const isCut = ({ partition, side }: Conditions, isolated: ServerId | undefined, { from, to }: Packet): boolean => {
   switch (partition) {
     case "none":
       return false
     case "leader":
-      return (from === leader) !== (to === leader)
+    case "focus":
+      return (from === isolated) !== (to === isolated)
     case "sides":
       return has(side, from) !== has(side, to)
     case "one way":
@@ -168,10 +172,10 @@ const occursIn = (world: World, tag: Tag): boolean =>
   isDeclared(world, tag) &&
   (declarations[tag] === undefined || tag === "RepairDisk" || has(new Random(world.constants.variant).bits(), tags.indexOf(tag)))
 
-/** Adds or removes one server, or sometimes several. At least two remain. */
-const otherVoters = ({ servers }: World, { voters }: Server, random: Random): readonly ServerId[] => {
+/** Adds or removes the named server, and sometimes others. At least two remain. */
+const otherVoters = ({ servers }: World, { voters }: Server, named: ServerId, random: Random): readonly ServerId[] => {
   const all = servers.map(({ id }) => id)
-  const changed = (1 << random.between(1, all.length)) | (random.chance(0.3) ? random.bits() : 0)
+  const changed = (1 << named) | (random.chance(0.3) ? random.bits() : 0)
   const others = all.filter((id) => voters.includes(id) !== has(changed, id))
   return others.length < 2 ? all : others
 }
@@ -179,11 +183,12 @@ const otherVoters = ({ servers }: World, { voters }: Server, random: Random): re
 const drawIn =
   (given: Conditions) =>
   (first: World): Draw<World, Event> => {
-    const leader = leaderIn(first)
+    const focus = focusOf(given, first)
+    const isolated = given.partition === "focus" ? focus : leaderIn(first)
     const occurring = tags.filter((tag) => occursIn(first, tag))
     const candidates = first.servers.flatMap((_, at) => occurring.map((tag) => ({ at, tag })))
     return (choice, world) => {
-      const arriving = world.servers.map(({ id }) => world.packets.filter((packet) => packet.to === id && !isCut(given, leader, packet)))
+      const arriving = world.servers.map(({ id }) => world.packets.filter((packet) => packet.to === id && !isCut(given, isolated, packet)))
       const random = new Random(Math.floor(choice * choiceLimit))
       const factor = (at: number, tag: Tag): number => factorOf(world, world.servers[at]!, tag, arriving[at]!.length > 0)
       const target = world.changed !== undefined && random.chance(given.aim) ? world.changed - 1 : undefined
@@ -196,6 +201,7 @@ const drawIn =
       )
       if (chosen === undefined) return undefined
       const any = <T>(list: readonly T[]): T => list[Math.floor(random.fraction() * list.length)]!
+      const named = (): ServerId => (random.chance(0.7) ? focus : any(world.servers).id)
       const { at, tag: _tag } = chosen
       const server = at + 1
       const disk = has(given.slowDisks, server) && ({ hasSlowDisk: true } as const)
@@ -215,9 +221,9 @@ const drawIn =
         case "Reboot":
           return { _tag, server, seed: random.chance(0.3) ? 0 : random.bits(), ...disk }
         case "Transfer":
-          return { _tag, server, leader: any(world.servers).id, ...disk }
+          return { _tag, server, leader: named(), ...disk }
         case "Reconfigure":
-          return { _tag, server, voters: otherVoters(world, world.servers[at]!, random), ...disk }
+          return { _tag, server, voters: otherVoters(world, world.servers[at]!, named(), random), ...disk }
         case "Elapse":
           return { _tag, ms: 10_000, ...disk }
         default:
@@ -253,6 +259,25 @@ const calmUntilCommit = (given: Conditions): Script<World, Event> =>
       const event = draw(random.fraction(), present())
       if (event !== undefined) yield event
     }
+  }
+
+/** The limit of steps in `absence`, for each link. */
+const absenceStepsMax = 25
+
+/** One server is cut off for many timeouts, while the others work without faults. The partition of a stretch rarely lasts that long. */
+const absence = (given: Conditions): Script<World, Event> =>
+  function* (present) {
+    if (leaderIn(present()) === undefined) yield* calmUntilCommit({ ...given, partition: "none", aim: 0 })(present)
+    const first = present()
+    const server = focusOf(given, first)
+    const random = new Random(given.side)
+    const draw = drawIn({ ...given, partition: "focus", aim: 0, slowDisks: 0, frequencies: { ...calm, Elapse: 5 } })(first)
+    for (let left = random.between(1, absenceStepsMax * first.servers.length ** 2); left > 0; left--) {
+      const event = draw(random.fraction(), present())
+      if (event !== undefined) yield event
+      if (event?._tag === "Elapse" && random.chance(0.3)) yield { _tag: "Timeout", server }
+    }
+    if (random.chance(0.7)) for (const { id: from } of first.servers) yield { _tag: "Break", server, from }
   }
 
 /** The limit of steps in `race`, for each link. */
@@ -350,6 +375,7 @@ const parts = fc.oneof(
   { weight: 2, arbitrary: conditions.map(calmUntilCommit) },
   { weight: 1, arbitrary: conditions.map(race) },
   { weight: 1, arbitrary: conditions.map(failover) },
+  { weight: 1, arbitrary: conditions.map(absence) },
   { weight: 1, arbitrary: fc.tuple(bits, among(0, 0, 1, 2)).map(brokenSnapshot) },
 )
 
