@@ -112,7 +112,8 @@ export const falsify = async <Values, Run>(
       const other = await check<Values, Run>(propertyOf(seed), { ...hooks, seed, runs: 1 }, 0)
       if (other?.violated.property === property && other.violated.length < best.violated.length) best = other
     }
-    best = (await check<Values, Run>(propertyOf(best.seed), { ...hooks, seed: best.seed, path: best.path, runs: 1 }, attempts)) ?? best
+    if ((batch.timekeeper?.(best.violated.length) ?? 0) < timeShares.attempts)
+      best = (await check<Values, Run>(propertyOf(best.seed), { ...hooks, seed: best.seed, path: best.path, runs: 1 }, attempts)) ?? best
   }
   return { seed: best.seed, path: best.path, property, run: best.violated.run }
 }

@@ -80,6 +80,7 @@ export const shorten = async <Event>(
     timekeeper = () => 0,
   }: Extent<Event> = {},
 ): Promise<readonly Event[]> => {
+  if (timekeeper(run.length) >= 1) return run
   const failing = await attempt(run)
   if (failing === undefined) return run
   let best = failing
@@ -136,7 +137,8 @@ export const shortenByEstimate = async <Event>(
     if (possible !== undefined) accepted.push(possible)
     return possible
   }
-  const confirmed = await attempt(await shorten(run, recording, extent))
+  const estimated = await shorten(run, recording, extent)
+  const confirmed = estimated.length === run.length ? run : await attempt(estimated)
   if (confirmed !== undefined) return confirmed
   let [failing, passing] = [0, accepted.length - 1]
   while (passing - failing > 1) {
