@@ -71,6 +71,8 @@ class Server:
             fullDumpFile="snapshot",
             logCompactionMinTime=float("inf"),
             appendEntriesUseBatch=not settings["variant"] & 1,
+            # The default size never splits these short logs. 24 bytes end a batch after two values.
+            appendEntriesBatchSizeBytes=24 if settings["variant"] & 2 else 2**16,
             onStateChanged=lambda _old, _new: self.report_leadership(),
         )
         # Integer ids hash alike in every process, which fixes the order of the library's sets.
