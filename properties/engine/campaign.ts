@@ -372,7 +372,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
       [
         `${count(seconds)} s`,
         options.awaitsDecision === true && seconds > options.seconds
-          ? "until a verdict"
+          ? `until a verdict${campaign.neededRuns === undefined ? "" : ` after ${count(campaign.neededRuns)} runs`}`
           : Number.isFinite(options.seconds)
             ? `${count(Math.max(0, options.seconds - seconds))} s left`
             : "no time limit",

@@ -141,6 +141,8 @@ export type Declared = {
   readonly supportsTransfers?: boolean
   /** True if the part `log` accepts `Command` with `voters`, and reports `Voters`. (default: false) */
   readonly supportsMembershipChanges?: boolean
+  /** True if a removed server of the part `log` cannot become a voter again. (default: false) */
+  readonly stopsRemovedServers?: boolean
   /** True if the part `log` handles `isDiskFailing`. (default: false) */
   readonly toleratesFailedSync?: boolean
   /** True if one server of the part `log` may lose all its files. (default: false) */

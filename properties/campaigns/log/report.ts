@@ -6,8 +6,17 @@ import { linesOf } from "../../../packages/viewer/lines.ts"
 import { runOf } from "../../engine/report/picture.ts"
 import { type Change, unflushed } from "../../worlds/log/disk.ts"
 import { textOf } from "../../worlds/log/outputs.ts"
-import { countsAllServers } from "../../worlds/log/voters.ts"
-import { type Effect, type Event, kindOf, linkOf, type Packet, type Server, serverIn, type World } from "../../worlds/log/world.ts"
+import {
+  type Effect,
+  type Event,
+  kindOf,
+  linkOf,
+  type Packet,
+  type Reply,
+  type Server,
+  serverIn,
+  type World,
+} from "../../worlds/log/world.ts"
 
 type Step = WalkStep<World, Event>
 
@@ -25,17 +34,19 @@ const serverText = (world: World, server: Server): string => {
   const { process, failure } = server
   if (process === undefined) return failure === undefined ? "down" : `has failed: ${failure}`
   const role = process.epoch === undefined ? "no Lead since its start" : `has led epoch ${process.epoch}`
-  const voters = countsAllServers(world, server) ? "" : `, voters ${votersText(server.voters, server.outgoing)}`
+  const voters = world.used.Reconfigure === undefined ? "" : `, voters ${votersText(server.voters, server.outgoing)}`
   return `has delivered ${valuesText(process.delivered)}, ${role}${voters}${process.timers.length === 0 ? ", no timer" : ""}`
 }
+
+const replyText = ({ values, earlier }: Reply): string =>
+  valuesText(values) + (values.length < earlier.length ? `, STALE: a reply before this request had ${valuesText(earlier)}` : "")
 
 /** A verb and its object. */
 const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
   if ("packet" in effect) return undefined
   if ("lost" in effect) return ["loses changes of", effect.lost.file]
   if ("failed" in effect) return ["fails to sync", effect.failed.file ?? "its files"]
-  if ("reply" in effect)
-    return [`REPLIES to ${effect.reply.isRead ? "read" : "proposal"} ${effect.reply.id}:`, valuesText(effect.reply.values)]
+  if ("reply" in effect) return [`REPLIES to ${effect.reply.isRead ? "read" : "proposal"} ${effect.reply.id}:`, replyText(effect.reply)]
   const { output } = effect
   switch (output._tag) {
     case "Send":
@@ -79,6 +90,10 @@ const eventText = (step: Step): string => {
   const [first] = after.effects
   if (first !== undefined && "packet" in first) return `${first.server} from ${first.packet.from}: ${first.packet.text}`
   if (event._tag === "Elapse") return `${actorOf(step) ?? "no effect"} after ${after.elapsedMs - before.elapsedMs} ms`
+  if (event._tag === "Timeout" && after.part.declared.needsBoundedDrift) {
+    const [fromMs, toMs] = [before, after].map((world) => serverIn(world, event.server).process?.nowMs)
+    if (fromMs !== undefined && toMs !== undefined) return `${event.server} after ${toMs - fromMs} ms on all clocks`
+  }
   if ("from" in event) return `${event.server} and ${event.from}`
   if ("leader" in event) return `${event.server}: to ${event.leader}`
   if ("voters" in event) return `${event.server}: to ${votersText(event.voters)}`
@@ -89,22 +104,30 @@ const eventText = (step: Step): string => {
 export const lines = (steps: readonly Step[]): readonly string[] =>
   linesOf(steps.map((step) => ({ action: step.action, event: eventText(step), changed: effectTexts(step) })))
 
-/** The steps at the end of a stalled run in which its repetitions are counted, and the most kinds of them that a report shows. */
-const stall = { steps: 300, kinds: 16 }
+/** The steps at the end of a stalled run in which its repetitions are counted, and the most lines of each sort that a report shows. */
+const stall = { steps: 300, lines: 16 }
 
-/** The last step of each kind at the end of a stalled run, with the number of its repetitions. */
-export const repetitions = (steps: readonly Step[]): readonly string[] => {
-  const last = steps.slice(-stall.steps).filter((step) => actorOf(step) !== undefined)
-  // A refusal often has the same first word as the reply to a heartbeat.
-  const wordsOf = (event: Event): string => ("text" in event ? `${event.from} ${event.text.replaceAll(/[\d\s,]+/g, "")}` : "")
-  const kindOfStep = (step: Step): string => [step.event._tag, actorOf(step), wordsOf(step.event)].join()
-  const names = last.map(kindOfStep)
-  const kinds = [...new Set(names)].map((name) => last.filter((_, at) => names[at] === name)).filter(({ length }) => length > 1)
-  const shown = kinds.toSorted((one, other) => other.length - one.length).slice(0, stall.kinds)
-  const ordered = shown.toSorted((one, other) => last.indexOf(one.at(-1)!) - last.indexOf(other.at(-1)!))
-  const texts = lines(ordered.map((alike) => alike.at(-1)!))
-  if (texts.length === 0) return lines(last.slice(-stall.kinds))
-  return texts.map((text, at) => text.replace(/^ *\d+/, `${ordered[at]!.length}×`.padStart(4)))
+/** A refusal often has the same first word as the reply to a heartbeat, so all words count. */
+const kindOfStep = (step: Step): string => {
+  const { event } = step
+  return [event._tag, actorOf(step), "text" in event ? `${event.from} ${event.text.replaceAll(/[\d\s,]+/g, "")}` : ""].join()
+}
+
+/**
+ * The phase without faults of a stalled run, after `earlier` other steps: the last steps that do not repeat, and then those that do, with
+ * their counts. If a server has failed, only the last steps matter.
+ */
+export const repetitions = (steps: readonly Step[], earlier: number): readonly string[] => {
+  const acting = steps.filter((step) => actorOf(step) !== undefined)
+  const hasFailed = steps.at(-1)?.after.servers.some(({ failure }) => failure !== undefined) === true
+  const kinds = new Map<string, { readonly step: Step; readonly times: number }>()
+  const timesOf = (step: Step): number => kinds.get(kindOfStep(step))?.times ?? 0
+  for (const step of hasFailed ? [] : acting.slice(-stall.steps)) kinds.set(kindOfStep(step), { step, times: timesOf(step) + 1 })
+  const frequent = [...kinds.values()].filter(({ times }) => times > 1).toSorted((one, other) => other.times - one.times)
+  const repeated = new Set(frequent.slice(0, stall.lines).map(({ step }) => step))
+  const shown = [...acting.filter((step) => timesOf(step) <= 1).slice(-stall.lines), ...acting.filter((step) => repeated.has(step))]
+  const labelOf = (step: Step): string => (repeated.has(step) ? `${timesOf(step)}×` : `${earlier + 1 + steps.indexOf(step)} `)
+  return lines(shown).map((text, at) => text.replace(/^ *\d+/, labelOf(shown[at]!).padStart(6)))
 }
 
 export const view = (world: World): View => ({

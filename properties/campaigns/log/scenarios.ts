@@ -173,8 +173,8 @@ const occursIn = (world: World, tag: Tag): boolean =>
   (declarations[tag] === undefined || tag === "RepairDisk" || has(new Random(world.constants.variant).bits(), tags.indexOf(tag)))
 
 /** Adds or removes the named server, and sometimes others. At least two remain. */
-const otherVoters = ({ servers }: World, { voters }: Server, named: ServerId, random: Random): readonly ServerId[] => {
-  const all = servers.map(({ id }) => id)
+const otherVoters = ({ servers, part, wanted }: World, { voters }: Server, named: ServerId, random: Random): readonly ServerId[] => {
+  const all = part.declared.stopsRemovedServers ? wanted : servers.map(({ id }) => id)
   const changed = (1 << named) | (random.chance(0.3) ? random.bits() : 0)
   const others = all.filter((id) => voters.includes(id) !== has(changed, id))
   return others.length < 2 ? all : others

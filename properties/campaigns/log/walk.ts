@@ -1,4 +1,5 @@
 /** The random walk of the campaign `log`. */
+import { anySafety } from "../../engine/conformance.ts"
 import type { RunFeatures } from "../../engine/features.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
@@ -77,8 +78,9 @@ const ownPart = {
 
 export const partFor = (subject: string | undefined): CheckedPart => (subject === undefined ? ownPart : partOf(subject, "log"))
 
-const untestedLines = ({ events, situations: seen }: LogTally, { subject }: LogOptions): readonly string[] => {
+const untestedLines = ({ events, situations: seen }: LogTally, { subject, only }: LogOptions): readonly string[] => {
   const uses = {
+    ...(only !== undefined && { [only === anySafety ? "Progress" : `other guarantees than ${only}`]: 0 }),
     "replies to proposals": seen.ProposalReplies,
     reads: seen.ReadReplies,
     "at-most-once delivery": Number(partFor(subject).declared.deliversOnce),

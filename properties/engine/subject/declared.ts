@@ -12,6 +12,7 @@ const allowed: Readonly<Record<keyof Declared, readonly unknown[]>> = {
   supportsReads: [false, true],
   supportsTransfers: [false, true],
   supportsMembershipChanges: [false, true],
+  stopsRemovedServers: [false, true],
   toleratesFailedSync: [false, true],
   toleratesLostDisk: [false, true],
 }

@@ -182,7 +182,11 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     const correct = finding.mutant === undefined ? undefined : beginningOf({ ...finding, mutant: undefined })
     return [
       ...(goal === undefined ? [] : [`missed goal: ${goal}`]),
-      ...explanationOf({ steps, faultFree, correct, repetitions: walk.report.repetitions?.(faultFree) }, walk.report.view, take),
+      ...explanationOf(
+        { steps, faultFree, correct, repetitions: walk.report.repetitions?.(faultFree, steps.length) },
+        walk.report.view,
+        take,
+      ),
     ]
   }
 

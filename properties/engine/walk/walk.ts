@@ -144,8 +144,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
     /** A part of the title of the section in spec/properties.md that explains the properties, because names occur in several. */
     readonly section?: string
-    /** The steps that repeat at the end of a phase without faults that does not settle. Without it, the report only names the last steps. */
-    readonly repetitions?: (steps: readonly Step<World, Event>[]) => readonly string[]
+    /** The decisive steps of a phase without faults that does not settle, numbered after `earlier`. Without it, the report only names the last steps. */
+    readonly repetitions?: (steps: readonly Step<World, Event>[], earlier: number) => readonly string[]
     /** Runs the phase without faults like `settle`, and describes the goal that it misses. */
     readonly missedGoal?: (phase: FaultFreePhase<World, Event>) => string | undefined
     readonly view: (world: World) => View

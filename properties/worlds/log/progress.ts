@@ -116,8 +116,8 @@ const allVote = (voters: readonly ServerId[]): Demand => ({
 })
 
 /** The proposals pause, because some libraries give up a transfer if its target lags. */
-const transfers = ({ leaders, servers }: World): Demand => {
-  const leader = 1 + (leaders.at(-1)!.leader % servers.length)
+const transfers = ({ leaders, wanted }: World): Demand => {
+  const leader = wanted.find((id) => id > leaders.at(-1)!.leader) ?? wanted[0]!
   return {
     text: `a transfer makes server ${leader} the leader`,
     isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
@@ -141,7 +141,7 @@ function* repair(phase: Phase): Generator<Demand | Event> {
 
 /** Demands progress of a majority, while a fault lasts or the other servers stay down, and then of all servers. */
 function* stages(phase: Phase): Generator<Demand | Event> {
-  const { badLink, badDisk, servers, used } = phase.world
+  const { badLink, badDisk, servers, used, part } = phase.world
   // Together, the two faults can affect a majority.
   if (badLink !== undefined) yield* repair(phase)
   if (badLink !== undefined || badDisk !== undefined) yield majorityDelivers(phase.world.requested)
@@ -151,7 +151,7 @@ function* stages(phase: Phase): Generator<Demand | Event> {
   yield { ...votersDeliver(after), keepsDown: true }
   const hasStarts = runningIn(phase.world).length < servers.length
   if (hasStarts) yield votersDeliver(after)
-  if (used.Reconfigure === true) yield allVote(servers.map(({ id }) => id))
+  if (used.Reconfigure === true && !part.declared.stopsRemovedServers) yield allVote(servers.map(({ id }) => id))
   if (used.Transfer === true && servers.length > 1) yield transfers(phase.world)
   if (hasStarts || used.Reconfigure === true || used.Transfer === true) yield votersDeliver(phase.world.requested)
   if (used.Read === true) yield reads(phase.world.requested)

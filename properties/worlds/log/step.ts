@@ -131,6 +131,9 @@ const request = (draft: Draft, server: ServerId, isRead: boolean): void => {
   feed(draft, server, isRead ? { _tag: "Read", id } : { _tag: "Propose", value: id })
 }
 
+const mayAskFor = ({ lostDisk, part, wanted }: World, voters: readonly ServerId[]): boolean =>
+  lostDisk === undefined && (!part.declared.stopsRemovedServers || voters.every((id) => wanted.includes(id)))
+
 /** Returns false if the event is impossible. */
 const apply = (draft: Draft, event: Event): boolean => {
   if (event._tag === "Elapse") {
@@ -179,7 +182,8 @@ const apply = (draft: Draft, event: Event): boolean => {
       return true
     case "Transfer":
     case "Reconfigure":
-      if (!takesInputs(server) || (event._tag === "Reconfigure" && draft.lostDisk !== undefined)) return false
+      if (!takesInputs(server) || ("voters" in event && !mayAskFor(draft, event.voters))) return false
+      if ("voters" in event) draft.wanted = event.voters
       draft.used = { ...draft.used, [event._tag]: true }
       feed(draft, id, "leader" in event ? { _tag: "Command", leader: event.leader } : { _tag: "Command", voters: event.voters })
       return true
@@ -246,6 +250,7 @@ export const firstWorld = (name: string, part: CheckedPart, constants: Constants
     replied: [],
     lastRead: 0,
     used: {},
+    wanted: voters,
     leaders: [],
     committed: [],
     heard: new Set(),

@@ -79,6 +79,8 @@ export type World = {
   readonly lastRead: number
   /** The optional inputs that have occurred. `Progress` demands that they work. */
   readonly used: Readonly<Partial<Record<"Read" | "Transfer" | "Reconfigure", true>>>
+  /** The voters of the last membership command. */
+  readonly wanted: readonly ServerId[]
   readonly leaders: readonly { readonly epoch: string; readonly leader: ServerId }[]
   readonly committed: readonly number[]
   /** The kinds of message that each link has carried since the last new leader. */

@@ -1,7 +1,8 @@
 // The optional parts keep the rules of docs/replicated-logs.md, and each of their guarantees can fail.
 import { describe, expect, it } from "vitest"
+import { lines, repetitions } from "../../../../properties/campaigns/log/report.ts"
 import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
-import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
+import { runFaultFreePhase, stepsFrom } from "../../../../properties/engine/walk/walk.ts"
 import { missedGoal } from "../../../../properties/worlds/log/progress.ts"
 import { judges } from "../../../../properties/worlds/log/promises.ts"
 import { take } from "../../../../properties/worlds/log/step.ts"
@@ -45,6 +46,11 @@ describe("Linearizable", () => {
     ["a reply after a restart", true, [propose(1), read(1), reboot(), read(1)], [confirmed, [], [reply(2)]]],
   ])("for %s: %s", async (_, holds, events, outputs) => {
     expect(await verdictOf(after(replying(outputs), ...events))).toBe(holds ? undefined : "Linearizable")
+  })
+
+  it("names the reply that makes a read stale", () => {
+    const steps = stepsFrom(logWalk.step, replying([confirmed, [reply(2)]]), [propose(1), read(2)])
+    expect(lines(steps)[1]).toContain("REPLIES to read 2: [], STALE: a reply before this request had [1]")
   })
 
   it("has no verdict for a reply without a request", () => {
@@ -119,6 +125,27 @@ describe("Progress", () => {
     ["one of two outgoing voters", voting([1, 3]), [reconfigure(1, 1, 2)], 3],
   ])("starts %s only if a quorum needs it", (_, first, events, expected) => {
     expect(missingVoter(after(first, ...events, kill(3)))?.id).toBe(expected)
+  })
+
+  it.each([
+    [true, []],
+    [false, ["Progress"]],
+  ])("with stopsRemovedServers %s, a removal that lasts violates %j", (stopsRemovedServers, expected) => {
+    const first = worldOf(
+      (input) => ("value" in input ? [{ _tag: "Lead", epoch: 1 }, deliver(input.value)] : []),
+      () => [{ _tag: "Voters", voters: [1, 2] }],
+      { supportsMembershipChanges: true, stopsRemovedServers },
+    )
+    const removed = after(first, reconfigure(1, 1, 2))
+    expect(take(removed, reconfigure(1, 1, 2, 3)) === undefined).toBe(stopsRemovedServers)
+    expect(runFaultFreePhase(logWalk, removed, new Random(1), (world, event) => logWalk.step(world, event).world).violated).toEqual(
+      expected,
+    )
+  })
+
+  it("shows the step in which a server fails, also among repeated ones", () => {
+    const first = worldOf((_, earlier) => (earlier.length === 2 ? [{ _tag: "Fail", why: "full" }] : []))
+    expect(repetitions(stepsFrom(logWalk.step, first, [1, 1, 1].map(propose)), 10).at(-1)).toMatch(/^ +13 +Propose.*FAILS: full/)
   })
 
   it("has no verdict for an unknown voter", () => {

@@ -69,7 +69,7 @@ describe("Progress", () => {
   it("is violated by endless messages, which the report shows", () => {
     const { violated, steps } = settled("endless refusals", [])
     expect(violated).toEqual(["Progress"])
-    expect(repetitions(steps)).toContainEqual(expect.stringMatching(/^ *\d+× +Receive +3 from 1: Copy +⇒ sends Refused to 1$/))
+    expect(repetitions(steps, 0)).toContainEqual(expect.stringMatching(/^ *\d+× +Receive +3 from 1: Copy +⇒ sends Refused to 1$/))
   })
 })
 
