@@ -122,8 +122,8 @@ export const shorten = async <Event>(
 }
 
 /**
- * Like `shorten`, for an expensive `attempt`. The cheap `estimate` also accepts some runs that pass. If it has led to such a run, `attempt`
- * continues from an earlier one that really fails.
+ * Like `shorten`, for an expensive `attempt`. The cheap `estimate` also accepts some runs that pass, so `attempt` confirms the run
+ * whenever its length has halved. If the result passes, `attempt` continues from the last confirmed run.
  */
 export const shortenByEstimate = async <Event>(
   run: readonly Event[],
@@ -131,20 +131,13 @@ export const shortenByEstimate = async <Event>(
   attempt: Attempt<Event>,
   extent: Extent<Event>,
 ): Promise<readonly Event[]> => {
-  const accepted = [run]
-  const recording: Attempt<Event> = async (events) => {
+  let confirmed = run
+  const checked: Attempt<Event> = async (events) => {
     const possible = await estimate(events)
-    if (possible !== undefined) accepted.push(possible)
-    return possible
+    if (possible === undefined || possible.length > confirmed.length / 2) return possible
+    if ((await attempt(possible)) === undefined) return undefined
+    return (confirmed = possible)
   }
-  const estimated = await shorten(run, recording, extent)
-  const confirmed = estimated.length === run.length ? run : await attempt(estimated)
-  if (confirmed !== undefined) return confirmed
-  let [failing, passing] = [0, accepted.length - 1]
-  while (passing - failing > 1) {
-    const middle = (failing + passing) >> 1
-    if ((await attempt(accepted[middle]!)) === undefined) passing = middle
-    else failing = middle
-  }
-  return shorten(accepted[failing]!, attempt, extent)
+  const estimated = await shorten(run, checked, extent)
+  return estimated.length === confirmed.length ? confirmed : ((await attempt(estimated)) ?? shorten(confirmed, attempt, extent))
 }

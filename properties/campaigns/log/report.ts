@@ -5,6 +5,7 @@ import type { Step as WalkStep } from "../../engine/walk/walk.ts"
 import { linesOf } from "../../../packages/viewer/lines.ts"
 import { runOf } from "../../engine/report/picture.ts"
 import { type Change, unflushed } from "../../worlds/log/disk.ts"
+import { hasFailure } from "../../worlds/log/progress.ts"
 import { textOf } from "../../worlds/log/outputs.ts"
 import {
   type Effect,
@@ -119,7 +120,7 @@ const kindOfStep = (step: Step): string => {
  */
 export const repetitions = (steps: readonly Step[], earlier: number): readonly string[] => {
   const acting = steps.filter((step) => actorOf(step) !== undefined)
-  const hasFailed = steps.at(-1)?.after.servers.some(({ failure }) => failure !== undefined) === true
+  const hasFailed = steps.length > 0 && hasFailure(steps.at(-1)!.after)
   const kinds = new Map<string, { readonly step: Step; readonly times: number }>()
   const timesOf = (step: Step): number => kinds.get(kindOfStep(step))?.times ?? 0
   for (const step of hasFailed ? [] : acting.slice(-stall.steps)) kinds.set(kindOfStep(step), { step, times: timesOf(step) + 1 })

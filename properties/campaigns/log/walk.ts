@@ -8,7 +8,7 @@ import { partOf } from "../../engine/subject/subject.ts"
 import { count } from "../../engine/report/table.ts"
 import { log } from "../../worlds/log/peer.ts"
 import { unflushed } from "../../worlds/log/disk.ts"
-import { missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
+import { hasFailure, missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
 import { actorOf, lines, picture, repetitions, view } from "./report.ts"
 import { logScenarios, tags } from "./scenarios.ts"
@@ -107,6 +107,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
   judges,
   settle,
   liveness: ["Progress"],
+  isDead: hasFailure,
   usualSettlingSteps: ({ servers }) => 150 * servers.length,
   take,
   placesOf: (event) => (event._tag === "Elapse" ? [] : [event.server - 1]),

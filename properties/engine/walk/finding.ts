@@ -104,6 +104,12 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     const first = beginningOf({ constants, ...tested })
     const attempt = await attemptFor(first, property)
     if (!liveness.includes(property)) return { constants, events: await shorten(events, attempt, { ...extent, timekeeper }) }
+    const dies: Attempt<Event> = (some) => {
+      const run = played(take, first, some, (_, world) => walk.isDead?.(world) === true)
+      return run.hasFailed ? run.events : undefined
+    }
+    if (faulty === events.length && (await dies(events)) !== undefined)
+      return { constants, events: await shorten(events, dies, { ...extent, timekeeper }) }
     // Each attempt can take many steps, so the shortest run is tried first.
     const stepsMax = walk.usualSettlingSteps?.(first)
     const faults = events.slice(0, faulty)

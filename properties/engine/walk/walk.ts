@@ -105,6 +105,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   /** Continues a run without faults, and returns the violated ones of the properties `liveness`. */
   readonly settle: (phase: FaultFreePhase<World, Event>) => readonly string[]
   readonly liveness: readonly string[]
+  /** True if liveness is lost for good. The run then ends at this step, and is shrunk like a violation of safety. */
+  readonly isDead?: (world: World) => boolean
   /** The steps within which this phase usually settles, if a stall takes far more. The engine stops there where it needs no verdict. */
   readonly usualSettlingSteps?: (first: World) => number
 
@@ -218,6 +220,7 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
   /** The event that is being applied. */
   let next: Event | undefined
   let violated: string | undefined
+  const needsVerdict = only === undefined || walk.liveness.includes(only)
   let [faulty, slowest] = [0, 0]
   const take = (before: World, event: Event): World | undefined => {
     next = event
@@ -230,6 +233,8 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
     latest.add(step)
     watch?.(step)
     violated = judge(after)
+    if (violated === undefined && needsVerdict && walk.isDead?.(after) === true)
+      [violated, faulty] = [only ?? walk.liveness[0], events.length]
     return violated === undefined ? after : undefined
   }
   const play = (): void => {
@@ -240,7 +245,6 @@ export const runScenario = async <World, Event, Constants, Options extends RunOp
       }
       faulty = events.length
       if (violated !== undefined) return
-      const needsVerdict = only === undefined || walk.liveness.includes(only)
       const end = runFaultFreePhase(walk, world, random, take, needsVerdict ? undefined : walk.usualSettlingSteps?.(first))
       if (end.isSettled) slowest = Math.max(slowest, end.steps)
       violated ??= end.violated.find((name) => only === undefined || name === only)

@@ -9,7 +9,7 @@ import { type Event, isHeldBack, nameOf, runningIn, type Server, serverIn, takes
 
 type Phase = FaultFreePhase<World, Event>
 
-const hasFailure = ({ servers }: World): boolean => servers.some(({ failure }) => failure !== undefined)
+export const hasFailure = ({ servers }: World): boolean => servers.some(({ failure }) => failure !== undefined)
 
 const leadersIn = (world: World): readonly Server[] => runningIn(world).filter(({ process }) => process?.epoch !== undefined)
 

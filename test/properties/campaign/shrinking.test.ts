@@ -8,13 +8,13 @@ const needing =
   (events: readonly number[]) =>
     needed.every((one) => events.includes(one)) ? events : undefined
 
-it("a correct estimate leaves one expensive attempt", async () => {
+it("a correct estimate needs an expensive attempt only for each halving", async () => {
   let attempts = 0
   const attempt = (events: readonly number[]) => {
     attempts += 1
     return needing(3, 17)(events)
   }
-  expect([await shortenByEstimate(run, needing(3, 17), attempt, {}), attempts]).toEqual([[3, 17], 1])
+  expect([await shortenByEstimate(run, needing(3, 17), attempt, {}), attempts]).toEqual([[3, 17], 4])
 })
 
 it("an estimate that accepts too much still leads to a failing run", async () => {

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { played, shorten } from "../../../../properties/engine/shrinking.ts"
+import { playRun } from "../../../../properties/engine/walk/play.ts"
 import { eventsOf } from "../../../../properties/engine/walk/scenarios.ts"
 import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
 import { judges } from "../../../../properties/worlds/log/promises.ts"
@@ -46,6 +47,15 @@ it("shrinking replaces slow flushes that a violation does not need", async () =>
   }
   const extent = { kindOf: logWalk.kindOf, simplified: logWalk.simplified }
   expect(await shorten([slowly(propose(1)), slowly(flush), flush], attempt, extent)).toEqual([propose(1)])
+})
+
+it("a run ends where a server fails, and shrinks to the cause", async () => {
+  const first = worldOf((input, earlier) =>
+    [...earlier, input].filter(({ _tag }) => _tag === "Propose").length === 3 ? [{ _tag: "Fail", why: "full" }] : [],
+  )
+  const options = { mutant: undefined, only: undefined, validate: 0, servers: 3, progressMs: 30_000 }
+  const finding = await playRun({ ...logWalk, beginning: () => first }, options, 1, logWalk.counters.empty())
+  expect([finding?.property, finding?.events.map(({ _tag }) => _tag)]).toEqual(["Progress", ["Propose", "Propose", "Propose"]])
 })
 
 describe("the network", () => {
