@@ -3,8 +3,11 @@ import { Random } from "../../../src/base/random.ts"
 
 /** One operation. An impossible one, such as a part of a snapshot that was not begun, is skipped. */
 export type Operation =
-  /** Appends transactions of an epoch, by default of the accepted one, without waiting for the disk. */
-  | { readonly _tag: "Append"; readonly count: number; readonly epoch?: number }
+  /**
+   * Appends transactions of an epoch, by default of the accepted one, without waiting for the disk.
+   * With `isHeld`, no commit arrives for them, so a truncation can drop them without rebuilding the tree.
+   */
+  | { readonly _tag: "Append"; readonly count: number; readonly epoch?: number; readonly isHeld?: true }
   /** Waits until all transactions are durable. */
   | { readonly _tag: "Flush" }
   /** Lets a periodic snapshot begin after the last appended transaction, and waits until its file exists. */
@@ -42,7 +45,7 @@ export type Harm = (typeof harms)[number]
 export const operationText = (operation: Operation): string => {
   switch (operation._tag) {
     case "Append":
-      return `Append ${operation.count}`
+      return `Append ${operation.count}${operation.isHeld === true ? " held" : ""}`
     case "Truncate":
       return `Truncate ${operation.back}`
     case "Install":
@@ -114,6 +117,9 @@ const lossRemainder = 1
 /** Those with this remainder contain restarts. */
 const restartRemainder = 3
 
+/** Those with this remainder contain transactions without a commit. */
+const heldRemainder = 4
+
 /** Those with this remainder begin with `overlap`. */
 const overlapRemainder = 0
 
@@ -129,6 +135,8 @@ const overlap = (random: Random): readonly Operation[] => [
 export const randomScript = (seed: number): readonly Operation[] => {
   const random = new Random(seed)
   const hasLosses = seed % 5 === lossRemainder
+  const held = (): Operation => ({ _tag: "Append", count: random.between(1, 3), isHeld: true })
+  const back = (): Operation => truncate(random.between(1, 2))
   const drawn: (() => Operation)[] = [
     () => append(random.between(1, 3)),
     () => append(1),
@@ -143,6 +151,7 @@ export const randomScript = (seed: number): readonly Operation[] => {
     () => install(random.between(0, 3), random.between(0, 2), random.chance(0.3)),
     () => purge,
     ...(hasLosses ? [...harms.map((what) => () => lose(what)), () => clear, () => clear, () => save] : []),
+    ...(seed % 5 === heldRemainder ? [held, held, held, held, back, back, back] : []),
     ...(seed % 5 === restartRemainder ? [() => restart, () => restart, () => append(1)] : []),
   ]
   const opening = seed % 5 === overlapRemainder ? [...overlap(random), ...overlap(random)] : []

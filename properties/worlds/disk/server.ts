@@ -172,6 +172,8 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
   let isWriting = false
   /** The first transaction in the tree that is possibly not committed. */
   let uncommitted: Zxid.Zxid | undefined
+  /** True if the last transactions get no commit. */
+  let isHeld = false
   let replaced: DiskResult | undefined
   /** The zxid of the last replacement, if that is a truncation. */
   let cut: Zxid.Zxid | undefined
@@ -211,7 +213,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     if (result._tag === "Logged") {
       flushed += result.zxids.length
       // Delivers only the durable transactions, as if the commits of the later ones had not arrived yet.
-      if (durable() > 0 && random.chance(0.8)) deliver(database, true, durable())
+      if (!isHeld && durable() > 0 && random.chance(0.8)) deliver(database, true, durable())
     } else if (result._tag === "AcceptedEpochWritten") accepted = settled(result.epoch)
     else if (result._tag === "CurrentEpochWritten") current = settled(result.epoch)
     else replaced = result
@@ -254,10 +256,10 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     compareTrees(database)
   }
 
-  /** Ends the server's role when all transactions are durable. The server then applies all of them, committed or not. */
-  const leave = async (database: Database): Promise<void> => {
+  /** Ends the server's role when all transactions are durable. The server then applies all but the last `held` ones, committed or not. */
+  const leave = async (database: Database, held = 0): Promise<void> => {
     await until(() => flushed === history.length)
-    deliver(database, false)
+    deliver(database, false, waiting.length - held)
   }
 
   /** True if a snapshot has begun, and has no file yet. */
@@ -274,6 +276,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
       case "Append": {
         // There are no transactions before the first epoch.
         if (accepted.told === 0) return
+        isHeld = task.isHeld === true
         const added = following(made, last, task.epoch ?? accepted.told, task.count)
         history = [...history, ...added]
         last = lastOf(history)
@@ -282,7 +285,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
           database.submit({ _tag: "Append", txn })
         }
         // A quorum of other servers can commit transactions before this one has logged them.
-        if (random.chance(0.4)) deliver(database, true)
+        if (!isHeld && random.chance(0.4)) deliver(database, true)
         return
       }
       case "Flush":
@@ -312,7 +315,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         database.submit({ _tag: "WriteCurrentEpoch", epoch: current.begun })
         return until(() => current.told === current.begun)
       case "Truncate": {
-        await leave(database)
+        await leave(database, isHeld && task.back <= waiting.length ? task.back : 0)
         const left = history.slice(0, Math.max(0, history.length - task.back))
         const zxid = lastOf(left)
         const instead = async (): Promise<void> =>
@@ -381,6 +384,12 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         assert(opened !== undefined, "a database executes no tasks before it is open")
         done(opened, result)
       },
+      dropTail: (zxid) => {
+        if (waiting.length === 0) return undefined
+        waiting = []
+        return history.slice(0, countUpto(history, zxid))
+      },
+      replacing: () => deliver(opened!, false),
       setAside: (report) => {
         const { digests, violation } = judgeKept(root, report, history, cut)
         if (violation !== undefined && !isFaulty) fail(new Failed(violation.property, violation.what))

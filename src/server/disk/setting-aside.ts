@@ -26,7 +26,7 @@ import {
 import { saveAs } from "../../store/storage/snapshot-writing.ts"
 import { lastUsed } from "../../store/storage/torn-tail.ts"
 import type { LogTail, Removal } from "../../store/storage/truncation.ts"
-import { digestOf } from "../../store/tree/apply.ts"
+import { digestOf, lastZxid } from "../../store/tree/apply.ts"
 import { freeze } from "../../store/tree/snapshot.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
@@ -256,7 +256,9 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     const why = demanded?.epoch === epoch ? demanded.why : reasonToKeep(comparison, { last, committed, restored, epoch })
     demanded = undefined
     ;[committed, restored] = [lower(committed, zxid), next === undefined ? lower(restored, zxid) : Zxid.zero]
-    if (why === undefined && !comparison.mayLose) return
+    // The comparison sees only the tree, which lacks a tail that was held back.
+    const hasHeldTail = next === undefined && Zxid.compare(lastZxid(tree), last) < 0
+    if (why === undefined && !comparison.mayLose && !hasHeldTail) return
     const files = await names()
     const cut = next === undefined ? zxid : undefined
     // The oldest trees stay, because the first loss is usually the one that matters.

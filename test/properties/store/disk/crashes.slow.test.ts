@@ -46,8 +46,11 @@ describe("a server recovers from a crash at every point", () => {
     expect(images).toBeGreaterThan(701)
   })
 
-  /** Sequences after which a server could once not start. 467: a received snapshot had the label of one that was there. */
-  const kept = [467]
+  /**
+   * 467: a received snapshot has the label of one that is there. 19: a truncation drops a held tail, so no recovery flushes the cut log.
+   * 34: such a tail has the only persistent nodes, and must be set aside.
+   */
+  const kept = [467, 19, 34]
 
   it("of random sequences", async () => {
     const seeds = [...Array.from({ length: 8 }, (_, index) => index + 1), ...kept]
