@@ -25,7 +25,7 @@ import type { Event } from "./events.ts"
 import { progressMs } from "./checks/fail-over.ts"
 import { canCommunicate, isIntact, membersOf } from "./situation.ts"
 import { backup, copy, foreignBackup, foreignVolume, standalone } from "./replacements.ts"
-import { type Position, unloggedMax, type World } from "./world.ts"
+import type { Position, World } from "./world.ts"
 
 /** An operator gives one server other files, in an ensemble that works. */
 export function* mixUp(present: () => World, seed: number): Generator<Event> {
@@ -74,17 +74,6 @@ export function* shortage(present: () => World, seed: number): Generator<Event> 
   yield* acts.continue(scene)
   yield* run(scene, { ms: progressMs(present().stage) + 100, until: "available" })
   yield* load(scene, 2)
-}
-
-/** Half of the voters or more lose their files at once, and all servers start again. */
-export function* commonLoss(present: () => World, seed: number): Generator<Event> {
-  const scene = { present, random: new Random(seed) }
-  yield* ending(present, seed)
-  const { length } = everybody(scene)
-  const [first, count] = [scene.random.between(0, length - 1), scene.random.between(Math.ceil(length / 2), length - 1)]
-  const kind = pick(scene.random, [undefined, 1, 2])
-  for (let at = first; at < first + count; at++)
-    yield { _tag: "LoseDisk", server: at % length, other: kind ?? scene.random.between(0, losses.length - 1) }
 }
 
 /** A new ensemble gets the data of one server: that of a standalone server, or a backup. The others may have run before. */
@@ -148,19 +137,6 @@ function* failOver(scene: Scene): Generator<Event> {
   yield* load(scene, 1)
 }
 
-/** The leader of an ensemble at rest fails, or loses some of its links. Only such a failure has the tight limits of `FailOverIsBrief`. */
-export function* singleFailure(present: () => World, seed: number): Generator<Event> {
-  const scene = { present, random: new Random(seed) }
-  const { random } = scene
-  yield* rest(scene)
-  yield* load(scene, random.between(0, 2))
-  const leader = victimOf(scene, "leader")
-  const act = pick<Act>(random, ["kill", "stop", "pause", "isolation", "deafness", "muteness", "one link", "one neighbour", "star"])
-  yield* acts[act](scene, act === "star" ? anyOther(scene, leader) : leader)
-  yield* run(scene, { ms: pick(random, [300, 1300, 3200]) })
-  yield* failOver(scene)
-}
-
 /** An operator moves the leader: first at rest, and then while a follower is behind, joins or fails. */
 export function* handOvers(present: () => World, seed: number): Generator<Event> {
   const scene = { present, random: new Random(seed) }
@@ -206,20 +182,6 @@ export function* stopAfterReturn(present: () => World, seed: number): Generator<
   yield* run(scene, { ms: 300 })
   yield* acts[pick<Act>(random, ["stop", "stop", "hand-over"])](scene, leader)
   yield* run(scene, { ms: 700 })
-}
-
-/** Disks hang for longer than `syncLimit`: that of the leader, that of a follower, or both. */
-export function* stall(present: () => World, seed: number): Generator<Event> {
-  const scene = { present, random: new Random(seed) }
-  const { random } = scene
-  const { syncLimitMs, tickMs } = present().stage.role
-  yield* ending(present, seed)
-  const leader = victimOf(scene, "leader")
-  const follower = anyOther(scene, leader)
-  for (const at of pick(random, [[leader], [leader], [follower], [leader, follower]])) yield* acts["hung disk"](scene, at)
-  if (random.chance(0.3)) yield* acts[pick<Act>(random, ["kill", "restart"])](scene, anyOther(scene, leader))
-  yield* load(scene, unloggedMax + pick(random, [0, 1, 1]))
-  yield* run(scene, { ms: syncLimitMs + 3 * tickMs })
 }
 
 /** A fault begins while the servers establish an epoch, and lasts. */

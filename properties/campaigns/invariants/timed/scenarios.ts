@@ -233,7 +233,7 @@ export const timedScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = f
   { weight: 1, arbitrary: scenariosWith(withIds({ voters: 3, losses: "any" }), [], 0, Drills.shortage) },
   {
     weight: 2,
-    arbitrary: scenariosWith(ofSizes({ losses: "any" }, 3, 4, 4), [], 0, Drills.commonLoss),
+    arbitrary: scenariosWith(ofSizes({ losses: "any" }, 3, 4, 4), frequent(40, "lost files"), 1),
   },
 )
 
@@ -253,12 +253,19 @@ export const beginningScenarios = fc.oneof(
   { weight: 1, arbitrary: drill(ofSizes({ isNew: true }, 3), Drills.emptyMeetsForeign) },
 )
 
+/** One random episode in a small ensemble, in which one kind of failure is frequent. */
+const singleEpisodes = among(...failures).chain((act) =>
+  scenariosWith(
+    among(0, 0, 0, 1).chain((observers) => ofSizes({ tickMs: 600, observers }, 3, 3, 3, 5)),
+    frequent(failures.length, act),
+    1,
+  ),
+)
+
 /** Random episodes seldom need a given mechanism, and are long. These runs have small ensembles, so that each drill occurs within seconds. */
 const shortDrills = fc.oneof(
-  { weight: 4, arbitrary: drill(ofSizes({}, 3, 3, 3, 5), Drills.singleFailure) },
+  { weight: 6, arbitrary: singleEpisodes },
   { weight: 4, arbitrary: drill(fc.oneof(ofSizes({}, 3), ofSizes({}, 3), ofSizes({ observers: 1 }, 3)), Drills.handOvers) },
-  { weight: 1, arbitrary: drill(ofSizes({}, 3), Drills.stall) },
-  { weight: 1, arbitrary: drill(ofSizes({ observers: 1 }, 3), Drills.stall) },
   { weight: 2, arbitrary: drill(ofSizes({}, 3), Drills.mixUp) },
   { weight: 5, arbitrary: drill(ofSizes({ losses: "minority" }, 3), Drills.secondFailure) },
   { weight: 3, arbitrary: drill(ofSizes({ losses: "any" }, 2, 2, 4), Drills.halfLost) },
