@@ -12,6 +12,7 @@ declare module "vitest" {
 const descriptions = {
   apache: "Apache ZooKeeper",
   apacheTool: "a release of Apache ZooKeeper that has this tool",
+  cargo: "Cargo",
   cc: "a C compiler on Linux",
   chromium: "Chromium",
   clients: "other ZooKeeper clients",

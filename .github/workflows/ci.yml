@@ -81,6 +81,7 @@ jobs:
           apt-get install --yes --no-install-recommends default-jdk-headless maven zookeeper libslf4j-java \
             python3-kazoo python3-pip python3-pytest python3-pytest-timeout python3-mock python3-objgraph python3-eventlet python3-gevent \
             qemu-system-x86 qemu-user mmdebstrap fakeroot e2fsprogs
+      - uses: dtolnay/rust-toolchain@stable
       - uses: actions/setup-go@v6
         with:
           go-version-file: examples/etcd-raft/go.mod

@@ -5,7 +5,7 @@ import { runningIn, type Server, serverIn, type World } from "./world.ts"
 /** The sets of servers in each of which this server needs a majority. */
 const setsOf = ({ voters, outgoing }: Server): readonly (readonly ServerId[])[] => (outgoing.length === 0 ? [voters] : [voters, outgoing])
 
-/** A server that knows of its removal may stop working, and one that has lost its disk may have to abstain. */
+/** A server that is no voter by its own report may stop working, and one that has lost its disk may have to abstain. */
 const canVote = ({ lostDisk }: World, server: Server): boolean =>
   server.process !== undefined && server.id !== lostDisk && setsOf(server).some((set) => set.includes(server.id))
 

@@ -1,21 +1,23 @@
 // etcd's raft passes, and each mistake of its adapter is found. The test needs Go, which downloads the library.
 import { execFileSync, spawnSync } from "node:child_process"
-import { mkdtempSync } from "node:fs"
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterEach, beforeAll, describe, expect, it, vi } from "vitest"
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { searchRuns } from "../../../../properties/engine/walk/play.ts"
 import { closeSubject, openSubject } from "../../../../properties/engine/subject/subject.ts"
 import { logWalk, usualProgressMs } from "../../../../properties/campaigns/log/walk.ts"
 import { needs } from "../../../needs.ts"
 
+const example = fileURLToPath(new URL("../../../../examples/etcd-raft", import.meta.url))
+
 describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), () => {
   let subject = ""
-  beforeAll(() => {
+  beforeEach(() => {
     subject = join(mkdtempSync(join(tmpdir(), "zoocheck-go-")), "etcd-raft")
-    execFileSync("go", ["build", "-C", fileURLToPath(new URL("../../../../examples/etcd-raft", import.meta.url)), "-o", subject])
+    execFileSync("go", ["build", "-C", example, "-o", subject])
   })
   afterEach(() => {
     closeSubject(subject)
@@ -47,5 +49,18 @@ describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), 
     const { finding } = await search(mistake, 500, property)
     expect(finding?.events.length).toBeLessThan(60)
     expect(await findingsOf(logWalk).violatesAgain(finding!)).toBe(true)
+  })
+
+  // The affected releases have another API, so the test reverts the fix in a copy.
+  it("without the fix of etcd's issue 7331 has a stale read at a new leader", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "zoocheck-go-"))
+    const go = (...args: readonly string[]) => execFileSync("go", args, { cwd: folder })
+    cpSync(example, folder, { recursive: true })
+    go("mod", "vendor")
+    const file = join(folder, "vendor/go.etcd.io/raft/v3/raft.go")
+    writeFileSync(file, readFileSync(file, "utf8").replace("!r.committedEntryInCurrentTerm()", "false"))
+    subject = join(folder, "etcd-raft")
+    go("build", "-o", subject)
+    expect((await search("", 1000, "Linearizable")).finding?.property).toBe("Linearizable")
   })
 })
