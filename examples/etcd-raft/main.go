@@ -16,7 +16,7 @@ import (
 )
 
 // MISTAKE in the environment plants one of these mistakes in the use of the library.
-var mistakes = []string{"send-before-flush", "lose-vote", "apply-before-commit", "cut-before-snapshot", "read-locally", "ignore-failed-sync"}
+var mistakes = []string{"send-before-flush", "lose-vote", "apply-before-commit", "cut-before-snapshot", "read-locally", "ignore-failed-sync", "change-without-pre-vote"}
 var mistake = os.Getenv("MISTAKE")
 
 type object = map[string]any

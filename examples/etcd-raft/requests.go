@@ -34,6 +34,10 @@ func (s *server) replyToReads(confirmed []raft.ReadState) {
 
 // changeVoters proposes only at the leader: a forwarded change could arrive late, and remove the last voter.
 func (s *server) changeVoters(wanted []uint64) {
+	// Without pre-vote, a server that has missed a change can block elections (docs/findings.md).
+	if s.variant&1 == 0 && mistake != "change-without-pre-vote" {
+		return
+	}
 	var changes []*pb.ConfChangeSingle
 	for _, id := range wanted {
 		if !slices.Contains(s.members.Voters, id) {

@@ -12,8 +12,8 @@ const examples = fileURLToPath(new URL("../../../../examples", import.meta.url))
 const page = readFileSync(join(examples, "../docs/findings.md"), "utf8")
 
 const findings = Array.from(
-  page.matchAll(/^Violates `(\w+)`.*\n\n```sh\n(.*) && npx zoocheck campaign --replay (.*)$/gm),
-  ([, property = "", build = "", file = ""]) => ({ property, build, file }),
+  page.matchAll(/^Violates `(\w+)`.*\n\n```sh\n(.*) && (?:MISTAKE=(\S+) )?npx zoocheck campaign --replay (.*)$/gm),
+  ([, property = "", build = "", mistake = "", file = ""]) => ({ property, build, mistake, file }),
 )
 
 const toolchainOf = (build: string) => {
@@ -36,8 +36,12 @@ for (const build of new Set(findings.map((one) => one.build)))
       execSync(build, { cwd, stdio: "pipe" })
     }, 900_000)
 
-    it.each(findings.filter((one) => one.build === build))("$file violates $property", ({ file, property }) => {
-      const { status, stdout } = spawnSync(executable, ["campaign", "--replay", file], { cwd, encoding: "utf8" })
+    it.each(findings.filter((one) => one.build === build))("$file violates $property", ({ file, mistake, property }) => {
+      const { status, stdout } = spawnSync(executable, ["campaign", "--replay", file], {
+        cwd,
+        env: { ...process.env, MISTAKE: mistake },
+        encoding: "utf8",
+      })
       expect([status, stdout]).toEqual([1, expect.stringContaining(`VIOLATED: ${property} by`)])
     })
   })
