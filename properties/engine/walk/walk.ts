@@ -180,16 +180,17 @@ export const runFaultFreePhase = <World, Event>(
   stepsMax = Number.POSITIVE_INFINITY,
 ): { readonly violated: readonly string[]; readonly steps: number; readonly isSettled: boolean } => {
   const draw = walk.faultFree(first)
-  let isSettled = true
+  let [isSettled, isOver] = [true, false]
   const phase = {
     world: first,
     steps: 0,
     take: (event: Event): boolean => {
-      if (phase.steps >= stepsMax) return false
+      if (isOver || phase.steps >= stepsMax) return false
       const after = take(phase.world, event)
       phase.steps += 1
       phase.world = after ?? phase.world
-      return after !== undefined
+      isOver = after === undefined
+      return !isOver
     },
     until: (holds: (world: World) => boolean, most: number): boolean => {
       for (let left = most; !holds(phase.world); left--) {

@@ -84,7 +84,7 @@ const noteVoters = (draft: Draft, id: ServerId, output: Extract<LogOutput, { _ta
 
 /** Records the values of a server's application. */
 const show = (draft: Draft, id: ServerId, values: readonly number[]): void => {
-  const invented = values.find((value) => value < 1 || value > draft.requested)
+  const invented = values.find((value) => value < 1 || value > draft.requested || draft.reads.has(value))
   if (invented !== undefined) {
     const remedy = "leave out the library's own entries, and keep nothing from before a start"
     throw new SubjectError(draft.name, `server ${id} delivers ${invented}, which nobody has proposed in this run; ${remedy}`)
@@ -94,6 +94,8 @@ const show = (draft: Draft, id: ServerId, values: readonly number[]): void => {
   if (isStarting) setServer(draft, id, { recovered: { values, why: "" } })
   if (values.length > draft.committed.length) draft.committed = [...draft.committed, ...values.slice(draft.committed.length)]
 }
+
+const hasWrongValue = ({ committed }: World, { delivered }: Process): boolean => delivered.some((value, at) => value !== committed[at])
 
 const execute = (draft: Draft, id: ServerId, output: LogOutput): void => {
   const process = processIn(draft, id)
@@ -123,10 +125,11 @@ const execute = (draft: Draft, id: ServerId, output: LogOutput): void => {
       draft.changed = id
       // The formulas see only the end of an event, so a snapshot must not hide a wrong value of the same event.
       const isNew = draft.effects.filter((effect) => "output" in effect && ["Deliver", "Restore"].includes(effect.output._tag)).length > 1
-      return isNew && process.delivered.some((value, at) => value !== draft.committed[at]) ? undefined : show(draft, id, output.values)
+      return isNew && hasWrongValue(draft, process) ? undefined : show(draft, id, output.values)
     }
     case "Fail": {
-      if (draft.badDisk === id) return losePower(draft, id, 0)
+      // The formulas see only running servers, so a stop must not hide a wrong value.
+      if (process.hasFailedSync === true) return hasWrongValue(draft, process) ? undefined : losePower(draft, id, 0)
       const why = output.why === "" ? "no reason" : output.why
       setServer(draft, id, { failure: why, ...(process.isStarting && { recovered: { values: [], why } }) })
       return stop(draft, id)

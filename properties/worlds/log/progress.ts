@@ -44,6 +44,8 @@ type Demand = {
   readonly quietAfter?: number
   /** True if servers stay down unless a quorum needs them. */
   readonly keepsDown?: boolean
+  /** A demand that can take the place of this one, if this one is missed. */
+  readonly otherwise?: (world: World) => Demand
 }
 
 /** Runs the servers until the demand is met. Returns false if the time is over first. */
@@ -116,13 +118,18 @@ const allVote = (voters: readonly ServerId[]): Demand => ({
 })
 
 /** The proposals pause, because some libraries give up a transfer if its target lags. */
-const transfers = ({ leaders, wanted }: World): Demand => {
-  const leader = wanted.find((id) => id > leaders.at(-1)!.leader) ?? wanted[0]!
-  return {
-    text: `a transfer makes server ${leader} the leader`,
-    isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
-    requests: (server) => [{ _tag: "Transfer", server, leader }],
-  }
+const transferTo = ({ leaders }: World, leader: ServerId): Demand => ({
+  text: `a transfer makes server ${leader} the leader`,
+  isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
+  requests: (server) => [{ _tag: "Transfer", server, leader }],
+})
+
+/** A delayed vote can cause the last `Lead`, for an old epoch. So the first target may lead already, if it has ever led. */
+const transfers = (world: World): Demand => {
+  const voterAfter = (server: ServerId): ServerId => world.wanted.find((id) => id > server) ?? world.wanted[0]!
+  const target = voterAfter(world.leaders.at(-1)!.leader)
+  const mayLead = serverIn(world, target).process?.epoch !== undefined
+  return { ...transferTo(world, target), ...(mayLead && { otherwise: (later: World) => transferTo(later, voterAfter(target)) }) }
 }
 
 const reads = (after: number): Demand => ({
@@ -154,13 +161,16 @@ function* stages(phase: Phase): Generator<Demand | Event> {
   if (used.Reconfigure === true && !part.declared.stopsRemovedServers) yield allVote(servers.map(({ id }) => id))
   if (used.Transfer === true && servers.length > 1) yield transfers(phase.world)
   if (hasStarts || used.Reconfigure === true || used.Transfer === true) yield votersDeliver(phase.world.requested)
-  if (used.Read === true) yield reads(phase.world.requested)
+  if (phase.world.reads.size > 0) yield reads(phase.world.requested)
 }
 
 /** Runs all stages. Returns the first goal that the servers miss. */
 export const missedGoal = (phase: Phase): string | undefined => {
   for (const stage of stages(phase)) {
-    const isDone = "_tag" in stage ? phase.take(stage) : meets(phase, stage)
+    const isDone =
+      "_tag" in stage
+        ? phase.take(stage)
+        : meets(phase, stage) || (stage.otherwise !== undefined && meets(phase, stage.otherwise(phase.world)))
     if (hasFailure(phase.world)) return "no server fails"
     if (!isDone) return "_tag" in stage ? "the faults end" : stage.text
   }

@@ -2,6 +2,7 @@
 import { type Cause, loadFiles, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 import { causeIn } from "../../../src/cli/spec/cause.ts"
+import { SubjectError } from "../../engine/subject/subject-error.ts"
 import type { Judge } from "../../engine/walk/walk.ts"
 import type { World } from "./world.ts"
 
@@ -32,7 +33,9 @@ const abstraction = ({ leaders, committed, servers, effects }: World): PlainStat
 /** Only replies and these outputs can make a formula false. */
 const reports: ReadonlySet<string> = new Set(["Lead", "Deliver", "Restore", "Fail"])
 
-export const judges = async ({ part }: World, only: string | undefined): Promise<() => Judge<World>> => {
+export const judges = async ({ name, part }: World, only: string | undefined): Promise<() => Judge<World>> => {
+  if (only === "AtMostOnce" && !part.declared.deliversOnce)
+    throw new SubjectError(name, "--property AtMostOnce needs the declaration deliversOnce")
   const { inspector } = await specification()
   const inspections = inspector.inspections.filter(
     ({ check }) => check === (only ?? check) && (check !== "AtMostOnce" || part.declared.deliversOnce),

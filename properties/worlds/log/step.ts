@@ -71,7 +71,10 @@ const finishFlush = (draft: Draft, id: ServerId): boolean => {
   if (process === undefined || flush === undefined) return false
   const fails = draft.badDisk === id
   setServer(draft, id, { disk: afterFlush(disk, fails) })
-  if (fails) draft.effects.push({ server: id, failed: flush })
+  if (fails) {
+    draft.effects.push({ server: id, failed: flush })
+    setProcess(draft, id, { hasFailedSync: true })
+  }
   if (flush._tag === "Sync") unblock(draft, id)
   else setProcess(draft, id, { flushed: process.flushed + 1 })
   while (takesInputs(serverIn(draft, id)) && processIn(draft, id).flushed > 0) {
@@ -127,7 +130,7 @@ const hear = (draft: Draft, { from, to, text }: Packet): void => {
 const request = (draft: Draft, server: ServerId, isRead: boolean): void => {
   const id = ++draft.requested
   setProcess(draft, server, { waiting: [...processIn(draft, server).waiting, { id, isRead, earlier: draft.replied }] })
-  if (isRead) draft.used = { ...draft.used, Read: true }
+  if (isRead) draft.reads = new Set(draft.reads).add(id)
   feed(draft, server, isRead ? { _tag: "Read", id } : { _tag: "Propose", value: id })
 }
 
@@ -247,6 +250,7 @@ export const firstWorld = (name: string, part: CheckedPart, constants: Constants
     lostDisk: undefined,
     elapsedMs: 0,
     requested: 0,
+    reads: new Set(),
     replied: [],
     lastRead: 0,
     used: {},

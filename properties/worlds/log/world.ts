@@ -32,6 +32,8 @@ export type Process = {
   /** The last epoch that this process has led. */
   readonly epoch: string | undefined
   readonly delivered: readonly number[]
+  /** True after a failed sync, which allows `Fail`. */
+  readonly hasFailedSync?: true
   /** The requests without a reply. */
   readonly waiting: readonly Request[]
 }
@@ -74,11 +76,12 @@ export type World = {
   readonly elapsedMs: number
   /** The number of the last request. Reads and proposals share the numbers from 1, and the number of a proposal is its value. */
   readonly requested: number
+  readonly reads: ReadonlySet<number>
   /** The values of the longest reply, and the highest number of a read with a reply. */
   readonly replied: readonly number[]
   readonly lastRead: number
-  /** The optional inputs that have occurred. `Progress` demands that they work. */
-  readonly used: Readonly<Partial<Record<"Read" | "Transfer" | "Reconfigure", true>>>
+  /** The commands that have occurred. `Progress` demands that they work. */
+  readonly used: Readonly<Partial<Record<"Transfer" | "Reconfigure", true>>>
   /** The voters of the last membership command. */
   readonly wanted: readonly ServerId[]
   readonly leaders: readonly { readonly epoch: string; readonly leader: ServerId }[]

@@ -56,6 +56,10 @@ describe("Linearizable", () => {
   it("has no verdict for a reply without a request", () => {
     expect(() => after(replying([[reply(7)]]), read(1))).toThrow("replies to 7, which is no request")
   })
+
+  it("has no verdict for a delivered read", () => {
+    expect(() => after(replying([[deliver(1)]]), read(1))).toThrow("delivers 1, which nobody has proposed")
+  })
 })
 
 it.each([
@@ -71,6 +75,10 @@ it.each([
 ])("with needsBoundedDrift %s, a timeout advances another clock by %d ms", (needsBoundedDrift, nowMs) => {
   const first = worldOf(onPropose(), () => [{ _tag: "SetTimer", timer: "tick", afterMs: 70 }], { needsBoundedDrift })
   expect(inputsOf(after(first, { _tag: "Timeout", server: 1 }, propose(2)), 2)).toEqual([{ _tag: "Propose", value: 1, nowMs }])
+})
+
+it("AtMostOnce alone has no verdict without its declaration", async () => {
+  await expect(judges(worldOf(onPropose()), "AtMostOnce")).rejects.toThrow("needs the declaration deliversOnce")
 })
 
 describe("a disk", () => {
@@ -94,10 +102,18 @@ describe("a disk", () => {
     expect(take(after(writing(), slowly(propose(1))), failDisk)).toBeUndefined()
   })
 
-  it("excuses Fail only while it fails", () => {
+  it("excuses Fail only after a failed sync", () => {
     const crashed = after(writing({ _tag: "Fail", why: "error" }), failDisk, propose(1))
     expect(serverIn(crashed, 1)).toMatchObject({ process: undefined, failure: undefined })
     expect(serverIn(after(crashed, { _tag: "Start", server: 1 }, propose(1)), 1).failure).toBe("error")
+  })
+
+  it("does not excuse a wrong value before Fail", async () => {
+    const stops = (value: number): LogOutput[] => (value === 2 ? [{ _tag: "Sync" }, { _tag: "Fail", why: "error" }] : [])
+    const first = worldOf((input) => ("value" in input ? [deliver(input.value), ...stops(input.value)] : []), undefined, {
+      toleratesFailedSync: true,
+    })
+    expect(await verdictOf(after(first, propose(2), failDisk, propose(1)))).toBe("PrefixAgreement")
   })
 
   it("is lost at most once, and never with membership changes", () => {
@@ -141,6 +157,20 @@ describe("Progress", () => {
     expect(runFaultFreePhase(logWalk, removed, new Random(1), (world, event) => logWalk.step(world, event).world).violated).toEqual(
       expected,
     )
+  })
+
+  it("accepts a transfer to another server if the first target leads already", () => {
+    const first = worldOf(
+      (input, earlier) => {
+        if ("value" in input) return [deliver(input.value)]
+        const leads = input._tag === "Compact" || ("leader" in input && input.leader === 3)
+        return leads ? [{ _tag: "Lead", epoch: earlier.length }] : []
+      },
+      () => [{ _tag: "Voters", voters: [1, 2] }],
+      { supportsTransfers: true },
+    )
+    const late = after(first, transfer, { _tag: "Compact", server: 2 }, { _tag: "Compact", server: 1 })
+    expect(runFaultFreePhase(logWalk, late, new Random(1), (world, event) => logWalk.step(world, event).world).violated).toEqual([])
   })
 
   it("shows the step in which a server fails, also among repeated ones", () => {
