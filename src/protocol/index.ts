@@ -72,7 +72,7 @@ export type {
   StepResult as ServerStep,
 } from "./adapter.ts"
 
-export type { LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
+export type { FullLogOutput, LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
 export { partNames } from "./subject.ts"
 export type {
   Answer,
@@ -82,6 +82,7 @@ export type {
   FollowerOutput,
   FollowerPart,
   FollowerRecovered,
+  FullLogPart,
   LogPart,
   Part,
   PartName,

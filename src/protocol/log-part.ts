@@ -68,9 +68,13 @@ export type LogOutput =
   | { readonly _tag: "Deliver"; readonly value: number }
   /** The application replaces all its values by those of a snapshot. */
   | { readonly _tag: "Restore"; readonly values: readonly number[] }
+  /** The server cannot continue without an operator. */
+  | { readonly _tag: "Fail"; readonly why: string }
+
+/** The same, with the outputs for clients and operators. */
+export type FullLogOutput =
+  | LogOutput
   /** Replies to a read or a proposal with all values. The `id` of a proposal is its value. */
   | { readonly _tag: "Reply"; readonly id: number; readonly values: readonly number[] }
   /** The server now counts quorums among these voters. A joint configuration also has `outgoing`. */
   | { readonly _tag: "Voters"; readonly voters: readonly ServerId[]; readonly outgoing?: readonly ServerId[] }
-  /** The server cannot continue without an operator. */
-  | { readonly _tag: "Fail"; readonly why: string }

@@ -9,7 +9,7 @@ import type {
   Settings as ElectionSettings,
   State as ElectionState,
 } from "./zookeeper/election/election.ts"
-import type { LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
+import type { FullLogOutput, LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
 import type { Output as OwnOutput } from "./server/state.ts"
 import type { DiskTask } from "./zookeeper/zab/disk-task.ts"
 import type { Txn } from "./zookeeper/zab/packet.ts"
@@ -174,16 +174,16 @@ export type ServerPart<State extends VisibleServer = VisibleServer> = Part<
 > &
   Declared
 
-/**
- * A replicated log with its own messages and files. Its state has no visible fields. A part with
- * reads or commands has `LogRequest` as `Request`.
- */
-export type LogPart<State = unknown, Request extends LogRequest = never> = Part<
+/** A replicated log with its own messages and files. Its state has no visible fields. */
+export type LogPart<State = unknown> = Part<LogSettings, LogRecovered, State, LogInput, LogOutput> & Declared
+
+/** The type of the export `log` if it has reads, replies or operator commands. */
+export type FullLogPart<State = unknown> = Part<
   LogSettings,
   LogRecovered,
   State,
-  LogInput | Request,
-  LogOutput
+  LogInput | LogRequest,
+  FullLogOutput
 > &
   Declared
 

@@ -1,6 +1,6 @@
 /** Carries out the outputs of a replicated log in its world. */
 import type { ServerId } from "../../../src/base/ensemble.ts"
-import type { LogOutput } from "../../../src/protocol/log-part.ts"
+import type { FullLogOutput } from "../../../src/protocol/log-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import { afterPowerLoss } from "./disk.ts"
 import { type Effect, linkOf, type Packet, type Process, type Server, serverIn, type World } from "./world.ts"
@@ -28,7 +28,7 @@ export const endConnection = (draft: Draft, from: ServerId, to: ServerId): void 
   if (!isEnd(linkOf(draft, from, to).at(-1))) draft.packets = [...draft.packets, { from, to, text: "Disconnected" }]
 }
 
-export const textOf = ({ text, message }: Extract<LogOutput, { _tag: "Send" }>): string =>
+export const textOf = ({ text, message }: Extract<FullLogOutput, { _tag: "Send" }>): string =>
   (text ?? message).slice(0, textMax).replaceAll(/\p{Cc}/gu, " ")
 
 const send = (draft: Draft, packet: Packet): void => {
@@ -54,7 +54,7 @@ export const losePower = (draft: Draft, id: ServerId, seed: number): void => {
   stop(draft, id)
 }
 
-const reply = (draft: Draft, server: ServerId, { id, values }: Extract<LogOutput, { _tag: "Reply" }>): void => {
+const reply = (draft: Draft, server: ServerId, { id, values }: Extract<FullLogOutput, { _tag: "Reply" }>): void => {
   if (id < 1 || id > draft.requested) {
     const remedy = "use the id of the Read, or the value of the Propose"
     throw new SubjectError(draft.name, `server ${server} replies to ${id}, which is no request of this run; ${remedy}`)
@@ -70,7 +70,7 @@ const reply = (draft: Draft, server: ServerId, { id, values }: Extract<LogOutput
 
 const sorted = (ids: readonly ServerId[]): readonly ServerId[] => [...new Set(ids)].toSorted((one, other) => one - other)
 
-const noteVoters = (draft: Draft, id: ServerId, output: Extract<LogOutput, { _tag: "Voters" }>): void => {
+const noteVoters = (draft: Draft, id: ServerId, output: Extract<FullLogOutput, { _tag: "Voters" }>): void => {
   const [voters, outgoing] = [sorted(output.voters), sorted(output.outgoing ?? [])]
   const before = serverIn(draft, id)
   if (voters.join() === before.voters.join() && outgoing.join() === before.outgoing.join()) return
@@ -97,7 +97,7 @@ const show = (draft: Draft, id: ServerId, values: readonly number[]): void => {
 
 const hasWrongValue = ({ committed }: World, { delivered }: Process): boolean => delivered.some((value, at) => value !== committed[at])
 
-const execute = (draft: Draft, id: ServerId, output: LogOutput): void => {
+const execute = (draft: Draft, id: ServerId, output: FullLogOutput): void => {
   const process = processIn(draft, id)
   if (output._tag === "SetTimer" || output._tag === "StopTimer") {
     const timers = process.timers.filter(({ timer }) => timer !== output.timer)
@@ -141,7 +141,7 @@ const execute = (draft: Draft, id: ServerId, output: LogOutput): void => {
   }
 }
 
-export const carryOut = (draft: Draft, id: ServerId, outputs: readonly LogOutput[]): void => {
+export const carryOut = (draft: Draft, id: ServerId, outputs: readonly FullLogOutput[]): void => {
   for (const [at, output] of outputs.entries()) {
     execute(draft, id, output)
     if (output._tag === "Fail") return

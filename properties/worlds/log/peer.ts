@@ -6,12 +6,12 @@ import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { beatMs } from "../../../src/protocol/extensions/heartbeats/times.ts"
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
-import type { LogInput, LogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
+import type { LogInput, FullLogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
 import { execute, type Host, type Prepare, type Timer, timerEnd } from "../../../src/protocol/server/executor.ts"
 import { rules } from "../../../src/protocol/server/rules.ts"
 import { createServer, proposalOf } from "../../../src/protocol/server/server.ts"
 import type { Input, Output, State as PeerState } from "../../../src/protocol/server/state.ts"
-import type { LogPart } from "../../../src/protocol/subject.ts"
+import type { FullLogPart } from "../../../src/protocol/subject.ts"
 import { times } from "../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { leads, pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
@@ -61,7 +61,7 @@ type State = {
 }
 
 /** One call of the part, with the inputs that the peer has yet to take. */
-type Call = { readonly state: State; readonly nowMs: number; readonly inputs: (Input | Prepare)[]; readonly outputs: LogOutput[] }
+type Call = { readonly state: State; readonly nowMs: number; readonly inputs: (Input | Prepare)[]; readonly outputs: FullLogOutput[] }
 
 const post = ({ outputs }: Call, to: ServerId, message: Message, text: string): void =>
   void outputs.push({ _tag: "Send", to, message: encode(message), text })
@@ -175,8 +175,8 @@ const receive = (call: Call, from: ServerId, message: Message): void => {
   inputs.push({ _tag: "Received", from, packet })
 }
 
-const nextBeat: LogOutput = { _tag: "SetTimer", timer: "beat", afterMs: beatMs }
-const nextHalfTick: LogOutput = { _tag: "SetTimer", timer: "halfTick", afterMs: halfTickMs }
+const nextBeat: FullLogOutput = { _tag: "SetTimer", timer: "beat", afterMs: beatMs }
+const nextHalfTick: FullLogOutput = { _tag: "SetTimer", timer: "halfTick", afterMs: halfTickMs }
 
 const translate = (call: Call, input: LogInput | LogRequest): void => {
   const { state, inputs, outputs, nowMs } = call
@@ -235,7 +235,7 @@ const finish = (call: Call, first: readonly Output[]) => {
 }
 
 /** The peer has its extensions, because a server that has promised a later epoch cannot join its leader without `quick-election`. */
-export const log: LogPart<State, LogRequest> = {
+export const log: FullLogPart<State> = {
   needsOrderedLinks: true,
   deliversOnce: true,
   supportsReads: true,
@@ -259,7 +259,7 @@ export const log: LogPart<State, LogRequest> = {
     const { history, base } = stored
     const first = server.start(settings, { ...stored, lastZxid: lastZxidOf(history), window: above(history, base) })
     const state: State = { peer: first.state, stored, tasks: [], tree: history, connections: new Map(), opened: 0, reads: [] }
-    const marker: readonly LogOutput[] = hasLostDisk ? [{ _tag: "Write", file: "loss", data: "" }, { _tag: "Sync" }] : []
+    const marker: readonly FullLogOutput[] = hasLostDisk ? [{ _tag: "Write", file: "loss", data: "" }, { _tag: "Sync" }] : []
     return finish({ state, nowMs: 0, inputs: [], outputs: [...marker, nextBeat, nextHalfTick] }, first.outputs)
   },
   step: (state, input) => {

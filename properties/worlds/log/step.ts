@@ -1,7 +1,7 @@
 /** Applies events to the world of a replicated log, and calls the subject. */
 import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
-import type { LogInput, LogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
+import type { LogInput, FullLogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import { afterFlush, emptyDisk, nextFlush } from "./disk.ts"
@@ -29,7 +29,7 @@ const repetitionsMax = 200
 const feed = (draft: Draft, id: ServerId, input: Untimed<LogInput | LogRequest>): void => {
   const { settings, state: before, nowMs } = processIn(draft, id)
   const fault = draft.badDisk === id && { isDiskFailing: true }
-  const { state, outputs } = draft.part.step<unknown, LogOutput>(settings, before, { ...input, nowMs, ...fault })
+  const { state, outputs } = draft.part.step<unknown, FullLogOutput>(settings, before, { ...input, nowMs, ...fault })
   setProcess(draft, id, { state, isStarting: false })
   carryOut(draft, id, outputs)
 }
@@ -40,7 +40,7 @@ const start = (draft: Draft, id: ServerId): void => {
   const ids = draft.servers.map((server) => server.id)
   const settings = { ensemble: majority(ids), self: id, seed: new Random(variant + starts * ids.length + id).bits() >>> 1, variant }
   const loss = draft.lostDisk === id && disk.files.size === 0 && { hasLostDisk: true }
-  const { state, outputs } = draft.part.start<unknown, LogOutput>(settings, { files: Object.fromEntries(disk.files), ...loss })
+  const { state, outputs } = draft.part.start<unknown, FullLogOutput>(settings, { files: Object.fromEntries(disk.files), ...loss })
   const process = {
     settings,
     state,

@@ -1,6 +1,6 @@
 /** The world of the campaign `log`: servers whose messages and files are opaque. Servers have the ids from 1. */
 import type { ServerId } from "../../../src/base/ensemble.ts"
-import type { LogOutput, LogSettings } from "../../../src/protocol/log-part.ts"
+import type { FullLogOutput, LogSettings } from "../../../src/protocol/log-part.ts"
 import type { Declared } from "../../../src/protocol/subject.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
 import type { Change, Disk, Flush } from "./disk.ts"
@@ -24,7 +24,7 @@ export type Process = {
   /** The earliest timer is the first one. */
   readonly timers: readonly { readonly timer: string; readonly atMs: number }[]
   /** The outputs behind an unfinished `Sync`; undefined if the server is not blocked. */
-  readonly blocked: readonly LogOutput[] | undefined
+  readonly blocked: readonly FullLogOutput[] | undefined
   /** The number of finished flushes that the server has not heard of, because it was blocked. */
   readonly flushed: number
   /** True until the first input. */
@@ -53,7 +53,7 @@ export type Server = {
 
 /** Something that has happened at a server, for reports and counters. */
 export type Effect = { readonly server: ServerId } & (
-  | { readonly output: LogOutput }
+  | { readonly output: FullLogOutput }
   | { readonly lost: Change }
   | { readonly packet: Packet }
   | { readonly reply: Reply }

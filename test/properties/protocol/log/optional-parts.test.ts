@@ -9,7 +9,7 @@ import { take } from "../../../../properties/worlds/log/step.ts"
 import { missingVoter } from "../../../../properties/worlds/log/voters.ts"
 import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"
 import { Random } from "../../../../src/base/random.ts"
-import type { LogOutput } from "../../../../src/protocol/log-part.ts"
+import type { FullLogOutput } from "../../../../src/protocol/log-part.ts"
 import { after, append, filesOf, inputsOf, onPropose, propose, reboot, slowly, worldOf } from "./scripted.ts"
 
 const read = (server: number): Event => ({ _tag: "Read", server })
@@ -18,8 +18,8 @@ const kill = (server: number): Event => ({ _tag: "PowerLoss", server, seed: 0 })
 const transfer: Event = { _tag: "Transfer", server: 1, leader: 2 }
 const failDisk: Event = { _tag: "FailDisk", server: 1 }
 const loseDisk: Event = { _tag: "LoseDisk", server: 1 }
-const deliver = (value: number): LogOutput => ({ _tag: "Deliver", value })
-const reply = (id: number, ...values: number[]): LogOutput => ({ _tag: "Reply", id, values })
+const deliver = (value: number): FullLogOutput => ({ _tag: "Deliver", value })
+const reply = (id: number, ...values: number[]): FullLogOutput => ({ _tag: "Reply", id, values })
 const verdictOf = async (world: World) => (await judges(world, undefined))()(world)
 
 it.each([read(1), transfer, reconfigure(1, 1, 2), failDisk, loseDisk])("$_tag needs a declaration", (event) => {
@@ -28,13 +28,13 @@ it.each([read(1), transfer, reconfigure(1, 1, 2), failDisk, loseDisk])("$_tag ne
 
 describe("Linearizable", () => {
   /** Each request causes the outputs at its position. */
-  const replying = (outputs: readonly (readonly LogOutput[])[]) =>
+  const replying = (outputs: readonly (readonly FullLogOutput[])[]) =>
     worldOf((input) => outputs[("id" in input ? input.id : "value" in input ? input.value : 0) - 1] ?? [], undefined, {
       supportsReads: true,
     })
   const confirmed = [deliver(1), reply(1, 1)]
 
-  it.each<[string, boolean, Event[], LogOutput[][]]>([
+  it.each<[string, boolean, Event[], FullLogOutput[][]]>([
     ["a current read", true, [propose(1), read(2)], [confirmed, [reply(2, 1)]]],
     ["a read that misses a confirmed value", false, [propose(1), read(2)], [confirmed, [reply(2)]]],
     ["a read that misses an unconfirmed value", true, [propose(1), read(2)], [[deliver(1)], [reply(2)]]],
@@ -82,7 +82,7 @@ it("AtMostOnce alone has no verdict without its declaration", async () => {
 })
 
 describe("a disk", () => {
-  const writing = (...more: LogOutput[]) =>
+  const writing = (...more: FullLogOutput[]) =>
     worldOf(
       onPropose(append("a", "1"), { _tag: "Sync" }, ...more),
       ({ hasLostDisk }) => (hasLostDisk === true ? [append("lost", "!"), { _tag: "Sync" }] : []),
@@ -109,7 +109,7 @@ describe("a disk", () => {
   })
 
   it("does not excuse a wrong value before Fail", async () => {
-    const stops = (value: number): LogOutput[] => (value === 2 ? [{ _tag: "Sync" }, { _tag: "Fail", why: "error" }] : [])
+    const stops = (value: number): FullLogOutput[] => (value === 2 ? [{ _tag: "Sync" }, { _tag: "Fail", why: "error" }] : [])
     const first = worldOf((input) => ("value" in input ? [deliver(input.value), ...stops(input.value)] : []), undefined, {
       toleratesFailedSync: true,
     })
