@@ -1,4 +1,4 @@
-/** The imports of the repository, also those of types, follow the tables of docs/architecture.md, and form no cycle across folders. */
+/** The imports of the repository, also those of types, follow the tables below, and form no cycle across folders. */
 import { readdirSync, readFileSync } from "node:fs"
 import { posix } from "node:path"
 import { describe, expect, it } from "vitest"
@@ -23,14 +23,117 @@ const importsOf = (file: string): readonly string[] =>
 
 const files: Graph = new Map(["src", "properties", "bench", "packages"].flatMap(filesIn).map((file) => [file, importsOf(file)]))
 
-/** The rows of the tables with three columns: a folder, and all that it may import. */
-const rows = Array.from(
-  read("docs/architecture.md").matchAll(/^\| `([\w/]+)` \|[^|\n]+\|([^|\n]*)\|$/gm),
-  ([, folder = "", list = ""]) => ({
-    folder,
-    allowed: [folder, ...(list.match(/[\w/.-]+/g) ?? [])],
-  }),
-)
+const toRows = (table: Readonly<Record<string, readonly string[]>>) =>
+  Object.entries(table).map(([folder, imports]) => ({ folder, allowed: [folder, ...imports] }))
+
+/** The permitted imports of each folder, besides its own files. A file obeys the rows of all its ancestors. "libraries" are npm and Node.js modules. */
+const rows = toRows({
+  "src/base": [],
+  "src/protocol": ["src/base"],
+  "src/wire": [
+    "src/base",
+    "src/protocol/zookeeper/election/notification.ts",
+    "src/protocol/zookeeper/zab/packet.ts",
+    "src/protocol/extensions/messages.ts",
+  ],
+  "src/store": ["src/base", "src/wire"],
+  "src/request": ["src/base", "src/wire", "src/store/tree"],
+  "src/service": ["src/base", "src/wire", "src/store/tree", "src/request"],
+  "src/platform": ["src/base", "libraries"],
+  "src/server": ["src/base", "src/protocol", "src/wire", "src/store", "src/request", "src/service", "src/platform", "libraries"],
+  "src/client": ["src/base", "src/wire", "src/store", "src/request", "src/platform", "libraries"],
+  "src/testing": ["src/base", "src/wire", "src/store", "src/request", "src/platform", "src/server", "src/client", "libraries"],
+  "src/page": ["packages/viewer", "libraries"],
+  "src/audit": [
+    "src/base",
+    "src/protocol",
+    "src/wire",
+    "src/store",
+    "src/request",
+    "src/service",
+    "src/platform",
+    "src/server",
+    "src/client",
+    "src/testing",
+    "packages/viewer",
+    "libraries",
+  ],
+  "src/cli": ["src", "packages/viewer", "packages/tla/src/index.ts", "packages/tla/report", "packages/tla/tlc", "libraries"],
+  "packages/tla/src": ["libraries"],
+  "packages/tla/report": ["packages/tla/src", "packages/viewer"],
+  "packages/tla/tlc": ["packages/tla/report", "libraries"],
+  "packages/tla/cli": ["packages/tla/src", "packages/tla/report", "packages/viewer", "libraries"],
+  "packages/tla/differential": ["packages/tla", "libraries"],
+  "packages/tla/bench": ["packages/tla", "bench/statistics.ts", "libraries"],
+  "packages/tla/test": ["packages/tla", "test/needs.ts", "libraries"],
+  "packages/viewer": ["libraries"],
+  properties: [
+    "src",
+    "packages/viewer",
+    "packages/tla/src/index.ts",
+    "packages/tla/report",
+    "packages/tla/tlc",
+    "packages/tla/differential",
+    "packages/tla/cli/solver.ts",
+    "libraries",
+  ],
+  "src/protocol/zookeeper": ["src/base"],
+  "src/protocol/zookeeper/election": ["src/base"],
+  "src/protocol/zookeeper/zab": ["src/base"],
+  "src/protocol/zookeeper/reconfiguration": ["src/base", "src/protocol/zookeeper/election", "src/protocol/zookeeper/zab"],
+  "src/protocol/zookeeper/peer": ["src/base", "src/protocol/zookeeper"],
+  "src/protocol/extensions": ["src/base", "src/protocol/zookeeper"],
+  "src/protocol/server": ["src/base", "src/protocol/zookeeper", "src/protocol/extensions"],
+  "src/protocol/flow": ["src/base", "src/protocol/zookeeper/zab"],
+  "src/protocol/trace": ["src/base", "src/protocol"],
+  "src/store/tree": ["src/base", "src/wire"],
+  "src/store/storage": ["src/base", "src/wire", "src/store/tree"],
+  "src/request/prepare": ["src/base", "src/wire", "src/store/tree", "src/request"],
+  "src/client/protocol": ["src/base", "src/wire", "src/request"],
+  "properties/engine": ["src", "packages", "libraries"],
+  "properties/worlds": ["properties/engine", "src", "packages", "libraries"],
+  "properties/campaigns": ["properties/engine", "properties/worlds", "properties/invariants.ts", "src", "packages", "libraries"],
+  "properties/commands": ["properties", "src", "packages", "libraries"],
+  "properties/worlds/elections/world": ["properties", "src/base", "src/protocol"],
+  "properties/worlds/elections/abstraction": ["properties", "src/base", "src/protocol", "packages/tla/src/index.ts"],
+  "properties/worlds/zab": ["properties", "src/base", "src/protocol", "src/cli/spec", "packages", "libraries"],
+  "properties/worlds/machine": ["properties", "src/base", "src/protocol", "src/cli/spec", "packages", "libraries"],
+  "properties/worlds/mutants": ["properties", "src/base", "src/protocol", "src/wire", "src/store"],
+  "properties/worlds/rounds": [
+    "properties",
+    "src/base",
+    "src/wire",
+    "src/store",
+    "src/request",
+    "src/client",
+    "src/testing",
+    "src/audit",
+    "libraries",
+  ],
+  "properties/campaigns/processes/real": [
+    "properties",
+    "src/base",
+    "src/wire",
+    "src/store",
+    "src/request",
+    "src/testing",
+    "src/audit",
+    "libraries",
+  ],
+})
+
+/** The permitted imports between the folders of src/service. */
+const serviceRows = toRows({
+  statistics: [],
+  registry: [],
+  watches: [],
+  logins: ["statistics", "watches"],
+  ordering: ["registry", "statistics"],
+  requests: ["ordering", "registry", "statistics", "watches"],
+  sessions: ["ordering", "registry", "statistics"],
+  "extensions/leases": ["registry", "sessions"],
+  "extensions/holds": ["ordering", "requests", "sessions"],
+})
 
 const folderOf = (file: string): string => posix.dirname(file)
 
@@ -57,6 +160,12 @@ const cyclicIn = (graph: Graph, groupOf: (node: string) => string): readonly str
 it("each folder of src has a row", () => {
   const listed = rows.map(({ folder }) => folder)
   expect(listed).toEqual(expect.arrayContaining(filesIn("src").flatMap((file) => /^src\/[\w-]+(?=\/)/.exec(file) ?? [])))
+})
+
+it("docs/architecture.md describes the folders of these tables", () => {
+  const page = read("docs/architecture.md")
+  const described = [...rows, ...serviceRows].filter(({ folder }) => !/^properties\/\w+\//.test(folder))
+  expect(described.filter(({ folder }) => !page.includes(`| \`${folder}\` |`))).toEqual([])
 })
 
 it("each file of properties is in a layer", () => {
@@ -139,7 +248,7 @@ describe("the service for clients", () => {
   })
 
   it.each(parts)("has the folder %s, which imports only the folders of its row", (part) => {
-    const allowed = rows.find(({ folder }) => `${top}/${folder}` === part)?.allowed.map((folder) => `${top}/${folder}`)
+    const allowed = serviceRows.find(({ folder }) => `${top}/${folder}` === part)?.allowed.map((folder) => `${top}/${folder}`)
     expect(allowed).toContain(part)
     const inFolders = importsIn(part).filter((target) => isIn(target, top) && folderOf(target) !== top)
     expect(inFolders.filter((target) => allowed?.includes(folderOf(target)) !== true)).toEqual([])

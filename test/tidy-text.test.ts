@@ -108,11 +108,18 @@ describe("docs/extensions.md", () => {
 })
 
 describe("README.md", () => {
-  it("quotes the formulas of the four promises as the specification has them, and names files that exist", () => {
-    const rows = Array.from(read("README.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\).*? \| (.*?) \|/gm))
+  it("quotes its guarantee as the specification has it", () => {
+    const [, formula] = /^```tla\n(\w+ == .*)\n```/m.exec(read("README.md")) ?? expect.fail("no formula")
+    expect(read("spec/zab/SyncProperties.tla").replaceAll(/\s+/g, " ")).toContain(`${formula} `)
+  })
+})
+
+describe("docs/campaigns.md", () => {
+  it("quotes the formulas of the four guarantees as the specification has them, and names files that exist", () => {
+    const rows = Array.from(read("docs/campaigns.md").matchAll(/^\| \*\*`(\w+)`.*? \| \[`(.*)`\]\((.*?)\).*? \| (.*?) \|/gm))
     expect(rows).toHaveLength(4)
     for (const [, name, formula, module = "", code = ""] of rows) {
-      expect(read(module).replaceAll(/\s+/g, " ")).toContain(
+      expect(read(join("docs", module)).replaceAll(/\s+/g, " ")).toContain(
         name === "Progress" ? `LeaderIfPossible == <>[](${formula}) ` : `${name} == ${formula} `,
       )
       for (const file of code.replaceAll("`", "").split(", ")) expect(read(file)).not.toBe("")

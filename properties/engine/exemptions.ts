@@ -42,7 +42,7 @@ export const exemptions = {
   ChangeInProgress: {
     reason:
       "While running servers have different members in their logs, no leader is due during a fault, and it can take 66 s longer afterwards",
-    limit: ["the-service-can-pause", "A fault during a change of members"],
+    limit: ["the-service-can-pause", "A fault during a membership change"],
     run: "timed/exempt-ChangeInProgress.json",
   },
   ChangeNeedsFailed: {
@@ -67,7 +67,7 @@ export const exemptions = {
   },
   RemovedWithId: {
     reason: "Runs omit a change of members after which only removed servers would know the id",
-    limit: ["the-service-can-pause", "can keep an id of its own"],
+    limit: ["the-service-can-pause", "can keep an ID of its own"],
     run: "timed/exempt-RemovedWithId.json",
   },
   FirstWritesSeemBackup: {
@@ -79,12 +79,12 @@ export const exemptions = {
   BesideApache: {
     reason:
       "Apache's servers send no heartbeats, so only the limit of Progress applies, and only to a quorum whose servers all reach each other",
-    limit: ["beside-apache-zookeeper", "Fail-over is slower"],
+    limit: ["mixed-ensembles", "Failover is slower"],
     run: "timed/exempt-BesideApache.json",
   },
   NoIdBesideApache: {
     reason: "An ensemble with one of Apache's servers need not have an id",
-    limit: ["beside-apache-zookeeper", "Wrong volumes are not detected"],
+    limit: ["mixed-ensembles", "Wrong volumes are not detected"],
     run: "timed/exempt-NoIdBesideApache.json",
   },
   // Complete servers

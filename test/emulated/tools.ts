@@ -19,7 +19,7 @@ export const needsEmulation = (...morePrograms: readonly string[]): TestOptions 
   const isSuitable = process.platform === "linux" && process.arch === "x64"
   const missing = isSuitable ? [...programs, ...morePrograms].filter((program) => !isInstalled(program)) : ["Linux on x86-64"]
   if (missing.length === 0) return {}
-  const reason = `there is no ${missing.join(", no ")}; see docs/checking.md#tests-in-an-emulated-machine`
+  const reason = `there is no ${missing.join(", no ")}; see docs/evidence.md#tests-in-an-emulated-machine`
   if (process.env["ZOOCHECK_EMULATION"] === "required") throw new Error(reason)
   process.stderr.write(`skipped: ${reason}\n`)
   return needs("emulation", false, reason)
