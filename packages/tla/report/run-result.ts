@@ -1,6 +1,7 @@
 /** The progress and the result of a model check, in the same form for this checker and for TLC. */
 import type { Cause } from "../src/explanation/cause.ts"
 import type { Step } from "./steps.ts"
+import type { Evidence } from "./evidence.ts"
 
 /** The counts of a running search, defined as in TLC. */
 export type Progress = {
@@ -39,6 +40,8 @@ export type RunResult = {
   readonly trace: readonly Step[]
   /** The part of the violated formula that is false, if it was asked for and the engine can find it. */
   readonly cause?: Cause | null
+  /** The values that violate the property, if they were asked for. */
+  readonly evidence?: Evidence | null
 }
 
 /** The result of a job whose search did not run or has no counts. */

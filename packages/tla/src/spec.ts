@@ -96,11 +96,18 @@ export const loadConfigured = async (
   }
 }
 
+/** The compiled model of a specification, for the reports of this package. */
+export let modelOf: (spec: Spec) => Model
+
 /** A loaded specification. */
 export class Spec {
   readonly #model: Model
   #oracle: Oracle | null = null
   #inspector: Inspector | null = null
+
+  static {
+    modelOf = (spec) => spec.#model
+  }
 
   constructor(model: Model) {
     this.#model = model

@@ -41,7 +41,7 @@ export type States = { readonly current: readonly Value[]; readonly next: readon
 type Place = (builder: FormulaBuilder) => Environment
 
 /** An expression that has the value `isTrue`, and the names around it. `wrap` puts it into the LETs that surround it. */
-type Subject = {
+export type Subject = {
   readonly expr: Expr
   readonly place: Place
   readonly wrap: (expr: Expr) => Expr
@@ -61,25 +61,26 @@ const unwrapped = (expr: Expr): Expr => expr
 
 /** Finds the cause for the value of a formula. */
 export class CauseFinder {
-  readonly #model: Model
-  readonly #states: States
+  readonly model: Model
+  readonly states: States
   /** The values of bound names. All compiled programs read this array. */
-  readonly #values: Value[] = [false]
-  #steps = 0
+  readonly bound: Value[] = [false]
+  /** The expressions through which `find` has gone, from the formula to its cause. */
+  readonly path: Subject[] = []
 
   constructor(model: Model, states: States) {
-    this.#model = model
-    this.#states = states
+    this.model = model
+    this.states = states
   }
 
   /** The cause for a false formula. Null if the formula is not false, or cannot be evaluated again. */
   find(make: (builder: FormulaBuilder) => Formula): Cause | null {
     try {
       let formula: Formula | null = null
-      const program = this.#model.compileFormula((builder) => (formula = make(builder)), [])
+      const program = this.model.compileFormula((builder) => (formula = make(builder)), [])
       // The compiler does not see the assignment inside the function.
       const made = formula as Formula | null
-      if (made === null || this.#run(program) !== false) return null
+      if (made === null || this.run(program) !== false) return null
       const { expr } = made
       const definition = { name: null, at: expr.at }
       const place: Place = (builder) => make(builder).env
@@ -90,28 +91,28 @@ export class CauseFinder {
     }
   }
 
-  #program({ expr, place, wrap }: Subject): Program {
-    return this.#model.compileFormula((builder) => ({ expr: wrap(expr), env: place(builder) }), this.#values)
+  program({ expr, place, wrap }: Subject): Program {
+    return this.model.compileFormula((builder) => ({ expr: wrap(expr), env: place(builder) }), this.bound)
   }
 
-  #run(program: Program): Value {
-    program.load(this.#states.current)
-    program.loadNext(this.#states.next)
+  run(program: Program, current = this.states.current): Value {
+    program.load(current)
+    program.loadNext(this.states.next)
     return program.evaluate.get("value")?.() ?? false
   }
 
-  #value(subject: Subject): Value {
-    return this.#run(this.#program(subject))
+  value(subject: Subject): Value {
+    return this.run(this.program(subject))
   }
 
   #explain(subject: Subject): Cause {
-    if (this.#steps++ >= maxSteps) return this.#leaf(subject)
-    const inner = this.#attempt(() => this.#inner({ ...subject, expr: withoutParentheses(subject.expr) }), null)
-    return inner === null ? this.#leaf(subject) : this.#explain(inner)
+    if (this.path.push(subject) > maxSteps) return this.leaf(subject)
+    const inner = this.attempt(() => this.inner({ ...subject, expr: withoutParentheses(subject.expr) }), null)
+    return inner === null ? this.leaf(subject) : this.#explain(inner)
   }
 
   /** A part can fail although the whole formula has a value, and some environments cannot be created again. */
-  #attempt<T>(run: () => T, otherwise: T): T {
+  attempt<T>(run: () => T, otherwise: T): T {
     try {
       return run()
     } catch {
@@ -120,7 +121,7 @@ export class CauseFinder {
   }
 
   /** The part that decides the value of an expression. Null if the expression itself is the cause. */
-  #inner(subject: Subject): Subject | null {
+  inner(subject: Subject): Subject | null {
     const { expr, isTrue, wrap } = subject
     const part = (inner: Expr, value = isTrue): Subject => ({ ...subject, expr: inner, isTrue: value })
     switch (expr.kind) {
@@ -131,9 +132,9 @@ export class CauseFinder {
       case "or":
         return isTrue || expr.items.length === 1 ? this.#first(expr.items.map((item) => part(item))) : null
       case "if":
-        return part(this.#value(part(expr.condition)) === true ? expr.then : expr.else)
+        return part(this.value(part(expr.condition)) === true ? expr.then : expr.else)
       case "let": {
-        const { resolution } = this.#model.spec
+        const { resolution } = this.model.spec
         const surround = (inner: Expr): Expr => {
           const node: ExprOf<"let"> = { ...expr, body: inner }
           resolution.setLet(node, resolution.let(expr))
@@ -142,7 +143,7 @@ export class CauseFinder {
         return { ...subject, expr: expr.body, wrap: surround }
       }
       case "quantifier":
-        return (expr.quantifier === "exists") === isTrue ? this.#witness(subject, expr) : null
+        return (expr.quantifier === "exists") === isTrue ? this.witness(subject, expr) : null
       case "actionSubscript":
         return expr.stutter && !isTrue ? part(expr.action) : null
       case "name":
@@ -155,7 +156,7 @@ export class CauseFinder {
 
   /** The first subject that has its value. */
   #first(subjects: readonly Subject[]): Subject | null {
-    return subjects.find((subject) => this.#value(subject) === subject.isTrue) ?? null
+    return subjects.find((subject) => this.value(subject) === subject.isTrue) ?? null
   }
 
   #application(subject: Subject, expr: ExprOf<"name" | "apply">): Subject | null {
@@ -163,7 +164,7 @@ export class CauseFinder {
     const args = expr.kind === "apply" ? expr.args.flatMap((arg) => (arg.kind === "lambda" ? [] : [arg])) : []
     const [first, second] = args
     const part = (inner: Expr, value: boolean): Subject => ({ ...subject, expr: inner, isTrue: value })
-    const reference = this.#model.spec.resolution.reference(expr)
+    const reference = this.model.spec.resolution.reference(expr)
     if (reference === null) {
       if (expr.name === "~" && first !== undefined) return part(first, !isTrue)
       if (expr.name !== "=>" || first === undefined || second === undefined) return null
@@ -175,7 +176,7 @@ export class CauseFinder {
     if (reference.through.length > 0 && wrap !== unwrapped) return null
     if (symbol.params.some(({ arity }) => arity > 0) || symbol.params.length !== args.length) return null
     const { body, params } = symbol
-    const values = args.map((arg) => this.#bind(this.#value({ ...subject, expr: arg })))
+    const values = args.map((arg) => this.#bind(this.value({ ...subject, expr: arg })))
     const inner: Place = (builder) => {
       const env = place(builder)
       const target = builder.linker.target(reference, env)
@@ -189,53 +190,58 @@ export class CauseFinder {
 
   /** Stores a value for the compiled programs. `js` is the expression with which they read it. */
   #bind(value: Value): { readonly js: string; readonly value: Value } {
-    this.#values.push(value)
-    return { js: `values_[${this.#values.length - 1}]`, value }
+    this.bound.push(value)
+    return { js: `values_[${this.bound.length - 1}]`, value }
+  }
+
+  /** The body of a quantifier. `some` gives its names each of their values, until a test is true. */
+  quantified(subject: Subject, expr: ExprOf<"quantifier">) {
+    const slots = expr.bounds.flatMap((bound) => this.#slots(subject, bound))
+    const names = slots.flatMap(({ symbols }) => symbols)
+    const start = this.bound.length
+    for (const _ of names) this.bound.push(false)
+    const place: Place = (builder) =>
+      names.reduce((env, symbol, i) => env.bindValue(symbol, `values_[${start + i}]`), subject.place(builder))
+    const some = (test: () => boolean, index = 0, at = start): boolean => {
+      const slot = slots[index]
+      if (slot === undefined) return test()
+      return elements(this.run(slot.set)).some((element) => {
+        const parts = slot.isTuple && element instanceof FunctionLike ? element.force().values : [element]
+        parts.forEach((part, i) => (this.bound[at + i] = part))
+        return some(test, index + 1, at + slot.symbols.length)
+      })
+    }
+    const bindings = (): readonly NamedValue[] =>
+      names.map((symbol, i) => ({ text: "name" in symbol ? symbol.name : "", value: toText(this.bound[start + i] ?? false) }))
+    return { body: { ...subject, expr: expr.body, place }, some, bindings }
   }
 
   /** The body of a quantifier for the first elements that decide its value. */
-  #witness(subject: Subject, expr: ExprOf<"quantifier">): Subject | null {
-    const slots = expr.bounds.flatMap((bound) => this.#slots(subject, bound))
-    const names = slots.flatMap(({ symbols }) => symbols)
-    const start = this.#values.length
-    for (const _ of names) this.#values.push(false)
-    const place: Place = (builder) =>
-      names.reduce((env, symbol, i) => env.bindValue(symbol, `values_[${start + i}]`), subject.place(builder))
-    const body: Subject = { ...subject, expr: expr.body, place }
+  witness(subject: Subject, expr: ExprOf<"quantifier">): Subject | null {
+    const { body, some, bindings } = this.quantified(subject, expr)
     // The compiled body reads the current elements from the array.
-    const program = this.#program(body)
-    const search = (index: number, at: number): boolean => {
-      const slot = slots[index]
-      if (slot === undefined) return this.#run(program) === subject.isTrue
-      return slot.elements.some((element) => {
-        const parts = slot.isTuple && element instanceof FunctionLike ? element.force().values : [element]
-        parts.forEach((part, i) => (this.#values[at + i] = part))
-        return search(index + 1, at + slot.symbols.length)
-      })
-    }
-    if (!search(0, start)) return null
-    const found = names.map((symbol, i) => ({ text: "name" in symbol ? symbol.name : "", value: toText(this.#values[start + i] ?? false) }))
-    return { ...body, bindings: [...subject.bindings, ...found] }
+    const program = this.program(body)
+    return some(() => this.run(program) === subject.isTrue) ? { ...body, bindings: [...subject.bindings, ...bindings()] } : null
   }
 
   #slots(
     subject: Subject,
     bound: Bound,
-  ): readonly { readonly symbols: readonly Symbol[]; readonly elements: readonly Value[]; readonly isTuple: boolean }[] {
+  ): readonly { readonly symbols: readonly Symbol[]; readonly set: Program; readonly isTuple: boolean }[] {
     if (bound.set === null) throw new Error("a quantifier without a set")
-    const found = elements(this.#value({ ...subject, expr: bound.set }))
-    const symbols = this.#model.spec.resolution.bound(bound)
-    if (bound.pattern === "tuple") return [{ symbols, elements: found, isTuple: true }]
-    return symbols.map((symbol) => ({ symbols: [symbol], elements: found, isTuple: false }))
+    const set = this.program({ ...subject, expr: bound.set })
+    const symbols = this.model.spec.resolution.bound(bound)
+    if (bound.pattern === "tuple") return [{ symbols, set, isTuple: true }]
+    return symbols.map((symbol) => ({ symbols: [symbol], set, isTuple: false }))
   }
 
-  #leaf(subject: Subject): Cause {
+  leaf(subject: Subject): Cause {
     const expr = withoutParentheses(subject.expr)
     const { isTrue, bindings } = subject
-    const values = this.#attempt(() => this.#operands(subject, expr), [])
+    const values = this.attempt(() => this.#operands(subject, expr), [])
     return {
       at: expr.at,
-      text: this.#text(expr),
+      text: this.text(expr),
       isTrue,
       bindings,
       values: values.filter(({ text }) => bindings.every((known) => known.text !== text)),
@@ -245,23 +251,23 @@ export class CauseFinder {
 
   /** The definitions around a part. A definition that consists of this part only explains nothing. */
   #passages({ within, definition: { name, at } }: Subject, part: SourceLocation): readonly Passage[] {
-    const passage = { name, ...dividedText(at, part, this.#sourceAt(part)) }
+    const passage = { name, ...dividedText(at, part, this.sourceAt(part)) }
     return at.file !== part.file || `${passage.before}${passage.after}`.trim() === "" ? within : [...within, passage]
   }
 
-  #sourceAt({ file }: SourceLocation): Source {
-    const { spec } = this.#model
+  sourceAt({ file }: SourceLocation): Source {
+    const { spec } = this.model
     return [...spec.modules.values()].find((module) => module.source.file === file)?.source ?? spec.root.source
   }
 
-  #text(expr: Expr): string {
-    return sourceText(expr, this.#sourceAt(expr.at))
+  text(expr: Expr): string {
+    return sourceText(expr, this.sourceAt(expr.at))
   }
 
   /** The operands of a comparison, or the sets of a quantifier, with their values. Omits literals. */
   #operands(subject: Subject, expr: Expr): readonly NamedValue[] {
     const valued = (exprs: readonly Expr[]) =>
-      exprs.map((each) => ({ text: this.#text(each), value: this.#value({ ...subject, expr: each }) }))
+      exprs.map((each) => ({ text: this.text(each), value: this.value({ ...subject, expr: each }) }))
     if (expr.kind === "quantifier") return this.#shown(valued(expr.bounds.flatMap(({ set }) => set ?? [])))
     if (expr.kind !== "apply" || !comparisons.has(expr.name)) return []
     const operands = valued(expr.args.flatMap((arg) => (arg.kind === "lambda" ? [] : [arg])))

@@ -66,8 +66,8 @@ const makersFor = (model: Model, { outcome, trace }: Violated): readonly Maker[]
 /** A violation, and the states that lead to it. */
 export type Violated = Pick<CheckResult, "outcome" | "loopsTo"> & { readonly trace: readonly Pick<TraceStep, "values">[] }
 
-/** The part of the violated formula that is false in the last state or step of the counterexample. Null if it is unknown. */
-export const causeOf = (model: Model, result: Violated): Cause | null => {
+/** The cause of a violation, with the finder that knows the way to it. */
+export const searchCause = (model: Model, result: Violated): { readonly cause: Cause; readonly finder: CauseFinder } | null => {
   // A violation of liveness belongs to the whole behaviour, not to its last state.
   if (result.loopsTo !== null) return null
   const states = result.trace
@@ -75,8 +75,12 @@ export const causeOf = (model: Model, result: Violated): Cause | null => {
     .map(({ values }): readonly Value[] => model.variables.map((name) => fromPlain(values[name], model.valueTable)))
   const next = states.at(-1) ?? model.variables.map(() => false)
   for (const make of makersFor(model, result)) {
-    const cause = new CauseFinder(model, { current: states[0] ?? next, next }).find(make)
-    if (cause !== null) return cause
+    const finder = new CauseFinder(model, { current: states[0] ?? next, next })
+    const cause = finder.find(make)
+    if (cause !== null) return { cause, finder }
   }
   return null
 }
+
+/** The part of the violated formula that is false in the last state or step of the counterexample. Null if it is unknown. */
+export const causeOf = (model: Model, result: Violated): Cause | null => searchCause(model, result)?.cause ?? null
