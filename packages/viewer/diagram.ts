@@ -1,104 +1,127 @@
-/**
- * Prints a run as a space-time diagram. Time runs down, and every server has a column. An arrow shows that a message is received or lost.
- * If an event changes servers, the next line has their new states.
- */
+/** Prints a run as a space-time diagram. Time runs down, each process has a lifeline, and the effects of a step stand beside it. */
+import { wrapped } from "./lines.ts"
 
-/** True if an arrow between two columns has room for a label. */
-export const fitsArrow = (from: number, to: number, label: string): boolean => label.length + 2 <= Math.abs(from - to) - 3
-
-/** A line of text, with functions that write at a column. */
-class Canvas {
-  readonly #cells: string[]
-
-  constructor(width: number) {
-    this.#cells = Array.from({ length: width }, () => " ")
-  }
-
-  put(at: number, text: string): void {
-    for (const [offset, mark] of Array.from(text).entries()) if (at + offset < this.#cells.length) this.#cells[at + offset] = mark
-  }
-
-  /** Fills the space between two columns. */
-  fill(one: number, other: number, mark: string): void {
-    for (let at = Math.min(one, other) + 1; at < Math.max(one, other); at++) this.#cells[at] = mark
-  }
-
-  /** Draws an arrow between two columns. The label is omitted if there is no room for it. */
-  arrow(from: number, to: number, line: string, label: string, head = from < to ? "►" : "◄"): void {
-    this.fill(from, to, line)
-    if (label !== "" && fitsArrow(from, to, label)) this.put(from < to ? from + 2 : from - 3 - label.length, ` ${label} `)
-    this.put(from, from < to ? "├" : "┤")
-    this.put(from < to ? to - 1 : to + 1, head)
-  }
-
-  text(): string {
-    return this.#cells.join("").trimEnd()
-  }
+export type Row = {
+  /** The number or the time of the step. */
+  readonly label: string
+  readonly action: string
+  /** The lanes that take the step. */
+  readonly lanes: readonly number[]
+  /** The sender of the message that the first lane receives. */
+  readonly from?: number | undefined
+  readonly isFault?: boolean
+  readonly text: string
+  /** Remarks that stand out below the step. */
+  readonly notes?: readonly string[] | undefined
+  /** The new roles of lanes, which remain visible if the step is folded. */
+  readonly roles?: readonly (readonly [lane: number, role: string])[]
+  /** The relevance of the step. If the run is too long, the lightest steps are folded, and always those without a weight. */
+  readonly weight?: number
 }
 
-type Step<World> = { readonly before: World; readonly action: string; readonly after: World }
-
-/** The parts of a diagram that depend on the protocol. */
-type Drawing<World, Taken extends Step<World>> = {
-  readonly idsOf: (world: World) => readonly string[]
-  /** A short description of a server's state. */
-  readonly standingOf: (world: World, position: number) => string
-  /** The mark of a server that takes no part in an event. */
-  readonly lifelineOf: (world: World, position: number) => string
-  /** Draws an event. `columns` are the columns of the servers. */
-  readonly draw: (canvas: Canvas, columns: readonly number[], step: Taken) => void
-  /** The widths of the names of the actions, and of the widest column. */
-  readonly actionWidth: number
-  readonly columnMax: number
-  readonly width: number
+export type Diagram = {
+  readonly lanes: readonly string[]
+  /** The heading of the labels. */
+  readonly unit: string
+  /** The state before the first step. */
+  readonly start: readonly Pick<Row, "lanes" | "text">[]
+  readonly rows: readonly Row[]
 }
 
-const columnMin = 12
+/** Breaks a text into at most `most` lines. */
+export const clipped = (text: string, width: number, most: number, indent = 0): readonly string[] => {
+  const lines = wrapped("", text.replaceAll(/\s*\n\s*/g, " "), width, indent)
+  return lines.length <= most ? lines : [...lines.slice(0, most - 1), `${lines[most - 1]} …`]
+}
 
-/** Returns a function that draws a run. The lines are wider than `width` if this is too narrow for all servers. */
-export const diagramOf =
-  <World, Taken extends Step<World>>({
-    idsOf,
-    standingOf,
-    lifelineOf,
-    draw,
-    actionWidth,
-    columnMax,
-    width: usual,
-  }: Drawing<World, Taken>) =>
-  (initial: World, steps: readonly Taken[], width = usual): readonly string[] => {
-    const ids = idsOf(initial)
-    const numbers = String(steps.length).length + 2
-    const left = numbers + actionWidth + 1
-    const column = Math.max(columnMin, Math.min(columnMax, Math.floor((width - left) / ids.length)))
-    const columns = ids.map((_, position) => left + position * column)
-    const lineOf = (paint: (canvas: Canvas) => void): string => {
-      const canvas = new Canvas(left + ids.length * column)
-      paint(canvas)
-      return canvas.text()
-    }
-    const lifelines = (canvas: Canvas, world: World): void => {
-      for (const [position, at] of columns.entries()) canvas.put(at, lifelineOf(world, position))
-    }
-    const standings = (world: World, positions: readonly number[]): string =>
-      lineOf((canvas) => {
-        lifelines(canvas, world)
-        for (const position of positions) canvas.put((columns[position] ?? 0) + 2, standingOf(world, position).slice(0, column - 3))
-      })
-    const title = lineOf((canvas) => {
-      for (const [position, at] of columns.entries()) canvas.put(at, ids[position] ?? "")
-    })
-    const lines = [title, standings(initial, [...ids.keys()])]
-    for (const [index, step] of steps.entries()) {
-      lines.push(
-        lineOf((canvas) => {
-          lifelines(canvas, step.after)
-          canvas.put(0, `${String(index + 1).padStart(numbers - 2)}  ${step.action}`)
-          draw(canvas, columns, step)
-        }),
-      )
-      const changed = [...ids.keys()].filter((position) => standingOf(step.before, position) !== standingOf(step.after, position))
-      if (changed.length > 0) lines.push(standings(step.after, changed))
-    }
-    return lines
+const rowLinesMax = 3
+const candidatesMax = 300
+/** A longer action continues in the text of its step. */
+const actionMax = 26
+
+/** The indexes of the heaviest rows that fit into `height` lines. Each gap between them takes one line. */
+const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: number): ReadonlySet<number> => {
+  if (rows.length <= height && rows.reduce((sum, row) => sum + heightOf(row), 0) <= height) return new Set(rows.keys())
+  const chosen = new Set<number>()
+  const isFolded = (at: number): boolean => at >= 0 && at < rows.length && !chosen.has(at)
+  const weightAt = (at: number): number => rows[at]?.weight ?? 0
+  const candidates = [...rows.keys()]
+    .filter((at) => weightAt(at) > 0)
+    .toSorted((one, other) => weightAt(other) - weightAt(one) || other - one)
+  let used = 1
+  for (const at of candidates.slice(0, candidatesMax)) {
+    const more = heightOf(rows[at]!) + Number(isFolded(at - 1)) + Number(isFolded(at + 1)) - 1
+    if (used + more > height) continue
+    chosen.add(at)
+    used += more
   }
+  // Folding a single line saves nothing.
+  for (const [at, row] of rows.entries()) if (isFolded(at) && !isFolded(at - 1) && !isFolded(at + 1) && heightOf(row) === 1) chosen.add(at)
+  return chosen
+}
+
+const foldText = (rows: readonly Row[], lanes: readonly string[]): string => {
+  const roles = [...new Map(rows.flatMap((row) => row.roles ?? []))].toSorted(([one], [other]) => one - other)
+  const holders = (role: string): string => roles.flatMap(([lane, its]) => (its === role ? [lanes[lane]] : [])).join(", ")
+  const after = [...new Set(roles.map(([, role]) => role))].map((role) => `${holders(role)}: ${role}`).join("; ")
+  const faults = rows.filter(({ isFault }) => isFault).length
+  const actions = [...new Set(rows.map(({ action }) => action.replace(/\(.*/, "")))].join(", ")
+  const amount = `${rows.length} step${rows.length === 1 ? "" : "s"}${faults === 0 ? "" : ` (${faults} ✗)`}`
+  return after === "" ? `${amount}${actions === "" ? "" : `: ${actions}`}` : `${amount}, then ${after}`
+}
+
+/** The lines of a diagram, and the meanings of the signs in them. The steps take at most `height` lines. */
+export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, height = Number.POSITIVE_INFINITY) => {
+  const widest = (texts: readonly string[]): number => texts.reduce((most, { length }) => Math.max(most, length), 0)
+  const labelWidth = widest([unit, ...rows.map(({ label }) => label)])
+  const fitted = (action: string): string => (action.length <= actionMax ? action : action.replace(/\(.*/, ""))
+  const actionWidth = widest([start.length === 0 ? "" : "at the start", ...rows.map(({ action }) => fitted(action))])
+  const pitch = Math.max(3, widest(lanes) + 1)
+  const lineOf = (label: string, action: string, marks: string, text: string): string =>
+    `${label.padStart(labelWidth)}  ${actionWidth === 0 ? "" : action.padEnd(actionWidth + 1)}${marks}${text}`.trimEnd()
+  const lifelines = (mark: string): string => mark.padEnd(pitch).repeat(lanes.length)
+  const textWidth = width - lineOf("", "", lifelines("│"), "…").length - 1
+  const most = Number.isFinite(height) ? rowLinesMax : height
+
+  const marksOf = ({ lanes: own, from, isFault }: Row): string => {
+    const cells = Array.from(lifelines("│"))
+    const [to] = own
+    if (from !== undefined && to !== undefined && from !== to) {
+      cells.fill("─", pitch * Math.min(from, to), pitch * Math.max(from, to))
+      cells[pitch * from] = from < to ? "├" : "┤"
+      cells[pitch * to + (from < to ? -1 : 1)] = from < to ? "►" : "◄"
+    }
+    for (const lane of own) cells[pitch * lane] = isFault === true ? "✗" : "●"
+    return cells.join("")
+  }
+  const linesOf = (row: Row): readonly string[] => {
+    const action = fitted(row.action)
+    const [first = "", ...others] = clipped(
+      `${row.isFault === true && row.lanes.length === 0 ? "✗" : ""}${row.action.slice(action.length)} ${row.text}`.trim(),
+      textWidth,
+      most,
+      2,
+    )
+    const notes = (row.notes ?? []).flatMap((note) => clipped(`! ${note}`, textWidth, most, 2))
+    return [lineOf(row.label, action, marksOf(row), first), ...[...others, ...notes].map((text) => lineOf("", "", lifelines("│"), text))]
+  }
+
+  const chosen = chosenOf(rows, (row) => linesOf(row).length, height)
+  const lines = [
+    lineOf(unit, "", lanes.map((name) => name.padEnd(pitch)).join(""), ""),
+    ...start.flatMap((row, at) => linesOf({ ...row, label: "", action: at === 0 ? "at the start" : "" })),
+  ]
+  let next = 0
+  for (const at of [...chosen, rows.length].toSorted((one, other) => one - other)) {
+    if (at > next) lines.push(lineOf("⋮", "", lifelines("┆"), clipped(foldText(rows.slice(next, at), lanes), textWidth, 1).join("")))
+    if (at < rows.length) lines.push(...linesOf(rows[at]!))
+    next = at + 1
+  }
+  const signs = [
+    [/●/, "● takes the step"],
+    [/[►◄]/, "─► a message arrives"],
+    [/✗/, "✗ a fault"],
+    [/⋮/, "⋮ folded steps (--verbose shows all)"],
+  ] as const
+  return { lines, legend: signs.flatMap(([sign, meaning]): string[] => (lines.some((line) => sign.test(line)) ? [meaning] : [])) }
+}

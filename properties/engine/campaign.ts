@@ -8,7 +8,7 @@ import { withFormerNames } from "./former-names.ts"
 import { withSubject } from "./subject/subject.ts"
 import { count, rate, table } from "./report/table.ts"
 import type { Cause } from "../../packages/tla/src/index.ts"
-import { causeText, withCause } from "../../src/cli/spec/cause.ts"
+import { withCause } from "../../src/cli/spec/cause.ts"
 import { type ViolatingRun, writeTrace } from "./corpus.ts"
 import type { Counters } from "./counters.ts"
 import { type Judgement, judgementOf, type NeededWork, rareSentence } from "./judgement.ts"
@@ -26,8 +26,11 @@ import {
   seedOption,
   text,
   type Values,
+  verboseFlag,
 } from "./options.ts"
 import { type Search, search, type SearchOptions } from "./search.ts"
+import { type Report, reportLines, type Style, styleOf, testedBy } from "../../src/cli/report/layout.ts"
+import { differenceValues } from "./report/difference.ts"
 
 /** The fields that all simulated campaigns print with `--json`. Most print others as well. */
 export type CampaignResult = {
@@ -57,6 +60,7 @@ export type CampaignOptions = SearchOptions & {
   readonly awaitsDecision?: boolean
   /** True to print an HTML page. */
   readonly html: boolean
+  readonly verbose?: boolean
 }
 
 /** The options of all campaigns in threads. */
@@ -68,12 +72,13 @@ export const commonOptions = (threads: number, properties: readonly string[]) =>
   "no-keep": flag("does not add violations to the corpus"),
   json: jsonFlag,
   html: htmlFlag,
+  verbose: verboseFlag,
 })
 
 /** The option for another implementation. */
 export const subjectOption = text(
   "FILE",
-  "tests another implementation instead of the protocol: a JavaScript module or a program (docs/implementations.md)",
+  "tests another implementation instead of the protocol: a JavaScript module or an executable (docs/implementations.md)",
 )
 
 export const campaignOptionsIn = (
@@ -86,6 +91,7 @@ export const campaignOptionsIn = (
     threads: values.threads,
     json: values.json,
     html: values.html,
+    verbose: values.verbose,
     only: values.property,
     subject: values.subject,
     trace: values.trace,
@@ -104,11 +110,13 @@ export type Violation = {
   readonly difference?: readonly string[] | undefined
   /** The part of the property that is false after the last step. */
   readonly cause?: Cause | null | undefined
+  /** The run as a list, for a page without a picture. */
   readonly lines: readonly string[]
   /** A part of the title of the section in spec/properties.md that explains the property. */
   readonly section?: string | undefined
-  readonly diagram: readonly string[]
-  /** The first effect of a seeded fault, and the end of the run. */
+  /** The parts of the printed report. By default, its sentence is that of spec/properties.md. */
+  readonly report: Pick<Report, "values" | "about" | "diagram"> & Partial<Pick<Report, "sentence">>
+  /** The first effect of a mutant, and the end of the run, for a page. */
   readonly explanation: readonly string[]
   readonly picture: () => Picture
   readonly json: object
@@ -175,7 +183,7 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
 }
 
-/** The maximum number of printed lines of a list or a diagram. The middle of a longer one is omitted. */
+/** The maximum number of printed lines of a list. The middle of a longer one is omitted. */
 const linesMax = 200
 
 const shortened = (lines: readonly string[]): readonly string[] =>
@@ -188,22 +196,23 @@ const violatedIn = (property: string, section?: string): ReturnType<typeof viola
   property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property], section)
 
 export const violationText = (
-  { property, mutant, subject }: Violator,
-  { again, about, difference = [], cause, lines, diagram, explanation, section }: Violation,
-): readonly string[] => [
-  "",
-  `VIOLATED: ${property}${mutant === undefined ? "" : ` by the mutant ${mutant}`}${subject === undefined ? "" : ` by ${subject}`}`,
-  ...violatedIn(property, section).flatMap(({ promise }) =>
-    promise === undefined ? [] : [`  ${subject === undefined ? "promise" : "meaning"}: ${promise}`],
-  ),
-  `  repeat with: ${again}`,
-  ...[...about, ...difference, ...causeText(cause)].map((line) => `  ${line}`),
-  "",
-  ...shortened(lines),
-  "",
-  ...(diagram.length === 0 ? [] : [...shortened(diagram), ""]),
-  ...explanation,
-]
+  violator: Violator,
+  { again, difference, section, report }: Violation,
+  style: Style = { verbose: false },
+  remarks: readonly string[] = [],
+): readonly string[] =>
+  reportLines(
+    {
+      ...report,
+      property: violator.property,
+      by: testedBy(violator),
+      sentence: report.sentence ?? violatedIn(violator.property, section)[0]?.promise,
+      values: difference === undefined ? report.values : differenceValues(difference, style),
+      remarks,
+      command: again,
+    },
+    style,
+  )
 
 type Missing = string | { readonly kind: string; readonly name: string }
 
@@ -272,9 +281,11 @@ const page = (
 const report = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
   campaign: Campaign<Options, Tally, Finding>,
   options: Options,
-  { tally, coverage, features, findings, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
+  { tally, coverage, features, findings: all, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
 ): Promise<void> => {
   const { exitCode, sentence, missing } = judgement
+  // Several threads can find a violation at the same time, usually of the same bug.
+  const findings = options.json ? all : all.slice(0, 1)
   const violations = await Promise.all(
     findings.map(async (finding) => ({ finding, violation: await campaign.violationOf(finding, options) })),
   )
@@ -287,7 +298,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
         : writeTrace(options.trace, traceName, campaign.traceOf(finding))
     return [kept[at], trace].flatMap((path) => (path === undefined ? [] : [`kept as ${path}`]))
   })
-  files.push(...(campaign.accept?.([...findings, ...noted], options) ?? []))
+  files.push(...(campaign.accept?.([...all, ...noted], options) ?? []))
   const differences = (await campaign.differencesIn?.(noted, options)) ?? []
   const own = campaign.summaryOf(tally, seconds, options)
   const lines = [...own.lines, ...coverageLines(coverage), ...(features === undefined ? [] : saturationLines(features))]
@@ -322,22 +333,25 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
     return
   }
-  const found = [
-    ...differences.flatMap(differingText),
-    ...violations.flatMap(({ finding, violation }) => violationText(finding, violation)),
-  ]
-  if (repeated !== undefined) {
-    const passed =
-      violations.length === 0
-        ? [`${campaign.passed ?? "no property is violated"} in ${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`]
-        : []
-    return console.log([...found, ...passed, ...missingText(missing), ...files].join("\n"))
-  }
   const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
-  const { passed = sentence } = violations.length === 0 ? campaign : {}
+  const statistics = repeated === undefined ? ["", ...summary.lines, ...tables, ...missingText(missing)] : []
+  const differing = differences.flatMap(differingText)
+  const [first] = violations
+  if (first !== undefined) {
+    const hidden = differences.map(({ action }) => action).join(", ")
+    const isVerbose = options.verbose === true
+    const remarks =
+      isVerbose || hidden === "" ? files : [`Steps that only differ from the specification (see --verbose): ${hidden}`, ...files]
+    const violation = violationText(first.finding, first.violation, styleOf(options), remarks)
+    return console.log([...(isVerbose ? [...statistics, ...differing] : []), "", ...violation].join("\n"))
+  }
+  if (repeated !== undefined) {
+    const passed = `${campaign.passed ?? "no property is violated"} in ${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`
+    return console.log([...differing, passed, ...missingText(missing), ...files].join("\n"))
+  }
+  const { passed = sentence } = campaign
   const reason = passed !== sentence && exitCode !== 0 ? [sentence] : []
-  const verdict = ["", ...reason, `${passed} (seed ${options.seed})`, ...files]
-  console.log(["", ...summary.lines, ...tables, ...missingText(missing), ...found, ...verdict].join("\n"))
+  console.log([...statistics, ...differing, "", ...reason, `${passed} (seed ${options.seed})`, ...files].join("\n"))
 }
 
 const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(

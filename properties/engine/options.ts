@@ -105,6 +105,8 @@ export const seedOption = integer(
 export const jsonFlag = flag("prints one JSON object instead of text")
 export const htmlFlag = flag("prints one HTML page instead of text, for a browser")
 
+export const verboseFlag = flag("prints the whole run of a violation, and the statistics")
+
 /** The duration of a campaign. `secondsOf` combines both options. */
 export const duration = {
   seconds: integer("duration in seconds (default: 60)", 1, undefined),

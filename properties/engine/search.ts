@@ -81,6 +81,8 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
   takeReached()
   const findings: Finding[] = []
   const noted: Finding[] = []
+  /** The thread that has reported the first violation. */
+  let finder: number | undefined
   const stop = new SharedArrayBuffer(4)
   const stopAll = (): void => void Atomics.store(new Int32Array(stop), 0, 1)
   process.once("SIGINT", stopAll)
@@ -91,8 +93,9 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
       const receive = (message: Message<Tally, Finding>): void => {
         if (message._tag === "Violated") {
           stopAll()
+          if ((finder ??= index) !== index) return
           progress.end()
-          const title = `${message.property} is violated in a run of seed ${message.seed}; shortening the run`
+          const title = `${message.property} is violated in a run of seed ${message.seed}; shrinking the run`
           return void stream.write(`${[title, ...message.lines].join("\n")}\n`)
         }
         if (message._tag === "Shortening") return progress.show(message.line, seconds())
@@ -102,7 +105,7 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
         if (seconds() > options.seconds && isDecided?.(tally) === true) stopAll()
         if (message._tag === "Progress") return progress.show(progressLine(tally, seconds()), seconds())
         addCoverage(message.coverage, coverage)
-        if (message.finding !== undefined) findings.push(message.finding)
+        if (message.finding !== undefined) findings.splice(index === finder ? 0 : findings.length, 0, message.finding)
         resolve()
       }
       const fail = (error: Error): void => {

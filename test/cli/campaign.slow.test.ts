@@ -14,7 +14,7 @@ const listedIn = (help: string): readonly string[] => Array.from(help.matchAll(/
 
 it("lists the main campaigns with --help", () => {
   const { status, output } = campaign("--help")
-  expect(listedIn(output)).toEqual(["invariants", "elections", "zab", "server", "real", "all"])
+  expect(listedIn(output)).toEqual(["invariants", "elections", "zab", "server", "log", "real", "all"])
   expect(output).toContain("--help --all")
   expect(status).toBe(0)
 })

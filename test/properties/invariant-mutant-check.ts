@@ -13,7 +13,7 @@ export const expectBroken = async (name: InvariantName, mutant: string, reason: 
   expect(report, "has a diagram").toContain("●")
   expect(finding?.events.length).toBeLessThan(150)
 
-  const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
+  const [, args = ""] = /Repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
   const { replay, path, ...options } = optionsIn(args.split(" "))
   const seed = Number(replay)
   expect(options).toMatchObject({ names: [name], mutant })

@@ -7,16 +7,16 @@ import { expectBroken, type Row } from "./invariant-mutant-check.ts"
 
 describe("a mutant", () => {
   it.each<Row>([
-    ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* this part is false/],
-    ["Progress", "NoElectionTimer", /VIOLATED: Progress [^]* LOOKING leader=[^]* the servers run for /],
-    ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* this part is false/],
+    ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* is false for:/],
+    ["Progress", "NoElectionTimer", /VIOLATED: Progress [^]* state=LOOKING[^]* time passes/],
+    ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* is false for:/],
   ])("breaks the promise %s: %s", expectBroken)
 
   it("is found at its cause if no promise is named, and the printed command repeats that", async () => {
     const { finding, report = "" } = await check("Progress", { seed: 1, runs: 100 }, "VotesWithPromise")
     expect(finding?.property).toBe("VotesWithItsDisk")
     expect(finding?.events.length).toBeLessThan(20)
-    const [, args = ""] = /repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
+    const [, args = ""] = /Repeat with: npm run campaign -- invariants (.*)/.exec(report) ?? []
     const { replay, path, of, mutant, only } = optionsIn(args.split(" "))
     expect((await check(of!, { seed: Number(replay), path, runs: 1 }, mutant, only)).finding).toEqual(finding)
   })

@@ -3,7 +3,7 @@ import { describe, it } from "vitest"
 import { expectBroken, type Row } from "./invariant-mutant-check.ts"
 
 describe("a mutant", () => {
-  it.each<Row>([["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* this part is false/]])(
+  it.each<Row>([["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* is false for:/]])(
     "breaks the promise %s: %s",
     expectBroken,
   )

@@ -17,8 +17,12 @@ const checked = async (...edits: readonly Edit[]) => {
   const files = [1, 2, 3].map((id) => join(folder, `${id}.ndjson`))
   const lines: string[] = []
   const print = (line: string): void => void lines.push(line)
-  const code = await runCheckTrace(files, print, print)
-  return { code, recorded: actionsIn(files.map((file) => readFileSync(file, "utf8")).join("")), rejected: actionsIn(lines.join("")) }
+  const code = await runCheckTrace(["--json", ...files], print, print)
+  return {
+    code,
+    recorded: actionsIn(files.map((file) => readFileSync(file, "utf8")).join("")),
+    rejected: actionsIn(lines.map((line) => (JSON.parse(line) as { event: string | null }).event).join("")),
+  }
 }
 
 it("the specification allows a run with a cut, a hand-over, a silent leader and a kill", async () => {

@@ -7,9 +7,11 @@ import { defineCampaign, type Played } from "../../engine/scenarios/definition.t
 import { violation } from "../../engine/violation.ts"
 import type { Tried } from "../../worlds/disk/crashes.ts"
 import { type Damaged, damages, type Tests } from "../../worlds/disk/damage.ts"
-import { operationText, randomScript } from "../../worlds/disk/script.ts"
+import { randomScript } from "../../worlds/disk/script.ts"
 import { diskMutantNames, distinctMutantNames, recordKills, testsFor } from "./mutants.ts"
 import { fixedTests, operationsOf, run, simulator, type Test } from "./tests.ts"
+import { properties } from "../../worlds/disk/judging.ts"
+import { storyOf } from "./report.ts"
 
 const titleOf = ({ script, kind }: Test): string => `${script === "random" ? "a random sequence" : script}, ${kind}`
 
@@ -74,10 +76,10 @@ A mutant gets only the fixed sequences, with several seeds.`,
       causes: failure?.causes ?? [],
     }
   },
-  explain: (test, { causes }) => ({
-    lines: [`${titleOf(test)}, seed ${test.seed}`, `operations: ${operationsOf(test).map(operationText).join(", ")}`, ...causes].map(
-      (line) => `  ${line}`,
-    ),
+  explain: (test, { causes, violations: [first] }) => ({
+    lines: [`The database of one server: ${titleOf(test)}, seed ${test.seed}.`],
+    sentence: Object.entries(properties).find(([name]) => name === first?.property)?.[1],
+    diagram: storyOf(operationsOf(test), causes),
   }),
   summary: ({ amounts: { sequences = 0, images = 0 } }) => [`${count(sequences)} random sequences, ${count(images)} disk images`],
   instead: ({ record, seed }: { readonly record: boolean; readonly seed?: number }, { mutant }) =>

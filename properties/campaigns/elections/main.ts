@@ -52,7 +52,7 @@ export const elections = walkCommand(electionWalk, {
     about: `Runs elections with random events and faults, and checks every state, every step and the end of every run against the specification.
 The property safety stands for all except the liveness properties.`,
     options,
-    notes: `Exit codes: 0 no violation; 1 a property is violated, or an expected situation never occurred; 2 too few runs to
+    notes: `Exit codes: 0 no violation; 1 a property is violated, or a coverage point was never reached; 2 too few runs to
 decide, or invalid usage.`,
   }),
   read: readOptions,

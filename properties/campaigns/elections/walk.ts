@@ -21,7 +21,7 @@ import { membersText } from "../../engine/report/members.ts"
 import { judgeOf } from "../../worlds/elections/checks/judge.ts"
 import { causeOf, historyChecks } from "../../worlds/elections/checks/specification.ts"
 import { checkedText, electionIn, rulesOf, uncheckedIn } from "../../worlds/elections/implementation.ts"
-import { lines, placesOf, spaceTimeDiagram } from "../../worlds/elections/report/lines.ts"
+import { lines, placesOf } from "../../worlds/elections/report/lines.ts"
 import { electionRun } from "../../worlds/elections/report/picture.ts"
 import { standingText } from "../../worlds/elections/report/words.ts"
 import { deliveries, enabled, mayLeave, otherEvents, take } from "../../worlds/elections/world/enabled.ts"
@@ -269,13 +269,7 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   },
   lines,
   report: {
-    about: ({ members, disks }) =>
-      `${membersText(members)}; disks: ${disks
-        .map(
-          ({ currentEpoch, acceptedEpoch, lastZxid }, at) =>
-            `${members[at]?.id}: epoch ${currentEpoch}, accepted ${acceptedEpoch}, zxid (${lastZxid.epoch}, ${lastZxid.counter})`,
-        )
-        .join("; ")}`,
+    about: ({ members }) => membersText(members),
     causeOf,
     view: (world) => ({
       ids: world.stage.ensemble.members.map(({ id }) => id),
@@ -283,7 +277,6 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
       messages: (from, to) => world.wires[from * world.stage.count + to],
       text: (at) => standingText(world, at),
     }),
-    diagram: spaceTimeDiagram,
     picture: (first, steps) => electionRun(first, steps, true),
     trace: ({ stage }, events, about) => traceOf(stage, events, about),
     summary: ({ events, actions: taken, sometimes: seen }, { subject, only }) => ({

@@ -1,6 +1,5 @@
 /** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
 import * as fc from "fast-check"
-import type { Cause } from "../../../packages/tla/src/index.ts"
 import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { isChosen, notNext } from "../../engine/conformance.ts"
@@ -169,5 +168,5 @@ export const formulaIn = async (first: World, name: string): Promise<(world: Wor
 }
 
 /** The part of such an invariant that is false after a step. */
-export const causeOfFormula = async (name: string, _before: World, after: World): Promise<Cause | null> =>
+export const causeOfFormula = async (name: string, _before: World, after: World) =>
   causeIn(await specificationFor(after.stage.zab, name), name, [abstractionFor(after.stage.zab).abstraction(asZabWorld(after))])

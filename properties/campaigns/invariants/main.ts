@@ -10,6 +10,7 @@ import { causeOfFormula, walkOf } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
 import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
+import { withShortZxids } from "../../../src/cli/report/words.ts"
 
 /** Describes a violation, with the command that repeats it. */
 export const violationOf = async (finding: Finding, { only, replay }: Pick<Options, "only"> & Partial<Options>): Promise<Violation> => {
@@ -26,7 +27,8 @@ export const violationOf = async (finding: Finding, { only, replay }: Pick<Optio
   // The ensemble is correct, and only shows the way to the operations of the storage.
   const ofEnsemble = { ...walk, report: { ...walk.report, causeOf: async () => null } }
   const violation = await violationIn(ofEnsemble, { ...finding, mutant: undefined }, again)
-  return { ...violation, about: [...violation.about, ...disk], json: { ...violation.json, mutant: finding.mutant } }
+  const report = { ...violation.report, values: disk.map(withShortZxids) }
+  return { ...violation, report, about: [...violation.about, ...disk], json: { ...violation.json, mutant: finding.mutant } }
 }
 
 const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, tally: Tally) => {
@@ -44,13 +46,12 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
 export const invariantsCampaign = campaignCommand<Options, Tally, Finding | SiblingFinding>({
   help: helpOf({
     usage: "npm run campaign -- invariants [options]",
-    about: `Lets fast-check test the four promises with ensembles of complete servers: one leader for each epoch, agreement on the committed prefix of
-the log, recovery from snapshot and log, and progress. Unless --property names one promise, the supporting invariants judge each run, too,
-and the search also has the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
+    about: `Tests the four guarantees on ensembles of server state machines: one leader for each epoch, agreement on the committed log prefix,
+recovery from snapshot and log, and progress. Unless --property names one guarantee, the supporting invariants are checked too, and the
+search includes the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
 step by step. Without --seconds and --minutes, the search continues after a minute until its result is decided.`,
     options,
-    notes:
-      "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or invalid usage.",
+    notes: "Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or invalid usage.",
   }),
   read: optionsIn,
   nameOf: () => "invariants",
@@ -74,14 +75,14 @@ step by step. Without --seconds and --minutes, the search continues after a minu
   summaryOf: (tally, seconds, { threads, names, ...tested }) => ({
     lines: [
       `${count(tally.runs)} runs, ${count(tally.steps)} steps, ${count(tally.images)} recoveries`,
-      `${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${threads} threads`,
+      `${count(tally.cpuMs / 1000)} s of CPU time in ${count(seconds)} s, ${threads} threads`,
       `${count(tally.validatedSteps)} steps were validated against the specification, of ${count(tally.actions)} that are actions in it`,
     ],
     tables: {
       "runs of each property": names.map((name) => [name, tally.properties[name]]),
       ...(hasSiblings(tested) && { "short runs of other campaigns": Object.entries(tally.siblings) }),
-      ...(tally.judged.elections > 0 && { "judged by the promises of the ensemble": Object.entries(tally.judged) }),
-      sometimes: situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
+      ...(tally.judged.elections > 0 && { "checked against the guarantees": Object.entries(tally.judged) }),
+      "coverage points": situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
     },
     json: tally,
   }),

@@ -20,7 +20,7 @@ export type Options = CampaignOptions & {
 
 export const options = {
   ...commonOptions(2, invariantNames),
-  mutant: mutantOption("adds a seeded fault of the state machine, or for recovery one of the storage", [
+  mutant: mutantOption("injects a bug into the state machine, or for recovery into the storage", [
     ...new Set([...machineMutantNames, ...diskMutantNames]),
   ]),
   replay: option(
@@ -32,7 +32,7 @@ export const options = {
         : seedOption.read(given === undefined ? [] : [given], name),
   ),
   path: pathOption,
-  of: oneOf("the property that has drawn the run of --replay, if the supporting invariants judge it, too", invariantNames),
+  of: oneOf("the property that has drawn the run of --replay, if the supporting invariants check it, too", invariantNames),
 }
 
 const mutantsOf = (name: InvariantName): readonly string[] => (name === "RecoveryIsPrefix" ? diskMutantNames : machineMutantNames)

@@ -1,7 +1,7 @@
 /** Lets the real storage code repeat the disk operations of a simulated server, and judges its recoveries by module RecoveryProperties. */
 import * as fc from "fast-check"
 import type { PlainData } from "../../../packages/tla/src/index.ts"
-import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
+import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { stateOf } from "../../engine/formulas.ts"
 import { among, bits } from "../../engine/walk/scenarios.ts"
 import type { Failure } from "../../worlds/disk/crashes.ts"
@@ -136,7 +136,7 @@ export const judged = async ({ constants, recoveries }: Pick<Recoveries, "consta
     const state = { ...Object.fromEntries(inspector.variables.map((name) => [name, 0])), ...states[0] }
     return {
       property: violated.check,
-      lines: [...recovery.causes, ...causeText(causeIn(spec, violated.check, [state]))],
+      lines: [...recovery.causes, ...(causeIn(spec, violated.check, [state])?.explain().lines ?? [])],
     }
   }
   return undefined

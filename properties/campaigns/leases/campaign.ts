@@ -6,7 +6,7 @@ import { serviceMutants } from "../../worlds/mutants/service.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { openJudge, propertyNames } from "./judge.ts"
-import { featuresOf, rareSituations, situations, timelineOf } from "./report.ts"
+import { explanationOf, featuresOf, rareSituations, situations } from "./report.ts"
 import type { Recording, Runs } from "./run.ts"
 import { type Scenario, scenarios } from "./scenarios.ts"
 
@@ -15,8 +15,8 @@ let judge: ReturnType<typeof openJudge> | undefined
 
 export const campaign = defineCampaign<Scenario, Played & { readonly recording: Recording }, {}, Runs>({
   name: "leases",
-  about: `Lets fast-check draw short runs of complete servers with two or three clients, late packets, partitions, deposed leaders and lost
-files. The specification judges each step of leases and holds, and the replies to the clients.`,
+  about: `Lets fast-check generate short full-server simulations with two or three clients, late packets, partitions, deposed leaders and lost
+files. The specification checks each step of leases and holds, and the replies to the clients.`,
   properties: propertyNames,
   mutants: Object.keys({ ...leasesMutants, ...serviceMutants }),
   simulator: simulatorOf(new URL("run.ts", import.meta.url)),
@@ -40,6 +40,6 @@ files. The specification judges each step of leases and holds, and the replies t
     }
   },
   reseeded: (scenario, seed) => ({ ...scenario, seed }),
-  explain: (scenario, { recording }) => ({ lines: timelineOf(scenario, recording) }),
+  explain: (scenario, { recording, violations }) => explanationOf(scenario, recording, violations[0]),
   json: ({ reached }) => ({ sometimes: Object.fromEntries(Object.keys(situations).map((name) => [name, reached[name] ?? 0])) }),
 })

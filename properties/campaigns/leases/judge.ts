@@ -1,7 +1,7 @@
 /** Lets the specification judge a recording: FailOverTrace the steps of each server, and ClientOutcomes the replies to the clients. */
 import { readFileSync } from "node:fs"
 import { loadFiles, parseConfig, type Spec } from "../../../packages/tla/src/index.ts"
-import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
+import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { stateOf } from "../../engine/formulas.ts"
 import { countJudged, countOmitted } from "../../engine/exemptions.ts"
 import { validateTrace } from "../../worlds/traces/embedded.ts"
@@ -45,7 +45,7 @@ export const openJudge = async () => {
     else if (inspector.inspections.some(({ check }) => isChecked(check))) countJudged("ClientOutcomes", replies)
     const { value } = stateOf(inspector.variables, (name) => state[name])
     const broken = inspector.inspections.find((one) => isChecked(one.check) && !inspector.inspect(one, value).holds)
-    return broken && { property: broken.check, explain: () => causeText(causeIn(spec, broken.check, [state])) }
+    return broken && { property: broken.check, explain: () => causeIn(spec, broken.check, [state])?.explain().lines ?? [] }
   }
 
   return async (scenario: Scenario, recording: Recording, only?: string): Promise<Verdict | undefined> => {

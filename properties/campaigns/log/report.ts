@@ -18,6 +18,7 @@ import {
   serverIn,
   type World,
 } from "../../worlds/log/world.ts"
+import { type Story, weights } from "../../../src/cli/report/story.ts"
 
 type Step = WalkStep<World, Event>
 
@@ -166,3 +167,40 @@ export const picture = runOf<World, Step>({
     }
   },
 })
+
+/** The state of another implementation is unknown, so the diagram has its outputs. */
+export const story = (first: World, steps: readonly Step[]): Story => {
+  const last = steps.at(-1)?.after ?? first
+  const rows = steps.map((step, at) => {
+    const { event, action, after } = step
+    const [actor, [effect]] = [actorOf(step), after.effects]
+    const packet = effect !== undefined && "packet" in effect ? effect.packet : undefined
+    const cause =
+      packet === undefined
+        ? eventText(step).replace(/^\d+(?:: | (?=after)|$)/, "")
+        : `${event._tag === "Lose" ? "loses" : "gets"} ${packet.text}`
+    const effects = effectTexts(step)
+    const isVisible = effects.some((text) => /^[A-Z]{4}/.test(text)) || ["Propose", "Read", "Reconfigure"].includes(event._tag)
+    return {
+      label: String(at + 1),
+      action,
+      lanes: actor === undefined ? [] : [actor - 1],
+      from: packet && packet.from - 1,
+      isFault: faults.has(event._tag),
+      text: [cause, ...effects].filter((text) => text !== "").join("; "),
+      ...(isVisible && { weight: weights.fault }),
+    }
+  })
+  return {
+    lanes: first.servers.map(({ id }) => String(id)),
+    unit: "step",
+    start: [],
+    rows,
+    end: last.servers.map((server) => `${server.id}: ${serverText(last, server)}`),
+    terms: [
+      [/DELIVERS/, "DELIVERS: applies a committed value"],
+      [/RESTORES/, "RESTORES: replaces its applied values, as from a snapshot"],
+      [/not durable/, "not durable: files with unsynced changes"],
+    ],
+  }
+}

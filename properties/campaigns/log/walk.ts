@@ -10,7 +10,7 @@ import { log } from "../../worlds/log/peer.ts"
 import { unflushed } from "../../worlds/log/disk.ts"
 import { hasFailure, missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
-import { actorOf, lines, picture, repetitions, view } from "./report.ts"
+import { actorOf, lines, picture, repetitions, story, view } from "./report.ts"
 import { logScenarios, tags } from "./scenarios.ts"
 import { firstWorld, take } from "../../worlds/log/step.ts"
 import { type Constants, type Event, kindOfEvent, type Server, serverIn, type World } from "../../worlds/log/world.ts"
@@ -131,6 +131,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
     repetitions,
     missedGoal,
     view,
+    story,
     picture: (first, steps) => picture(first, steps, true),
     summary: (tally, options) => ({
       lines: untestedLines(tally, options),

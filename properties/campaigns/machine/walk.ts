@@ -25,7 +25,6 @@ import { after, possible, readerOf } from "../../worlds/machine/running.ts"
 import { otherTimers, partOf, type World } from "../../worlds/machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import { Choice } from "./choice.ts"
-import { diagram } from "./diagram.ts"
 import { compare } from "./traces.ts"
 
 /** The property that a run violates if its ensemble does not serve again after all faults. */
@@ -338,7 +337,6 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
       }
     },
     causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
-    diagram,
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
       lines: options.subject === undefined ? [] : checkedText(options.subject, options),

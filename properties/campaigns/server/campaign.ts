@@ -15,6 +15,8 @@ import { causesOf } from "./causes.ts"
 import { formerFieldsOf, planOf } from "./former-runs.ts"
 import { pictureOf } from "./pages.ts"
 import { readScenario, scenarioOf, scenariosOf } from "./scenarios.ts"
+import { storyOf } from "./story.ts"
+import { sentenceOf } from "./sentences.ts"
 
 const about: Readonly<Record<CampaignName, string>> = {
   server: "The clients use the library zoocheck/client.",
@@ -24,13 +26,6 @@ watch event and transaction is compared with a simple model of ZooKeeper.`,
   members: `Each run begins with one to three members, and the members change while leaders fail and connections are interrupted. A majority of
 former members is often separated from a majority of the present ones.`,
 }
-
-/** The maximum number of log lines in the report of a violation. */
-const linesMax = 60
-
-/** Log lines that seldom explain a violation. */
-const minor =
-  / INFO (?:clients are served|binding to port|ZooKeeper audit|server \d+, |listening for|connected to server|(?:election|quorum) port: |wrote snapshot|stopped)/
 
 const optionsOf = (campaign: CampaignName) => ({
   property: option("NAME", `reports only violations of this property: ${propertyNamesOf(campaign).join(", ")}`, (name) =>
@@ -88,14 +83,15 @@ ${about[name]}`,
       return plan && scenarioOf(plan)
     },
     explain: async ({ faults }, { outcome }, unmutated) => {
-      const causes = causesOf(outcome, (await unmutated?.())?.outcome)
-      const lines = [
-        `faults: ${faults.map((fault) => fault.name).join(", ") || "none"}`,
-        `the run takes ${count(outcome.simulatedMs / 1000)} s of simulated time; its log ends with:`,
-        ...outcome.log.filter((line) => !minor.test(line)).slice(-linesMax),
-        ...(causes.length === 0 ? [] : ["", ...causes]),
-      ]
-      return { lines: lines.map((line) => `  ${line}`), picture: () => pictureOf(outcome), json: { causes } }
+      const correct = (await unmutated?.())?.outcome
+      const names = [...new Set(faults.map((fault) => fault.name))].join(", ")
+      return {
+        lines: [`Full-server simulation of ${count(outcome.simulatedMs / 1000)} s. Faults: ${names || "none"}.`],
+        sentence: sentenceOf(outcome.wrong[0]?.property),
+        diagram: storyOf(outcome, correct),
+        picture: () => pictureOf(outcome),
+        json: { causes: causesOf(outcome, correct) },
+      }
     },
     summary,
     json: ({ reached }, last) => ({

@@ -11,7 +11,7 @@ import { textOf } from "../../engine/violation.ts"
 export type RecordedRun = Pick<Outcome, "wrong" | "log" | "packets" | "histories">
 
 /** A line of a log, a packet, or an entry in the history of a client. `place` is a server or a client, and empty for faults. */
-type Moment = { readonly atMs: number; readonly place: string; readonly text: string; readonly isOfClient?: true }
+export type Moment = { readonly atMs: number; readonly place: string; readonly text: string; readonly isOfClient?: true }
 
 const momentsOfClient = (history: History): readonly Moment[] =>
   history.entries.flatMap((entry, index) => {
@@ -23,7 +23,7 @@ const momentsOfClient = (history: History): readonly Moment[] =>
   })
 
 /** All events of a run in the order of their times. */
-const momentsOf = ({ log, packets = [], histories = [] }: RecordedRun): readonly Moment[] => {
+export const momentsOf = ({ log, packets = [], histories = [] }: RecordedRun): readonly Moment[] => {
   // Only a proposal has the content of a transaction, but its ACK and its COMMIT concern the same nodes.
   const contents = new Map(packets.flatMap(({ zxid, content }) => (content === undefined ? [] : [[zxid, content] as const])))
   return [
@@ -33,7 +33,11 @@ const momentsOf = ({ log, packets = [], histories = [] }: RecordedRun): readonly
     }),
     ...packets.map(({ atMs, from, to, text, zxid, sentAs }): Moment => {
       const [server, event] = sentAs === undefined ? [from, `sends ${text} to server ${to}`] : [to, `gets ${text} from server ${from}`]
-      return { atMs, place: `server ${server}`, text: contents.has(zxid) ? `${event} (${contents.get(zxid)})` : event }
+      return {
+        atMs,
+        place: `server ${server}`,
+        text: contents.has(zxid) && !text.startsWith("REVALIDATE") ? `${event} (${contents.get(zxid)})` : event,
+      }
     }),
     ...histories.flatMap(momentsOfClient),
   ].toSorted((one, other) => one.atMs - other.atMs)
@@ -47,10 +51,12 @@ const lineOf = ({ atMs, place, text }: Moment): string =>
 /** The number of shown events before the first difference, and after it in each run. */
 const around = 3
 
+/** The index of the first event that a mutant changes; -1 if there is none. */
+export const firstChangeIn = (faulty: readonly Moment[], correct: readonly Moment[]): number =>
+  faulty.findIndex(({ atMs, place, text }, at) => atMs !== correct[at]?.atMs || place !== correct[at].place || text !== correct[at].text)
+
 const firstDifference = (faulty: readonly Moment[], correct: readonly Moment[]): readonly string[] => {
-  const isSame = (one: Moment, other: Moment | undefined): boolean =>
-    one.atMs === other?.atMs && one.place === other.place && one.text === other.text
-  const at = faulty.findIndex((moment, index) => !isSame(moment, correct[index]))
+  const at = firstChangeIn(faulty, correct)
   if (at === -1) return ["the run without the fault has the same packets, replies and logs"]
   const part = (title: string, moments: readonly Moment[]): readonly string[] => [title, ...moments.map(lineOf)]
   return [
@@ -61,11 +67,11 @@ const firstDifference = (faulty: readonly Moment[], correct: readonly Moment[]):
 }
 
 /** True if a text names a path or a node below it, a number, or a client, and not only one that begins in the same way. */
-const mentions = (text: string, name: string): boolean =>
+export const mentions = (text: string, name: string): boolean =>
   text.includes(name) && new RegExp(`(?<![\\w/.-])${name.replaceAll(/[^\w/]/g, "\\$&")}(?![\\w-]|\\.\\w)`).test(text)
 
 /** The paths, zxids and sessions in a message. A message without them is about the last sessions of the clients that it names. */
-const topicsOf = (message: string, histories: readonly History[]): readonly string[] => {
+export const topicsOf = (message: string, histories: readonly History[]): readonly string[] => {
   const named = message.split("\n", 1)[0]?.match(/(?<![\w./])\/[\w./-]*\w|\b0x[0-9a-f]{2,}\b/g) ?? []
   if (named.length > 0) return named
   return histories

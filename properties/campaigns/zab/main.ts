@@ -49,7 +49,7 @@ runs mix elections with faults and the first three of these variants:
 
 The campaigns failover, catch-up, recovery and zab-soak are aliases of these variants.`,
       options,
-      notes: `Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to
+      notes: `Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to
 decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,
     }),
     read: (given) => readOptions(about, given),

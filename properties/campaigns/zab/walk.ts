@@ -25,7 +25,7 @@ import { equal } from "../../worlds/zab/checks/histories.ts"
 import { allViolated, firstViolated, invariantNames, type InvariantName, twins } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf, judgeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden, mutantsIn, rulesFor } from "../../worlds/zab/hosting/hosting.ts"
-import { lines, spaceTimeDiagram, stepsOf } from "../../worlds/zab/report/lines.ts"
+import { lines, stepsOf } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
 import { placesOf, standingText } from "../../worlds/zab/report/words.ts"
 import { candidates, take } from "../../worlds/zab/world/enabled.ts"
@@ -348,7 +348,6 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
       messages: (from, to) => world.channels[from * world.stage.count + to],
       text: (at) => standingText(world, at),
     }),
-    diagram: spaceTimeDiagram,
     picture: (initial, steps) => zabRun(initial, steps, true),
     trace: ({ stage }, events, about) => traceOfRun(stage, events, about),
     summary: (tally, { subject, only, validate }) => ({

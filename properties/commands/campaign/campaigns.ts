@@ -68,7 +68,7 @@ const simulated = (about: string, module: () => Promise<{ readonly campaign: Any
 const servers = (name: CampaignName, about: string): Campaign =>
   simulated(about, async () => ({ campaign: (await import("../../campaigns/server/campaign.ts")).serverCampaigns[name] }))
 
-const soak = servers("soak", "complete servers in long runs, in which phases with and without faults alternate")
+const soak = servers("soak", "full-server simulation in long runs, in which phases with and without faults alternate")
 
 /** The definitions of all campaigns with scenarios. */
 export const scenarioCampaigns = (): Promise<readonly AnyCampaign[]> =>
@@ -83,7 +83,7 @@ const namesInAll = (hasMinimum: boolean): readonly string[] =>
 export const campaigns: Readonly<Record<string, Campaign>> = {
   invariants: {
     group: "main",
-    about: "the main promises of the protocol, judged by the formulas of the specification",
+    about: "the main guarantees of the protocol, checked with the formulas of the specification",
     ...storing,
     run: async (args) => (await import("../../campaigns/invariants/main.ts")).invariantsCampaign(args),
   },
@@ -99,7 +99,13 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     ...storing,
     run: zab("zab"),
   },
-  server: { ...servers("server", "complete servers with clients, under simulated faults of disks, connections and clocks"), group: "main" },
+  server: { ...servers("server", "full-server simulation with clients, and with disk, network and clock faults"), group: "main" },
+  log: {
+    group: "main",
+    about: "any replicated log, such as a Raft library, checked against the four guarantees",
+    ...storing,
+    run: async (args) => (await import("../../campaigns/log/main.ts")).logCampaign(args),
+  },
   real: {
     group: "main",
     about: "server processes with clients, under faults: no acknowledged write may be lost",
@@ -113,23 +119,17 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   },
   machine: {
     group: "simulated",
-    about: "the state machine of complete servers: elections, Zab and disks together",
+    about: "the server state machine: elections, Zab and disks together",
     ...storing,
     run: async (args) => (await import("../../campaigns/machine/main.ts")).machine(args),
   },
-  log: {
-    group: "simulated",
-    about: "a replicated log with its own messages, by default zoocheck's peer: only the four promises judge it",
-    ...storing,
-    run: async (args) => (await import("../../campaigns/log/main.ts")).logCampaign(args),
-  },
   disk: simulated("crashes and damaged files of one server", () => import("../../campaigns/disk/campaign.ts")),
-  service: servers("service", "complete servers, with clients that move their sessions and send many requests at a time"),
+  service: servers("service", "full-server simulation, with clients that move their sessions and send many requests at a time"),
   leases: simulated(
-    "complete servers in short runs: leases, held connections and sync, judged by the specification",
+    "full-server simulation in short runs: leases, held connections and sync, checked against the specification",
     () => import("../../campaigns/leases/campaign.ts"),
   ),
-  members: servers("members", "complete servers, while their members change"),
+  members: servers("members", "full-server simulation with membership changes"),
   soak: { ...soak, run: (args) => (isForZab(args) ? zab("soak") : soak.run)(args) },
   large: {
     group: "real",
@@ -160,12 +160,12 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     group: "selfTest",
     argument: "NAME",
     about:
-      "each seeded fault of elections, zab, server, service, members or recipes, until a campaign finds it;\nthe name renew replaces the stored runs that miss their witness",
+      "each mutant of elections, zab, server, service, members or recipes, until a campaign finds it;\nthe name renew replaces the regression cases that miss their witness",
     run: mutants,
   },
   faults: {
     group: "selfTest",
-    about: "lists the seeded faults, with the results of the checks that find them",
+    about: "lists the mutants, with the results of the checks that find them",
     run: async (args) => (await import("../mutants/list.ts")).listFaults(args),
   },
   coverage: {

@@ -1,7 +1,7 @@
 /** `npm run check:trace`: checks if the specification allows recorded traces. */
 import { tlcEngine } from "../../../src/cli/engines/tlc.ts"
 import { TlaError } from "../../../packages/tla/src/index.ts"
-import { flag, helpOf, integer, readWords, runWithHelp, someOf, UsageError } from "../../engine/options.ts"
+import { flag, helpOf, integer, readWords, runWithHelp, shellWord, someOf, UsageError } from "../../engine/options.ts"
 import { diagnose } from "../../worlds/traces/diagnosis.ts"
 import { checkEmbedded } from "../../worlds/traces/embedded.ts"
 import { openFailOverTrace } from "../../worlds/traces/fail-over.ts"
@@ -15,6 +15,8 @@ import { wrongStepIn } from "../../worlds/traces/zab/core.ts"
 import { openServerTrace } from "../../worlds/traces/zab/server-trace.ts"
 import { openZabTrace } from "../../worlds/traces/zab/trace-file.ts"
 import { type Verdict, verdictOf, verdictText } from "../../worlds/traces/verdict.ts"
+import { styleOf } from "../../../src/cli/report/layout.ts"
+import { rejectionLines } from "./report.ts"
 
 const engineNames = ["embedded", "tlc"] as const
 
@@ -23,6 +25,7 @@ const options = {
   missing: integer("accepts up to N unrecorded steps before each event; needs a trace of all servers", 0, 0, 99),
   json: flag("prints one JSON object for each file and engine"),
   html: flag("prints one HTML page for a browser; needs a single file and engine"),
+  verbose: flag("prints all events before a rejected one, and all steps that the specification allows instead"),
 }
 
 const help = helpOf({
@@ -138,11 +141,14 @@ const disagreementIn = (verdicts: readonly Verdict[]): string | undefined => {
   return `${one.file}: the engines disagree: ${one.engine} says ${one.verdict}, ${other.engine} says ${other.verdict}; please report this`
 }
 
+const commandOf = ({ file, engine }: Verdict, missing: number): string =>
+  `npm run check:trace -- ${shellWord(file)}${engine === "embedded" ? "" : ` --engine ${engine}`}${missing === 0 ? "" : ` --missing ${missing}`}`
+
 const exitCodes = { allowed: 0, rejected: 1, "not checked": 2 } as const
 
 /** Checks all files, and returns the exit code. */
 const run = async (
-  { engines, missing, json, html, files }: ReturnType<typeof optionsIn>,
+  { engines, missing, json, html, verbose, files }: ReturnType<typeof optionsIn>,
   write: Write,
   complain: Write,
 ): Promise<number> => {
@@ -153,6 +159,7 @@ const run = async (
       code = Math.max(code, exitCodes[verdict.verdict])
       if (html && verdict.verdict !== "not checked") write(tracePage(verdict))
       else if (json) write(JSON.stringify(verdict))
+      else if (verdict.line !== null) write(rejectionLines(verdict, commandOf(verdict, missing), styleOf({ verbose })).join("\n"))
       else for (const line of verdictText(verdict)) (verdict.verdict === "not checked" ? complain : write)(line)
     }
     const disagreement = disagreementIn(verdicts)

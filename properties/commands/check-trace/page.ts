@@ -40,18 +40,39 @@ const rejectedStep = (step: Step, diagnosis: Diagnosis | null): Step => {
   return { ...step, kind: "violation", ...(texts.length === 0 ? {} : { differences: texts }) }
 }
 
+type Numbered = { readonly line: number; readonly event: RecordedEvent }
+
+/** The servers of a trace, and its last events up to the rejected one. */
+export const eventsOf = ({ file, line }: Verdict, most = Number.POSITIVE_INFINITY) => {
+  const [header, ...lines] = readFileSync(file, "utf8")
+    .replace(/^\uFEFF/, "")
+    .split(/\r?\n/, line ?? undefined)
+    .flatMap((text, at) => (text.trim() === "" ? [] : [{ line: at + 1, text }]))
+  const events = lines.slice(-most).map((one): Numbered => ({ line: one.line, event: JSON.parse(one.text) as RecordedEvent }))
+  // The header of a single server's trace lists no members.
+  const named = events.flatMap(({ event: { server, from, packet, sent } }) => [
+    server,
+    packet && from,
+    ...Object.keys(sent ?? {}).map(Number),
+  ])
+  const { members } = JSON.parse(header?.text ?? "{}") as Header
+  return {
+    events,
+    ids: members?.map(({ id }) => id) ?? [...new Set(named)].filter((id): id is number => Number.isInteger(id)).toSorted((a, b) => a - b),
+  }
+}
+
+export const runOfEvents = (ids: readonly number[], events: readonly Numbered[]) => {
+  const run = new RecordedRun(ids)
+  for (const { event } of events) run.add(event)
+  return { lanes: ids.map((id) => ({ name: `server ${id}` })), initial: [], steps: run.steps, messages: run.messages }
+}
+
 /** The run of a trace up to the rejected event. */
 export const recordedRun = (verdict: Verdict): Run => {
   const { file, line, diagnosis } = verdict
-  const [header = "{}", ...lines] = readFileSync(file, "utf8")
-    .replace(/^\uFEFF/, "")
-    .split(/\r?\n/)
-  const { members = [] } = JSON.parse(header) as Header
-  const ids = members.map(({ id }) => id)
-  const run = new RecordedRun(ids)
-  // Line 1 is the header.
-  const events = lines.slice(0, line == null ? undefined : line - 1).filter((text) => text.trim() !== "")
-  for (const text of events) run.add(JSON.parse(text) as RecordedEvent)
+  const { ids, events } = eventsOf(verdict)
+  const run = runOfEvents(ids, events)
   const last = run.steps.at(-1)
   const isRejected = verdict.verdict === "rejected"
   if (isRejected && last !== undefined) run.steps.splice(-1, 1, rejectedStep(last, diagnosis))
@@ -60,10 +81,7 @@ export const recordedRun = (verdict: Verdict): Run => {
     summary: verdictText(verdict).slice(0, 1),
     violations: isRejected ? [{ property: "The specification", promise: `line ${line ?? "?"} is not allowed` }] : [],
     isUndecided: verdict.verdict === "not checked",
-    lanes: ids.map((id) => ({ name: `server ${id}` })),
-    initial: [],
-    steps: run.steps,
-    messages: run.messages,
+    ...run,
     explanations: explanationsOf(run.steps),
     tables: diagnosis === null ? [] : tablesOf(diagnosis),
   }

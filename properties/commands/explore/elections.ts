@@ -3,10 +3,11 @@ import type { Exploration } from "../../engine/explorer/command.ts"
 import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../worlds/mutants/registry.ts"
 import { type BoundName, boundNames } from "../../worlds/elections/bounds/bounds.ts"
-import { lines, spaceTimeDiagram } from "../../worlds/elections/report/lines.ts"
+import { lines } from "../../worlds/elections/report/lines.ts"
 import { causeOf } from "../../worlds/elections/checks/specification.ts"
 import { checkedText, electionIn } from "../../worlds/elections/implementation.ts"
 import { electionRun } from "../../worlds/elections/report/picture.ts"
+import { membersText } from "../../engine/report/members.ts"
 
 export const electionsExploration: Exploration<BoundName, MutantName> = {
   name: "elections",
@@ -26,7 +27,8 @@ specification in each state.`,
     const { initial, steps } = replay(taskOf(task), path)
     const last = steps.at(-1)
     return {
-      lines: [...lines(steps), "", ...spaceTimeDiagram(initial, steps)],
+      lines: lines(steps),
+      about: membersText(initial.stage.ensemble.members),
       trace: steps.map(({ event, action }) => ({ event, action })),
       picture: () => electionRun(initial, steps, true),
       causeOf: async (property) => last && causeOf(property, last.before, last.after),

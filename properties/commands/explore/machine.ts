@@ -8,11 +8,12 @@ import { explore, replay } from "../../worlds/machine/exploration.ts"
 import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
 import { serverProperties } from "../../worlds/machine/invariants.ts"
 import { runOf } from "../../worlds/machine/words.ts"
+import { membersText } from "../../engine/report/members.ts"
 
 export const machineExploration: Exploration<BoundName, ServerMutantName> = {
   name: "machine",
   section: "Complete servers",
-  about: `Runs the state machine of complete servers (elections, Zab, disks) in every state within a bound, also after crashes and
+  about: `Runs the server state machine (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
 step with the proved module ZabCore.`,
   aboutBounds: "their names describe the events, and with `delays` notifications can be late",
@@ -26,5 +27,9 @@ step with the proved module ZabCore.`,
   goal: { actions: ["Finalize", "HearUptodate", "HearCommit"], missing: "no server has completed an election or a transaction" },
   notes: (file) => uncheckedText(serverIn(file)),
   explore,
-  replay: (task, path) => runOf(replay(task, path)),
+  replay: (task, path) => {
+    const steps = replay(task, path)
+    const last = steps.at(-1)
+    return { ...runOf(steps), ...(last && { about: membersText(last.world.stage.ensemble.members) }) }
+  },
 }

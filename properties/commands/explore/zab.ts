@@ -9,6 +9,7 @@ import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden } from "../../worlds/zab/hosting/hosting.ts"
 import { lines } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
+import { membersText } from "../../engine/report/members.ts"
 
 export const zabExploration: Exploration<BoundName, ZabMutantName> = {
   name: "zab",
@@ -30,6 +31,7 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
     const last = steps.at(-1)
     return {
       lines: lines(steps),
+      about: membersText(worldOf(task).stage.ensemble.members),
       trace: steps.map(({ event, action }) => ({ event, action })),
       picture: () => zabRun(worldOf(task), steps, true),
       causeOf: async (property) => last && causeOf(property, last.before, last.after),

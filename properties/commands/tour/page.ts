@@ -35,7 +35,7 @@ const violation = (args: readonly string[]): string => {
   const command = `npx zoocheck ${args.join(" ")}`
   const withoutCorpus = args[0] === "campaign" ? ["--no-keep"] : []
   const { status, stdout, stderr } = spawnSync(join(root, "bin/zoocheck"), [...args, ...withoutCorpus], { encoding: "utf8" })
-  const [verdict] = /^\w+ is broken after \d+ steps|^VIOLATED: \w+/m.exec(stdout) ?? []
+  const [verdict] = /^\w+ is broken after \d+ steps/m.exec(stdout) ?? /^VIOLATED: \w+/m.exec(stdout) ?? []
   if (status !== 1 || verdict === undefined) throw new Error(`${command} reports no violation:\n${stdout}${stderr}`)
   return fenced("text", `$ ${command}\n${verdict} …`)
 }

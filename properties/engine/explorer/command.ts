@@ -19,12 +19,15 @@ import {
 } from "./options.ts"
 import { collisionProbability } from "./visited.ts"
 import { count } from "../report/table.ts"
-import type { Cause } from "../../../packages/tla/src/index.ts"
-import { causeText, withCause } from "../../../src/cli/spec/cause.ts"
+import { causeText, type Explained as Cause, withCause } from "../../../src/cli/spec/cause.ts"
+import { reportLines, styleOf, testedBy } from "../../../src/cli/report/layout.ts"
+import { explainedBy, worldStory } from "../report/story.ts"
 
-/** A counterexample: its lines for people, its steps as data, and its picture for a page. */
+/** A counterexample: its steps as a list for error messages, its steps as data, and its picture for a page. */
 export type Run = {
   readonly lines: readonly string[]
+  /** The ensemble. */
+  readonly about?: string
   readonly trace: readonly { readonly event: unknown; readonly action: string }[]
   readonly picture: () => Pick<PageRun, "lanes" | "initial" | "steps" | "messages">
   /** The part of a property that is false after the last step. */
@@ -68,7 +71,7 @@ const verdict = ({ outcome }: Found, { maxStates, timeoutSeconds }: Limits, { mi
     case "Holds":
       return "All properties hold in every reachable state."
     case "Violated":
-      return `${outcome.properties.join(", ")} ${outcome.properties.length === 1 ? "is" : "are"} broken after ${count(outcome.path.length)} steps. There is no shorter run:`
+      return `${outcome.properties.join(", ")} ${outcome.properties.length === 1 ? "is" : "are"} broken after ${counted(outcome.path.length, "step")}. There is no shorter run.`
     case "Limit":
       if (outcome.limit === "interrupt") return "Interrupted: not decided."
       if (outcome.limit === "idle") return `Not decided: ${missing}, so the properties had nothing to check.`
@@ -115,21 +118,35 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
   )
 }
 
-const asText = ({ name, threadsMax, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+const asText = (
+  { name, section, threadsMax, goal, notes }: Reported,
+  options: Options,
+  found: Found,
+  run: Explained | undefined,
+): string => {
   const { distinct, generated, diameter, seconds, actions } = found
   const taken = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => `${action} ${count(times)}`)
   const threads = threadsMax === undefined ? "" : ` with ${counted(options.threads, "thread")}`
-  return `${[
-    verdict(found, options.limits, goal),
-    ...(run === undefined ? [] : ["", ...run.lines]),
-    ...(run?.causes.map(causeText).flatMap((lines) => (lines.length === 0 ? [] : ["", ...lines])) ?? []),
+  const statistics = [
     ...(options.task.subject === undefined ? [] : ["", ...(notes?.(options.task.subject, options.task.properties) ?? [])]),
     "",
     `${count(distinct)} distinct states, ${count(generated)} generated, diameter ${diameter}, ${seconds.toFixed(1)} s, ${perSecond(distinct, seconds)} states/s${threads}, ${count(memory() / 1e6)} MB of memory.`,
     `Steps: ${taken.join(", ")}.`,
     `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
-    `Repeat with: ${commandOf(name, options)}`,
-  ].join("\n")}\n`
+  ]
+  const [result, command] = [verdict(found, options.limits, goal), commandOf(name, options)]
+  if (found.outcome._tag !== "Violated" || run === undefined) return [result, ...statistics, `Repeat with: ${command}`, ""].join("\n")
+  const [property = ""] = found.outcome.properties
+  const report = {
+    property,
+    by: testedBy(options.task),
+    sentence: violationsOf([property], section)[0]?.promise,
+    ...explainedBy(run.causes[0], worldStory(run.picture())),
+    about: [run.about === undefined ? result : `${result} ${run.about}.`],
+    remarks: options.verbose ? statistics.slice(1) : [],
+    command,
+  }
+  return [...reportLines(report, styleOf(options)), ""].join("\n")
 }
 
 /**

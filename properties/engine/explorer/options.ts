@@ -14,6 +14,7 @@ import {
   someOf,
   text,
   UsageError,
+  verboseFlag,
 } from "../options.ts"
 import type { Limits } from "./search.ts"
 
@@ -58,6 +59,7 @@ export type ExplorationOptions<B, M> = {
   readonly json: boolean
   /** True to print an HTML page. */
   readonly html: boolean
+  readonly verbose: boolean
   /** The file for the trace of a counterexample. */
   readonly trace: string | undefined
 }
@@ -75,14 +77,14 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
       `limits the size of the ensemble, the length of the runs and the faults; ${aboutBounds} (default: ${defaultBound}, or the bound of the mutant)`,
       bounds,
     ),
-    mutant: mutantOption("adds a seeded fault", mutants),
+    mutant: mutantOption("injects a bug", mutants),
     property: {
       ...withFormerNames(property),
       help: "checks only these properties, separated by commas; spec/properties.md describes them",
     },
     subject: text(
       "FILE",
-      "tests another implementation instead of the protocol: a JavaScript module or a program (docs/implementations.md)",
+      "tests another implementation instead of the protocol: a JavaScript module or an executable (docs/implementations.md)",
     ),
     threads: integer("number of threads", 1, 1, threadsMax),
     "max-states": integer("limit of distinct states", 1, 20_000_000, most),
@@ -90,6 +92,7 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
     trace: text("FILE", "writes the counterexample as a trace for npm run check:trace"),
     json: jsonFlag,
     html: htmlFlag,
+    verbose: verboseFlag,
   }
 }
 
@@ -133,6 +136,7 @@ export const readExplorationOptions = <B extends string, M extends string>(
     limits: { maxStates: values["max-states"], timeoutSeconds: values.timeout },
     json: values.json,
     html: values.html,
+    verbose: values.verbose,
     trace: values.trace,
   }
 }

@@ -15,6 +15,7 @@ import { commandOf, ownArguments, readScenarioOptions, type Replay, type Scenari
 import { type Player, withPlayer } from "./player.ts"
 import { type Failure, playSeed, scenarioAt } from "./runs.ts"
 import { fileOfFinding, missingIn, storeRun } from "./stored.ts"
+import { plainText } from "../../../src/cli/report/words.ts"
 
 const counters = countersOf(["runs", "steps", "cpuMs"], [], { amounts: [] as readonly string[], reached: [] as readonly string[] })
 
@@ -26,6 +27,17 @@ type Finding = Failure & { readonly mutant: string | undefined; readonly origin:
 const totalsOf = ({ runs, cpuMs, amounts, reached }: Tally): Totals => ({ runs, processorSeconds: cpuMs / 1000, amounts, reached })
 
 const noPicture = { lanes: [], initial: [], steps: [], messages: [] }
+
+const messagesMax = 3
+
+/** The first violations of a run, beginning with those of its property. One bug often violates several properties, and each is a hint. */
+const valuesOf = (property: string, { violations }: Played): readonly string[] => {
+  const own = [...new Set(violations.flatMap((one) => (one.property === property ? one.message : [])))]
+  const others = [...new Set(violations.flatMap((one) => (one.property === property ? [] : `Also ${textOf(one)}`)))]
+  const shown = [...own.slice(0, messagesMax), ...others.slice(0, messagesMax - 1)]
+  const more = own.length + others.length - shown.length
+  return more === 0 ? shown : [...shown, `… and ${more} more`]
+}
 
 const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Finding> => {
   const { attempts, runsMin, neededSeconds } = limitsOf(campaign)
@@ -49,7 +61,7 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
     const result = campaign.explain === undefined || failure.result.hasThrown === true ? undefined : await player.play(scenario, true)
     const explanation = result && (await campaign.explain?.(scenario, result, mutant === undefined ? undefined : unmutated))
     explanationJson = explanation?.json
-    return { ...failure, mutant, origin, explanation: explanation ?? { lines: [`  scenario: ${JSON.stringify(scenario)}`] } }
+    return { ...failure, mutant, origin, explanation: explanation ?? { lines: [`scenario: ${JSON.stringify(scenario)}`] } }
   }
 
   const playKnown = async (player: Player, scenario: unknown, tally: () => Tally): Promise<Failure | Omit<Failure, "property">> => {
@@ -125,17 +137,23 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
       const about = textOf(result.violations.find((one) => one.property === property)!)
       return storeRun(campaign, fileOfFinding(scenario, property, mutant), { campaign: campaign.name, about, witness, scenario })
     },
-    violationOf: ({ origin, scenario, result, explanation, mutant }, options) => {
+    violationOf: ({ property, origin, scenario, result, explanation, mutant }, options) => {
       const isDirected = typeof origin === "string" && Object.hasOwn(campaign.directed?.(options.own, options) ?? {}, origin)
       const command = replayCommandOf(campaign.name, origin, { mutant }, options.only)
+      const { lines, sentence, diagram } = explanation
       const what = [...new Set(result.violations.map(textOf))]
       const again = [command, ...(isDirected ? [`--seed ${options.seed}`] : []), ...ownArguments(campaign, options.own)].join(" ")
       return {
         again,
         seed: typeof origin === "string" ? options.seed : origin.seed,
         about: what,
-        lines: explanation.lines,
-        diagram: [],
+        lines: [
+          ...lines,
+          ...(diagram?.rows ?? []).map(({ label, lanes, action, text }) =>
+            [label, ...lanes.map((lane) => diagram?.lanes[lane]), action, text].join("  "),
+          ),
+        ],
+        report: { sentence, values: (options.verbose === true ? what : valuesOf(property, result)).map(plainText), about: lines, diagram },
         explanation: [],
         picture: explanation.picture ?? (() => noPicture),
         json: { scenario, ...result.details },

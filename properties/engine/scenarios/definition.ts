@@ -10,6 +10,7 @@ import type { Mutation } from "../mutants/loader.ts"
 import type { Options, Values } from "../options.ts"
 import type { Functions, Threads } from "../threads.ts"
 import type { Violation } from "../violation.ts"
+import type { Report } from "../../../src/cli/report/layout.ts"
 
 /** The result of one run. */
 export type Played = {
@@ -44,8 +45,12 @@ export type Context<Own extends Options, Program extends Functions> = {
 }
 
 export type Explanation = {
-  /** The way to the violation. */
+  /** The ensemble and its faults. */
   readonly lines: readonly string[]
+  /** The violated property in one sentence, if spec/properties.md does not have it. */
+  readonly sentence?: string | undefined
+  /** The way to the violation. */
+  readonly diagram?: Report["diagram"]
   readonly picture?: () => Pick<Run, "lanes" | "initial" | "steps" | "messages">
   /** Further fields of the JSON result. */
   readonly json?: object

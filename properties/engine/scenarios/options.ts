@@ -44,7 +44,7 @@ const engineOptions = (campaign: AnyCampaign) => {
     ...(limits.seed !== undefined && { seed: integer("seed of the random choices", 0, limits.seed) }),
     runs: integer("limit of generated runs. Without --seconds and --minutes, it replaces the limit of time", 1, undefined),
     ...(properties !== undefined && { property }),
-    ...(mutants !== undefined && { mutant: mutantOption("adds a seeded fault", mutants) }),
+    ...(mutants !== undefined && { mutant: mutantOption("injects a bug", mutants) }),
     replay: text("RUN", "repeats one run: a file, or a seed; the report of a violation contains the complete command"),
     path: pathOption,
   }
@@ -54,7 +54,7 @@ export const commandOf = (campaign: AnyCampaign): Command => ({
   usage: `npm run campaign -- ${campaign.name} [options]`,
   about: campaign.about,
   options: { ...engineOptions(campaign), ...campaign.options },
-  notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 too few runs to decide, or
+  notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or
 invalid usage.`,
 })
 

@@ -20,6 +20,10 @@ import { type Finding, findingsOf } from "./finding.ts"
 import { commandOf, playRuns, searchRuns } from "./play.ts"
 import { accept, acceptedNamesIn, kindOf, kindText, nameOf } from "./results.ts"
 import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
+import { drawn } from "../../../packages/viewer/diagram.ts"
+import { usualWidth } from "../../../src/cli/report/layout.ts"
+import { explainedBy } from "../report/story.ts"
+import { walkStory } from "./story.ts"
 
 /** The value of `--replay`: the seed of a run, the seed of an earlier version, whose runs were different, or a stored run. */
 type Replay<Event, Constants> =
@@ -54,11 +58,11 @@ export const walkOptions = <Event, Constants, Mutant extends string>(
   accepted: text("FILE", "the supporting rules that --subject may break, and the steps in which it may differ"),
   "update-accepted": flag("adds the broken supporting rule and the differing steps to the file of --accepted"),
   "shrink-seconds": integer(
-    `limit of the time for shortening a run (default: ${usualShrinkSeconds} with --subject, otherwise none)`,
+    `limit of the time for shrinking a run (default: ${usualShrinkSeconds} with --subject, otherwise none)`,
     0,
     undefined,
   ),
-  mutant: mutantOption("adds a seeded fault", mutants),
+  mutant: mutantOption("injects a bug", mutants),
   replay: option(
     "SEED",
     "repeats the run with this seed; the report of a violation contains the complete command; or the file with the run",
@@ -106,28 +110,41 @@ export const violationIn = async <World, Event, Constants, Options extends RunOp
   again: string,
 ): Promise<Violation> => {
   const { report } = walk
-  const { beginningOf, explain } = findingsOf(walk)
+  const { runOf, explain } = findingsOf(walk)
   const { property, seed, found, events, constants, difference } = finding
-  const first = beginningOf(finding)
-  const steps = stepsFrom(walk.step, first, events)
-  const run = { lines: walk.lines(steps), diagram: report.diagram?.(first, steps) ?? [], explanation: explain(finding) }
+  const played = runOf(finding)
+  const { first, steps, faultFree, goal } = played
+  const run = { lines: walk.lines(steps), explanation: explain(finding, played) }
   const last = steps.at(-1)
   const cause = last && (await report.causeOf?.(property, last.before, last.after))
+  const { values, diagram } = explainedBy(cause, walkStory(walk, first, played))
+  const length =
+    report.moments === undefined ? `Shrunk from ${found} steps to ${events.length}.` : `Shrunk to ${diagram.rows.length} steps.`
+  const about = [
+    ...(finding.subject === undefined ? [] : [kindText(walk, finding)]),
+    `${report.about(constants)}. ${length}${faultFree.length === 0 ? "" : ` Then all faults end, and ${faultFree.length} more steps follow.`}`,
+  ]
+  const faulty = { ...diagram, rows: diagram.rows.slice(0, diagram.rows.length - faultFree.length) }
   return {
     again,
     seed,
-    about: [
-      ...(finding.subject === undefined ? [] : [kindText(walk, finding)]),
-      report.about(constants),
-      `shortened from ${found} steps to ${events.length}`,
-    ],
+    about,
+    report: { values: [...(goal === undefined ? [] : [`Missed goal: ${goal}`]), ...values], about, diagram },
     difference,
     cause,
     section: report.section,
     ...run,
     picture: () => report.picture(first, steps),
     // Programs find the command under both names.
-    json: { ...finding, kind: kindOf(walk, property), again, replay: again, ...run, cause: causeText(cause) },
+    json: {
+      ...finding,
+      kind: kindOf(walk, property),
+      again,
+      replay: again,
+      ...run,
+      diagram: drawn(faulty, usualWidth).lines,
+      cause: causeText(cause),
+    },
   }
 }
 
@@ -233,7 +250,7 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
       return {
         lines: [
           `${count(tally.runs)} runs, ${count(tally.steps)} steps`,
-          `${count(stepsPerSecond)} steps/s per thread (${count(tally.cpuMs / 1000)} s of processor time in ${count(seconds)} s, ${options.threads} threads)`,
+          `${count(stepsPerSecond)} steps/s per thread (${count(tally.cpuMs / 1000)} s of CPU time in ${count(seconds)} s, ${options.threads} threads)`,
           ...(options.validate === 0
             ? []
             : [

@@ -48,16 +48,53 @@ const valueText = (value: unknown): string => {
   return text.length > valueMax ? `${text.slice(0, valueMax)}…` : text
 }
 
-/** The differences between the servers and messages of two states, one line each. */
-const differenceLines = (faulty: View, correct: View): readonly string[] => {
-  const linesOf = (part: string, of: (view: View) => unknown): readonly string[] =>
-    differencesOf(of(faulty), of(correct)).map(
-      ({ field, one, other }) => `${part}${field === "" ? "" : `, ${field}`}: ${valueText(one)} instead of ${valueText(other)}`,
-    )
+/** The differences between the servers and messages of two states. */
+const differencesIn = (faulty: View, correct: View): readonly Difference[] => {
+  const ofPart = (part: string, of: (view: View) => unknown): readonly Difference[] =>
+    differencesOf(of(faulty), of(correct)).map((one) => ({ ...one, field: one.field === "" ? part : `${part}, ${one.field}` }))
   return faulty.ids.flatMap((id, at) => [
-    ...linesOf(`server ${id}`, (view) => view.server(at)),
-    ...faulty.ids.flatMap((other, to) => (to === at ? [] : linesOf(`messages from ${id} to ${other}`, (view) => view.messages(at, to)))),
+    ...ofPart(`server ${id}`, (view) => view.server(at)),
+    ...faulty.ids.flatMap((other, to) => (to === at ? [] : ofPart(`messages from ${id} to ${other}`, (view) => view.messages(at, to)))),
   ])
+}
+
+const differenceLines = (faulty: View, correct: View): readonly string[] =>
+  differencesIn(faulty, correct).map(({ field, one, other }) => `${field}: ${valueText(one)} instead of ${valueText(other)}`)
+
+/** A value in the notation of diagrams, such as `[Append 2.1, Flush]`. */
+const briefText = (value: unknown): string => {
+  if (!isComposite(value)) return typeof value === "string" ? value : valueText(value)
+  if (Array.isArray(value)) return `[${value.map(briefText).join(", ")}]`
+  if ("counter" in value) return `${briefText(value["epoch"])}.${briefText(value["counter"])}`
+  if ("electionEpoch" in value && "state" in value)
+    return `${briefText(value["state"])} ${briefText(value["leader"])} in round ${briefText(value["electionEpoch"])}`
+  if ("payload" in value) return briefText(value["zxid"])
+  const { _tag, ...fields } = value
+  const entries = Object.entries(fields).filter(([, one]) => typeof one !== "function")
+  const listed = `(${entries.map(([name, one]) => `${name} ${briefText(one)}`).join(", ")})`
+  if (_tag === undefined) return listed
+  return [briefText(_tag), ...(entries.length > 1 ? [listed] : entries.map(([, one]) => briefText(one)))].join(" ")
+}
+
+const notesMax = 3
+
+/** The differences of a mutant's state from the correct one, for a diagram. Messages come first, because they need no knowledge of the code. */
+export const mutantNotes = (faulty: View, correct: View): readonly string[] => {
+  const valuesOf = ({ one, other }: Difference): string => `${briefText(one)}; correct would be ${briefText(other)}`
+  const distinct = differencesIn(faulty, correct).filter(
+    (one, at, all) => all.findIndex((first) => valuesOf(first) === valuesOf(one)) === at,
+  )
+  const notes = distinct.map((difference) => {
+    const { field } = difference
+    const name = field
+      .replace(/, (?:peer\.(?:zab\.|election\.)?)?/, ": ")
+      .replace("todo", "diskQueue")
+      .replace("._tag", "")
+      .replace(/^messages (.*)/, "queue $1")
+    return `${name} is ${valuesOf(difference)}`
+  })
+  const message = notes.find((note) => note.startsWith("queue"))
+  return [message ?? [], notes.filter((note) => !note.startsWith("queue"))].flat().slice(0, notesMax)
 }
 
 const differencesMax = 6

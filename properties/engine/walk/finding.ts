@@ -179,13 +179,18 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
 
   const readCorpus = (): readonly Kept<Found>[] => readFindings(folder)
 
-  /** Explains the way to a violation. The violation of a liveness property shows only after the phase without faults, which is not stored. */
-  const explain = (finding: Found): readonly string[] => {
+  /** The steps of a violating run. The violation of a liveness property shows only after the phase without faults, which is not stored. */
+  const runOf = (finding: Found) => {
     const first = beginningOf(finding)
     const steps = stepsFrom(walk.step, first, finding.events)
     const last = steps.at(-1)?.after ?? first
     const { steps: faultFree = [], goal } = liveness.includes(finding.property) ? faultFreeAfter(last) : {}
     const correct = finding.mutant === undefined ? undefined : beginningOf({ ...finding, mutant: undefined })
+    return { first, steps, faultFree, goal, correct }
+  }
+
+  /** Explains the way to a violation, for pages and `--json`. */
+  const explain = (finding: Found, { steps, faultFree, goal, correct } = runOf(finding)): readonly string[] => {
     return [
       ...(goal === undefined ? [] : [`missed goal: ${goal}`]),
       ...explanationOf(
@@ -196,5 +201,5 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     ]
   }
 
-  return { beginningOf, explain, findingOf, violatesAgain, repeated, pointsOf, fileOf, keep, keepLong, readCorpus }
+  return { beginningOf, runOf, explain, findingOf, violatesAgain, repeated, pointsOf, fileOf, keep, keepLong, readCorpus }
 }

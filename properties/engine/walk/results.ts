@@ -33,9 +33,9 @@ export const mustBeEqual = ({ subject, only, equalSteps = false, acceptedNames =
 export const kindText = (walk: Named, result: Result): string => {
   const remedy = `--accepted FILE --update-accepted accepts it as ${walk.folder}/${nameOf(result)}`
   return {
-    promise: "this is a broken promise, which every implementation must keep",
-    "supporting rule": `this is a supporting rule, and no promise is broken yet. If your design does not rely on the rule, ${remedy}`,
-    difference: `this step only differs from the specification, and no promise is broken yet. ${remedy}`,
+    promise: "This is a guarantee that every implementation must keep.",
+    "supporting rule": `This is a supporting rule, and no guarantee is violated yet. If your design does not rely on the rule, ${remedy}`,
+    difference: `This step only differs from the specification, and no guarantee is violated yet. ${remedy}`,
   }[kindOf(walk, result.property)]
 }
 

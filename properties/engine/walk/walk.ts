@@ -5,7 +5,6 @@
 import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"
 import type { Run as Picture } from "../../../packages/viewer/run.ts"
-import type { Cause } from "../../../packages/tla/src/index.ts"
 import { shortenedCrash } from "./crash.ts"
 import { LatestSteps, SubjectCrash } from "../subject/subject-error.ts"
 import type { CampaignOptions, Summary } from "../campaign.ts"
@@ -16,6 +15,8 @@ import type { RunFeatures } from "../features.ts"
 import type { Tested } from "../replay.ts"
 import type { View } from "./explanation.ts"
 import { type Draw, eventsOf, type Scenario } from "./scenarios.ts"
+import type { Explained } from "../../../src/cli/spec/cause.ts"
+import type { Story } from "../../../src/cli/report/story.ts"
 
 export type Step<World, Event> = { readonly before: World; readonly event: Event; readonly action: string; readonly after: World }
 
@@ -143,7 +144,7 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     /** Describes the ensemble of a run. */
     readonly about: (constants: Constants) => string
     /** The part of a property that is false after a step. Null if the specification does not define the property. */
-    readonly causeOf?: (property: string, before: World, after: World) => Promise<Cause | null>
+    readonly causeOf?: (property: string, before: World, after: World) => Promise<Explained | null>
     /** A part of the title of the section in spec/properties.md that explains the properties, because names occur in several. */
     readonly section?: string
     /** The decisive steps of a phase without faults that does not settle, numbered after `earlier`. Without it, the report only names the last steps. */
@@ -151,7 +152,10 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     /** Runs the phase without faults like `settle`, and describes the goal that it misses. */
     readonly missedGoal?: (phase: FaultFreePhase<World, Event>) => string | undefined
     readonly view: (world: World) => View
-    readonly diagram?: (first: World, steps: readonly Step<World, Event>[]) => readonly string[]
+    /** The steps that a diagram shows, if an event consists of several. */
+    readonly moments?: (steps: readonly Step<World, Event>[]) => readonly Step<World, Event>[]
+    /** The diagram, with a row for each of `moments`, if it is not that of the picture. */
+    readonly story?: (first: World, steps: readonly Step<World, Event>[]) => Story
     readonly picture: (first: World, steps: readonly Step<World, Event>[]) => Pick<Picture, "lanes" | "initial" | "steps" | "messages">
     /** The trace of a run as text, for `--trace`. */
     readonly trace?: (first: World, events: readonly Event[], about: { readonly seed: string; readonly mutant?: string }) => string

@@ -1,5 +1,5 @@
 /** Checks the safety of a replicated log by the formulas of the module LogOutcomes. progress.ts checks its liveness. */
-import { type Cause, loadFiles, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
+import { loadFiles, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
@@ -52,5 +52,5 @@ export const judges = async ({ name, part }: World, only: string | undefined): P
   }
 }
 
-export const causeOf = async (property: string, _before: World, after: World): Promise<Cause | null> =>
+export const causeOf = async (property: string, _before: World, after: World) =>
   property === "Progress" ? null : causeIn(await specification(), property, [abstraction(after)])

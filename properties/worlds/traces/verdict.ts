@@ -5,6 +5,7 @@ import { checkEmbedded } from "./embedded.ts"
 import { withNobody } from "../../engine/report/nobody-text.ts"
 import type { TraceFile } from "./reading.ts"
 import { moduleOf } from "./zab/changes.ts"
+import { allowedTitle } from "../../engine/report/difference.ts"
 
 /** The result for one file and one engine. `line` and `event` are those of the first event that the specification does not allow. */
 export type Verdict = {
@@ -68,7 +69,7 @@ const diagnosisText = ({ server, before, underWay, states, allowed }: Diagnosis,
     `  state of server ${server} before the event${states > 1 ? ` (${states} states are possible; this one allows the most similar step)` : ""}:`,
     `    ${JSON.stringify(before)}`,
     ...pending,
-    allowed.length === 0 ? `  the specification allows no step of server ${server} here` : "  the specification allows these steps:",
+    allowed.length === 0 ? `  the specification allows no step of server ${server} here` : allowedTitle,
     ...allowed.flatMap((alternative) => alternativeText(alternative, action)),
   ]
 }
@@ -101,8 +102,8 @@ export const verdictText = (verdict: Verdict): readonly string[] => {
       return [
         `${file}:${line}: rejected, the specification does not allow this event after the ${counted(events ?? 0, "event")} before it (${time})`,
         `  ${text}`,
-        ...(diagnosis === null ? [] : diagnosisText(diagnosis, event)),
         ...(core === null ? [] : [`  line ${core.line} breaks the rule ${core.rule} of the proved module ${moduleOf(core.rule)}`]),
+        ...(diagnosis === null ? [] : diagnosisText(diagnosis, event)),
       ].map(withNobody)
     }
   }

@@ -27,6 +27,7 @@ import { inOrder, isAssigned, reproduceCommand, selectModels, unknownNames } fro
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
 import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
+import { styleOf } from "../report/layout.ts"
 
 const positive = Schema.Finite.check(Schema.isGreaterThan(0))
 const wholePositive = Schema.Int.check(Schema.isGreaterThan(0))
@@ -97,6 +98,10 @@ const flags = {
   ),
   html: Flag.Boolean("html").pipe(
     Flag.withDescription("Print one HTML page with the first counterexample and all verdicts, for a browser"),
+    Flag.withDefault(false),
+  ),
+  verbose: Flag.Boolean("verbose").pipe(
+    Flag.withDescription("Print all steps of a counterexample, and the table of all results"),
     Flag.withDefault(false),
   ),
   dryRun: Flag.Boolean("dry-run").pipe(Flag.withDescription("Print the commands without running them"), Flag.withDefault(false)),
@@ -232,7 +237,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     const isWanted = isNamed ? !shown.has(job.model) : shown.size === 0 && differencesInVerdict({ ...job, result }).length > 0
     if (!isWanted || input.json || input.html) return []
     shown.add(job.model)
-    return counterexampleLines(job, result, reproduce(job), screen.columns)
+    return counterexampleLines(job, result, reproduce(job), styleOf(input))
   }
   const run = (engines: readonly Engine[], some: readonly Job[]) =>
     runPlan(
@@ -275,7 +280,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     const tableWidth = screen.live ? screen.columns : Number.POSITIVE_INFINITY
     const options = {
       width: screen.columns,
-      tableWidth: isNamed ? tableWidth : undefined,
+      tableWidth: input.verbose || (isNamed && shown.size === 0) ? tableWidth : undefined,
       reproduce,
       propertiesOf: ({ config }: Model) => checkedBy(join(specDirectory, config)),
       notes: remarks,

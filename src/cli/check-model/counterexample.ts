@@ -1,16 +1,22 @@
 /** Explains and prints a counterexample, in the same way for every engine. */
-import { join } from "node:path"
+import { join, relative } from "node:path"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import { dataOf } from "../../../packages/tla/report/value-text.ts"
 import { counted } from "../../base/plural.ts"
 import type { Job } from "../engines/engine.ts"
-import { causeIn, causeText } from "../spec/cause.ts"
+import { causeText, violatedIn } from "../spec/cause.ts"
 import { configurationText } from "../spec/configuration.ts"
 import { modulesOf } from "../spec/dependencies.ts"
-import { loadFiles, type NamedValue, TlaError } from "../../../packages/tla/src/index.ts"
-import { runText } from "../spec/run-text.ts"
-import { packsZxids, shortValues } from "../spec/short-values.ts"
-import { labelOf } from "./judge.ts"
+import { loadFiles, TlaError } from "../../../packages/tla/src/index.ts"
+import { traceStory } from "../spec/story.ts"
+import { counterLimitIn, shortValues } from "../spec/short-values.ts"
+import { evidenceOf } from "../../../packages/tla/report/evidence.ts"
+import { violationsOf } from "../../page/manual.ts"
+import { evidenceLines } from "../report/evidence.ts"
+import { reportLines, type Style, testedBy } from "../report/layout.ts"
+import { endLines, focused } from "../report/story.ts"
+import { specFolder } from "../spec/files.ts"
+import { variableTerms } from "../spec/variable-terms.ts"
 
 const filesOf = ({ specDirectory, model, library }: Job) => ({
   module: join(specDirectory, model.spec),
@@ -38,9 +44,9 @@ export const explained = async (job: Job, result: RunResult): Promise<RunResult>
       const { action, parameters } = spec.oracle.innerAction(outer.action ?? "", from, to) ?? outer
       return { ...step, action, parameters }
     })
-    if (result.cause !== undefined) return { ...result, trace }
-    const { property } = result
-    return { ...result, trace, cause: property === null || data.length < trace.length ? null : causeIn(spec, property, data) }
+    if (result.property === null || data.length < trace.length) return { cause: null, ...result, trace }
+    const violated = violatedIn(spec, result.property, data)
+    return { ...result, trace, cause: result.cause ?? spec.causeOf(violated), evidence: evidenceOf(spec, violated) }
   } catch (error) {
     // The counterexample is still valid if only TLC can evaluate the model.
     if (error instanceof TlaError) return result
@@ -49,20 +55,26 @@ export const explained = async (job: Job, result: RunResult): Promise<RunResult>
 }
 
 /** `command` repeats the check. */
-export const counterexampleLines = (job: Job, { trace, cause, detail }: RunResult, command: string, width: number): readonly string[] => {
+export const counterexampleLines = (job: Job, result: RunResult, command: string, style: Style): readonly string[] => {
+  const { trace, cause, evidence, detail, property } = result
   const { module, searchPath, configText } = filesOf(job)
-  const short = shortValues(trace, packsZxids([...modulesOf(module, searchPath).values()], configText))
-  const shortened = (named: readonly NamedValue[]) => named.map(({ text, value }) => ({ text, value: short(value) }))
-  const states = trace.filter((step) => step.loop === undefined).length
+  const modules = [...modulesOf(module, searchPath).values()]
+  const short = shortValues(trace, counterLimitIn(modules, configText))
+  const story = traceStory(trace, short, variableTerms(modules))
+  const values = evidence == null ? [...causeText(cause), ...endLines(story)] : evidenceLines(evidence, short)
+  // A refinement reads all variables, so those of its last step say more.
+  const variables = evidence?.refinement == null ? evidence?.variables.map(({ text }) => text) : story.rows.at(-1)?.touches
   // The search is breadth-first, so only a counterexample with a loop can be longer than necessary.
-  const length = `${states === trace.length ? "The shortest" : "The"} counterexample has ${counted(states, "state")}`
-  return [
-    "",
-    `${labelOf(job)}: ${detail ?? "violated"}`,
-    ...(states === 0 ? [] : [`${length}. Bounds: ${job.model.bounds}.`, "", ...runText(trace, short, width)]),
-    ...(cause == null ? [] : ["", ...causeText({ ...cause, bindings: shortened(cause.bindings), values: shortened(cause.values) })]),
-    "",
-    "To reproduce:",
-    `  ${command}`,
-  ]
+  const length = ` The ${trace.at(-1)?.loop === undefined ? "shortest " : ""}run has ${counted(story.rows.length, "step")}.`
+  const report = {
+    property: property ?? "a temporal property",
+    by: testedBy(job.model),
+    // In the modules of another manifest, the same name can have another meaning.
+    sentence: relative(specFolder, job.specDirectory) === "" ? violationsOf([property ?? ""], job.model.module)[0]?.promise : undefined,
+    values,
+    about: [`Module ${job.model.module}: ${job.model.bounds}. ${detail ?? ""}${story.rows.length === 0 ? "" : length}`],
+    diagram: focused(story, values, variables),
+    command,
+  }
+  return ["", ...reportLines(report, style)]
 }

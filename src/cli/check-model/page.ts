@@ -3,7 +3,7 @@ import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { counted } from "../../base/plural.ts"
 import { explanationsOf, violationsOf } from "../../page/manual.ts"
 import { withCause } from "../spec/cause.ts"
-import { pictureOf } from "../spec/run-text.ts"
+import { pictureOf } from "../spec/story.ts"
 import { differencesInVerdict, type Judgement, type Outcome } from "./judge.ts"
 import { cellsOf } from "./table.ts"
 

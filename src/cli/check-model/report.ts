@@ -24,8 +24,7 @@ const errorLines = (outcomes: readonly Outcome[], { reproduce }: ReportOptions):
     .flatMap((outcome) => [
       `${labelOf(outcome)} could not be evaluated:`,
       ...(outcome.result.detail ?? "no message").split("\n").map((line) => `  ${line}`),
-      "To reproduce:",
-      `  ${reproduce(outcome)}`,
+      `Repeat with: ${reproduce(outcome)}`,
       "",
     ])
 
@@ -39,7 +38,7 @@ const faultLines = (decided: readonly Outcome[]): readonly string[] => {
     return all.length === 0 ? [] : [`${title}: ${all.filter((model) => !wrong.includes(model)).length} of ${all.length}.`]
   }
   return [
-    ...line("Counterexamples to properties that are not promised", false, "violated"),
+    ...line("Counterexamples to properties that are not guaranteed", false, "violated"),
     ...line("Mutants that violate the expected property", true, "violated"),
     ...line("Harmless mutants that violate nothing", true, "holds"),
   ]
@@ -61,7 +60,7 @@ const lastLine = (decided: readonly Outcome[], { exitCode, unexpected, unchecked
   if (unexpected.length > 0) return "Some results are not as expected."
   if (unchecked.length > 0) return "Some models could not be checked."
   if (exitCode === 0) return `All as expected: ${decided.length} of ${decided.length} verdicts.`
-  return "No promise is broken, but counts have changed. If the change is intended, repeat the command with --update."
+  return "No property is violated, but counts have changed. If the change is intended, repeat the command with --update."
 }
 
 /** The lines of the report. */

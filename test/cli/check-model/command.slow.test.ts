@@ -31,14 +31,14 @@ describe("check:model with TLC", () => {
     const { code, stdout } = checkModel(["--engine", "tlc", "--manifest", manifest], withTlc(directory))
     expect(stdout).toContain("verdict violated (Small), expected holds")
     // TLC prints neither parameters nor the false part.
-    expect(stdout).toMatch(/\n1 +Lead\(s\d, \d\) +⇒ [^]*this part is false/)
+    expect(stdout).toMatch(/is false for:[^]*\n +1 +Lead\(s\d, \d\) /)
     expect(stdout).toMatch(/npm run check:model -- --model invariant --engine tlc --manifest '.*a b.*'\n/)
     expect(code).toBe(1)
   })
 
   it("shows an expected counterexample if the model is named", () => {
     const { code, stdout } = checkModel(["--engine", "tlc", "--model", "liveness"], withTlc(scratch()))
-    expect(stdout).toContain("stutters for ever")
+    expect(stdout).toContain("stays in this state forever")
     expect(code).toBe(0)
   })
 
@@ -79,7 +79,7 @@ describe("check:model with the embedded engine", () => {
 
   it("shows the parameters of actions in a counterexample", () => {
     const { stdout } = checkModel(["--engine", "embedded", "--model", "invariant"])
-    expect(stdout).toMatch(/\n1 +Lead\(s\d, \d\) /)
+    expect(stdout).toMatch(/\n +1 +Lead\(s\d, \d\) /)
   })
 
   it("exits with 2 if it cannot check any selected model", () => {

@@ -79,7 +79,7 @@ describe("jsonLine", () => {
 describe("report", () => {
   it("ends differently for a violation and for changed counts", () => {
     expect(text([outcome(broken)])).toMatch(/the specification violates OrderIsTotal\.$/)
-    expect(text([outcome({ ...held, distinct: 7 })])).toMatch(/No promise is broken, .* --update\.$/)
+    expect(text([outcome({ ...held, distinct: 7 })])).toMatch(/No property is violated, .* --update\.$/)
   })
 
   it("claims for each model only its own properties, and counts the mutants", () => {

@@ -84,9 +84,9 @@ describe("npm run campaign -- elections", () => {
       expect(again.code).toBe(1)
       const [same] = (JSON.parse(again.out) as Json).violations
       expect(same).toEqual(violation)
-      const text = await campaign(...args)
+      const text = await campaign(...args, "--verbose")
       expect(text.code).toBe(1)
-      for (const line of violation?.lines ?? []) expect(text.out).toContain(line)
+      for (const line of violation?.diagram ?? []) expect(text.out).toContain(line)
       const traces = readdirSync(folder)
       expect(traces).toHaveLength(1)
       const { rejected } = await validate(readFileSync(join(folder, traces[0] ?? ""), "utf8"))

@@ -32,11 +32,10 @@ describe("npm run explore", () => {
     expect(second).toContain(/^Steps: .*$/m.exec(first ?? "")?.[0])
   })
 
-  it("prints the shortest counterexample as a list and as a diagram, and writes its trace", () => {
+  it("prints the shortest counterexample as a diagram, and writes its trace", () => {
     const trace = join(folder, "marker.ndjson")
     const { code, out } = explore("election", "--mutant", "MarkerEarly", "--trace", trace)
-    expect(out).toMatch(/^AdvertisedIsDurable is broken after 4 steps\. There is no shorter run:\n\n1 {2}HearProposal {2}3 → 1: LOOKING 3 /)
-    expect(out).toMatch(/\n4 {2}LeaveOffice {6}│ +│ +●\n/)
+    expect(out).toMatch(/^VIOLATED: AdvertisedIsDurable[^]*is broken after 4 steps[^]*4 {2}LeaveOffice +│ +│ +● /)
     expect(readFileSync(trace, "utf8").trimEnd().split("\n")).toHaveLength(8)
     expect(code).toBe(1)
   })

@@ -18,11 +18,11 @@ const compared = async (next: Readonly<Record<number, readonly number[]>>, first
 it.each([
   ["equal graphs", [[1], [2], [3]], 0, /^$/],
   ["a step that only a second state of the code takes", { 0: [1, 11], 11: [2], 2: [3] }, 0, /^$/],
-  ["another result", [[1], [3]], 0, /Step 2, Up\(\), has different results:\n.*\n +x │ 2 +│ 3$/],
+  ["another result", [[1], [3]], 0, /Step 2, Up\(\), has different results:\n +x\n +specification: 2\n +code: 3\n/],
   ["a second result", [[1], [2, 3], [3]], 0, /Step 2, Up\(\), has different results/],
   ["an added step", [[1], [2], [3], [3]], 0, /Step 4, .* only in the code:\n +no variable changes/],
   ["a missing step", [[1], [2]], 0, /Step 3, .* only in the specification/],
-  ["another initial state", [], 1, /^Step 0, Init, has different results/],
+  ["another initial state", [], 1, /Step 0, Init, has different results/],
 ])("the comparison judges %s", async (_, next, first, text) => {
   expect(driftText((await compared(next, first)).drift)).toMatch(text)
 })

@@ -64,7 +64,7 @@ describe("a module as a subject", () => {
       const { code, out } = await zoocheck(...command, "--subject", file)
       expect([code, out]).toEqual([1, expect.stringContaining("TypeOK")])
       expect(out).toMatch(
-        /this part is false: state\[s\] = "LOOKING"\n +in CanonicalOK: waiting\[s\] => .*\n +s = \d\n +state\[s\] = "FOLLOWING"/,
+        /CanonicalOK .*waiting\[s\] implies [^]*`state\[s\] = "LOOKING"` is false for:\n +s = \d[^]*state\[s\] = FOLLOWING/,
       )
     },
   )

@@ -40,9 +40,9 @@ describe("the result for a subject", () => {
     ]
     const broken = await zoocheck(...campaign, "--seed", "1", "--validate", "0", "--update-accepted")
     expect(broken.out).toMatch(
-      /unshortened run: .*\n {2}stored in \S+-long\.json[^]*VIOLATED: JoinsOnlyLeaders[^]*this is a supporting rule/,
+      /unshortened run: .*\n {2}stored in \S+-long\.json[^]*VIOLATED: JoinsOnlyLeaders[^]*This is a supporting rule/,
     )
-    expect(broken.out).toMatch(/shortened from (\d+) steps to \1\n/)
+    expect(broken.out).toMatch(/Shrunk\s+from\s+(\d+)\s+steps\s+to\s+\1\./)
     expect([broken.code, JSON.parse(readFileSync(accepted, "utf8"))]).toMatchObject([
       1,
       { differences: [{ id: "elections/JoinsOnlyLeaders" }] },

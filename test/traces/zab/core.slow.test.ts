@@ -85,5 +85,5 @@ it("check-trace names the rule", async () => {
   const printed: string[] = []
   const print = (text: string): void => void printed.push(text)
   expect(await runCheckTrace([file], print, print)).toBe(1)
-  expect(printed.at(-1)).toBe(`  line ${line} breaks the rule AdoptsWithHistory of the proved module ZabCore`)
+  expect(printed.at(-1)).toContain(`  line ${line} breaks the rule AdoptsWithHistory of the proved module ZabCore`)
 })

@@ -202,7 +202,7 @@ describe("npm run check:trace", () => {
     expect(text[0]).toContain(
       `run.ndjson:${at + 1}: rejected, the specification does not allow this event after the ${at - 1} events before it`,
     )
-    expect(text).toContain("    HearProposal")
+    expect(text.join("\n")).toContain("    HearProposal")
     expect(text.some((line) => line.includes("after.pending: specified ["))).toBe(true)
   })
 

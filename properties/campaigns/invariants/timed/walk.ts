@@ -5,7 +5,7 @@ import { machineWalk } from "../../machine/walk.ts"
 import { loadContract } from "../../../worlds/timed/contract.ts"
 import type { Event } from "../../../worlds/timed/events.ts"
 import { momentJudge } from "./judge.ts"
-import { aboutText, linesOf, notableIn } from "./report.ts"
+import { aboutText, linesOf, notableIn, shownIn, storyOf } from "./report.ts"
 import { allScenarios } from "./scenarios.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { compare } from "./traces.ts"
@@ -43,9 +43,6 @@ const counters = walkCounters({})
 
 /** Most steps are of these kinds, which would separate all pairs of actions. */
 const idle: ReadonlySet<string> = new Set(["Ignore", "Heartbeat", "Alarm"])
-
-/** The most steps that a diagram shows. */
-const diagramMax = 24
 
 const { report } = machineWalk
 
@@ -88,10 +85,8 @@ export const timedWalk: Walk<World, Event, Constants, RunOptions, ReturnType<typ
       fitsSpecification(last.stage.constants) && last.stage.constants.spares === undefined
         ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last)
         : null,
-    diagram: (first, steps) => {
-      const shown = notableIn(steps).slice(-diagramMax)
-      return ["the last steps of the protocol:", ...report.diagram!(shown[0]?.before ?? first, shown)]
-    },
+    moments: shownIn,
+    story: storyOf,
     picture: (first, steps) => report.picture(first, notableIn(steps)),
     summary: () => ({ lines: [], tables: {} }),
   },

@@ -3,7 +3,7 @@ import { TlaError } from "../../../../packages/tla/src/index.ts"
 import { mutantNames } from "../../../worlds/mutants/registry.ts"
 import { serverMutantNames } from "../../../worlds/mutants/server.ts"
 import { zabMutantNames } from "../../../worlds/mutants/zab.ts"
-import { helpOf, integer, jsonFlag, known, listIn, readWords, runWithHelp, say, text, UsageError } from "../../../engine/options.ts"
+import { flag, helpOf, integer, jsonFlag, known, listIn, readWords, runWithHelp, say, text, UsageError } from "../../../engine/options.ts"
 import { boundNames as zabBounds } from "../../../worlds/zab/explorer/bounds.ts"
 import { count } from "../../../engine/report/table.ts"
 import { compare, type Comparison, type Sides } from "./compare.ts"
@@ -11,6 +11,7 @@ import { electionBounds, electionSides } from "./elections.ts"
 import { machineModels, machineSides } from "./machine.ts"
 import { driftText } from "./text.ts"
 import { zabSides } from "./zab.ts"
+import { styleOf } from "../../../../src/cli/report/layout.ts"
 
 /** A part of the code. `usual` are small bounds with different kinds of steps. */
 const partOf = <B extends string, M extends string, World>(
@@ -51,6 +52,7 @@ const options = {
   bound: text("NAMES", "the bounds of one part, separated by commas, instead of its usual ones"),
   mutant: text("NAME", "adds a seeded fault to the code of one part; npm run campaign -- faults lists them"),
   "max-states": integer("limit of distinct states for each bound", 1, 300_000),
+  verbose: flag("prints all steps before a difference"),
   json: { ...jsonFlag, help: "prints one JSON object for each bound instead of text" },
 }
 
@@ -82,7 +84,7 @@ const run = async (args: readonly string[]): Promise<number> => {
     const again = `npm run explore -- drift ${part} --bound ${bound}${mutant === undefined ? "" : ` --mutant ${mutant}`}`
     const texts = {
       equal: `equal in ${count(states)} states and ${count(steps)} steps`,
-      different: `code and specification differ after this run.\n\n${driftText(drift, process.stdout.columns || undefined)}\n\nRepeat with: ${again}`,
+      different: `code and specification differ\n\n${driftText(drift, { command: again, mutant }, styleOf(values))}`,
       "not decided": `not decided: there are more than ${count(states)} states (--max-states)`,
     }
     say(json ? JSON.stringify({ part, bound, verdict, states, steps, drift: drift ?? null }) : `${part} ${bound}: ${texts[verdict]}`)

@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs"
 import { relative } from "node:path"
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
 import {
-  type Cause,
   type ConstantValues,
   loadGrammar,
   loadSource,
@@ -126,5 +125,5 @@ export const specificationOf = ({ ensemble, disks, ...stage }: Stage): Promise<S
 }
 
 /** The part of a property that is false after a step. */
-export const causeOf = async (property: string, before: World, after: World): Promise<Cause | null> =>
+export const causeOf = async (property: string, before: World, after: World) =>
   causeIn(await specificationOf(after.stage), property, [before, after].map(abstraction))

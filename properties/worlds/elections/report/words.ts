@@ -15,10 +15,6 @@ const historyText = ({ zxid, peerEpoch }: Vote): string => (zxid.epoch < 0 ? "" 
 export const messageText = (note: Notification): string =>
   `${note.state} ${leaderText(note.leader)}${historyText(note)} in round ${note.electionEpoch}`
 
-/** A short description for an arrow, such as `looks 3 r1`. */
-export const messageLabel = ({ state, leader, electionEpoch }: Notification): string =>
-  `${{ LOOKING: "looks", FOLLOWING: "follows", LEADING: "leads", OBSERVING: "observes" }[state]} ${leaderText(leader)} r${electionEpoch}`
-
 /** A message in full for a page, such as `LOOKING 3 (zxid 1.1, epoch 1) in round 2`. */
 export const pageText = (note: Notification): string => {
   const { state, leader, electionEpoch, zxid, peerEpoch } = note

@@ -1,5 +1,5 @@
 /** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, and checks states and steps by its formulas. */
-import type { Cause, ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
+import type { ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { zxidNumber } from "../../elections/abstraction/state.ts"
@@ -135,5 +135,5 @@ export const judgeOf = async (stage: Stage): Promise<Judge> => {
 }
 
 /** The part of a property that is false after a step. */
-export const causeOf = async (property: string, before: World, after: World): Promise<Cause | null> =>
+export const causeOf = async (property: string, before: World, after: World) =>
   causeIn(await specificationOf(first(after.stage)), property, [before, after].map(abstraction))

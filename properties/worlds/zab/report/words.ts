@@ -83,15 +83,3 @@ export const roleText = ({ role, leader, phase, epoch }: Pick<State, "role" | "l
   const name = role === "LEADING" ? "leads" : `follows ${leader}`
   return phase === "BROADCAST" ? `${name} in epoch ${epoch}` : `${name}, ${phaseText[phase]}`
 }
-
-/** The state of a server in a few characters, for diagrams. */
-export const shortStanding = (world: World, position: Position): string => {
-  const server = world.servers[position]
-  if (server === undefined) return ""
-  const { disk, peer, tree } = server
-  const holds = `c${disk.current} ${historyText(tree)}`
-  if (peer === undefined) return "refuses"
-  if (peer.role === "LOOKING") return `looks a${disk.accepted} ${holds}`
-  const phase = { NONE: "", DISCOVERY: "d", SYNCHRONIZATION: "s", BROADCAST: "b" }[peer.phase]
-  return `${peer.role === "LEADING" ? "leads" : `fol ${peer.leader}`} ${peer.epoch}${phase} ${holds}`
-}

@@ -25,7 +25,7 @@ describe("the adapter of the manual", needs("python", spawnSync("python3", ["--v
 
   it("loses a value without Sync", async () => {
     const { code, out } = await campaignWith(source.replace('{"_tag": "Sync"},', ""), "--servers", "1")
-    expect([code, out]).toEqual([1, expect.stringMatching(/VIOLATED: PrefixAgreement.*--servers 1.*loses changes of log/s)])
+    expect([code, out]).toEqual([1, expect.stringMatching(/VIOLATED: PrefixAgreement.*loses changes of log.*--servers 1/s)])
   })
 
   it("has several leaders with more servers, as a page shows", async () => {

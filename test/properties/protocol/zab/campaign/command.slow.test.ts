@@ -103,8 +103,8 @@ describe("npm run campaign", () => {
     )
     expect(code).toBe(1)
     expect(out).toContain(`VIOLATED: ${record.property} by the mutant AckBeforeFlush`)
-    expect(out).toContain(`repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
-    expect(out).toMatch(new RegExp(`shortened from \\d+ steps to ${record.length}\n`))
+    expect(out).toContain(`Repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
+    expect(out).toMatch(new RegExp(`Shrunk\\s+from\\s+\\d+\\s+steps\\s+to\\s+${record.length}\\.`))
     expect(out).toMatch(/1 {2}Lead +[●│]/)
   })
 

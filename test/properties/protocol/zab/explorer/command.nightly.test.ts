@@ -19,8 +19,8 @@ describe("npm run explore -- zab", () => {
 
   it("prints the shortest counterexample as a list, with the changed servers", () => {
     const { code, out } = explore("--mutant", "LeaderEpochLate")
-    expect(out).toMatch(/^EpochFilesSane is broken after 3 steps\. There is no shorter run:\n\n1 {2}Lead {14}\d +⇒ /)
-    expect(out).toMatch(/\n3 {2}HearFollowerInfo {2}\d → \d: FOLLOWERINFO accepted 1 {2}⇒ \d leads e2 discovery a1 c1 1\.1\n/)
+    expect(out).toMatch(/^VIOLATED: EpochFilesSane[^]*is broken after 3 steps\. There is no shorter run\./)
+    expect(out).toMatch(/3 {2}HearFollowerInfo .* gets FOLLOWERINFO accepted 1; epoch=2/)
     expect(code).toBe(1)
   })
 

@@ -1,0 +1,61 @@
+// The reports of all commands, for stored runs and shortest counterexamples, so that no generator changes them. `vitest run -u` renews the files.
+import { spawnSync } from "node:child_process"
+import { fileURLToPath } from "node:url"
+import { expect, it } from "vitest"
+
+const programs = {
+  campaign: "properties/commands/campaign/main.ts",
+  explore: "properties/commands/explore/main.ts",
+  "check:trace": "properties/commands/check-trace/main.ts",
+  "check:model": "src/cli/check-model/main.ts",
+}
+
+const outputOf = (command: string): string => {
+  const [name, ...args] = command.split(" ")
+  const cwd = fileURLToPath(new URL("../..", import.meta.url))
+  const { stdout, stderr } = spawnSync(process.execPath, [programs[name as keyof typeof programs], ...args], { cwd, encoding: "utf8" })
+  return stdout || stderr
+}
+
+/** Omits progress lines, durations, and the line numbers of modules. */
+const reportOf = (command: string): string => {
+  const output = outputOf(command)
+  return (/^VIOLATED[^]*^Repeat with.*\n/m.exec(output)?.[0] ?? output).replaceAll(/(?<=\.tla):\d+|\s+\([\d.]+\s+s,\s+embedded\)/g, "")
+}
+
+const stored = (campaign: string): string => `campaign ${campaign} --replay test/reports/runs/${campaign}.json`
+const model = (name: string): string => `check:model --engine embedded --workers 1 --model ${name}`
+
+it.each([
+  ["campaign-folded", stored("invariants")],
+  ["campaign-rule", stored("zab")],
+  ["campaign-liveness", stored("elections")],
+  ["campaign-machine", stored("machine")],
+  ["campaign-disk", "campaign disk --replay epochs/one-crash/1 --mutant AckBeforeFlush --seed 1"],
+  ["exploration", "explore elections --mutant MarkerEarly"],
+  ["trace", "check:trace test/reports/runs/rejected.ndjson"],
+  ["model-invariant", model("mutant-reconfig-any-change")],
+  ["model-refinement", model("mutant-sync-refines-zab-epoch-before-history")],
+])("%s", async (name, command) => {
+  const report = reportOf(command)
+  expect(report.split("\n").length).toBeLessThanOrEqual(60)
+  await expect(report).toMatchFileSnapshot(`snapshots/${name}.txt`)
+})
+
+// The times in these runs change with the server's code, so they have no snapshots.
+it.each([
+  ["server --replay properties/corpus/server/mutant-LogUnsynced.json", /sends ACK \d+\.\d+ to server/],
+  ["leases --replay properties/corpus/leases/mutant-WriteMadeTwice.json", /Forward session.*\n.*! the specification does not allow/],
+])("campaign %s", (args, step) => {
+  const output = outputOf(`campaign ${args}`)
+  expect(output).toMatch(/^\nVIOLATED: .*\n {2}Property: [^]*⋮[^]*\nLegend: [^]*\nRepeat with: .*\n$/)
+  expect(output).toMatch(step)
+  expect(output.split("\n").length).toBeLessThanOrEqual(60)
+})
+
+it("prints one violation for several threads, and the statistics only with --verbose", () => {
+  const command = "campaign zab --mutant LeaderEpochLate --threads 2 --seed 1 --no-keep"
+  const output = outputOf(command)
+  expect(output.match(/VIOLATED|is violated in a run|steps were validated|CPU time/g)).toEqual(["is violated in a run", "VIOLATED"])
+  expect(outputOf(`${command} --verbose`)).toMatch(/CPU time[^]*VIOLATED[^⋮]*\nRepeat with: .*\n$/)
+})
