@@ -1,6 +1,6 @@
 /** `--changed`: finds the models that depend on the files which differ from a commit. */
 import { spawnSync } from "node:child_process"
-import { realpathSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
 import { basename, join, normalize, relative, resolve } from "node:path"
 import { counted } from "../../base/plural.ts"
 import { configurationFiles } from "../spec/configuration.ts"
@@ -27,10 +27,24 @@ const changedFiles = (folder: string, commit: string): readonly string[] => {
   return (edited + added).split("\0").flatMap((file) => (file === "" ? [] : [join(top, file)]))
 }
 
+/** The modules in these folders that are among these files, or depend on one. */
+const dependentsOf = (files: readonly string[], folders: readonly string[]): readonly string[] =>
+  [...new Set(folders)]
+    .flatMap((folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []))
+    .filter((module) => {
+      const below = module.endsWith(".tla") ? modulesOf(module, folders) : undefined
+      return files.some((file) => below?.has(basename(file, ".tla")))
+    })
+
+const isProof = (module: string): boolean => /^THEOREM\b/m.test(readFileSync(module, "utf8"))
+
 type Changes = {
   /** The changed files that models use, and the others in the specification, relative to its folder. */
   readonly used: readonly string[]
   readonly unused: readonly string[]
+  /** The proofs that depend on the changes, and the other such modules without a model, such as those for traces. */
+  readonly proofs: readonly string[]
+  readonly affected: readonly string[]
   /** Those with the fewest modules come first, because they examine the changed module most closely. */
   readonly concerned: readonly Model[]
 }
@@ -51,7 +65,11 @@ export const changesSince = (commit: string, models: readonly Model[], directory
   const used = new Set(concerned.flatMap(usedBy))
   const named = (some: readonly string[]): readonly string[] => some.map((file) => relative(specDirectory, file))
   const unused = named(files.filter((file) => !used.has(file))).filter((file) => !file.startsWith(".."))
-  return { used: named([...used]), unused, concerned: inOrder(concerned, ({ spec }) => modules.get(spec)?.size ?? 0) }
+  const dependents = dependentsOf(files, [specDirectory, ...folders])
+  const proofs = named(dependents.filter(isProof))
+  const hasModel = (module: string): boolean => [...modules.values()].some((names) => names.has(basename(module, ".tla")))
+  const affected = named(dependents.filter((module) => !files.includes(module) && !isProof(module) && !hasModel(module)))
+  return { used: named([...used]), unused, proofs, affected, concerned: inOrder(concerned, ({ spec }) => modules.get(spec)?.size ?? 0) }
 }
 
 /**
@@ -62,7 +80,7 @@ export const changesSince = (commit: string, models: readonly Model[], directory
  */
 export const concernedAmong = (
   selected: readonly Model[],
-  { used, unused, concerned }: Changes,
+  { used, unused, proofs, affected, concerned }: Changes,
   hasMutants: boolean,
 ): { readonly chosen: readonly Model[]; readonly notes: readonly string[] } => {
   if (used.length + unused.length === 0)
@@ -74,6 +92,8 @@ export const concernedAmong = (
   const notes = [
     `Changed: ${[...used, ...unused].join(", ")}.`,
     ...(unused.length === 0 ? [] : [`Not checked: ${unused.join(", ")}, which no model uses.`]),
+    ...(affected.length === 0 ? [] : [`Also affected, but used by no model: ${affected.join(", ")}; run the tests.`]),
+    ...(proofs.length === 0 ? [] : [`Not proved again: ${proofs.join(", ")}; run npm run check:proof, or zoocheck tla -prove FILE.`]),
     ...(deep === 0 ? [] : [`Not checked: ${counted(deep, "deep model")}; add --deep.`]),
     ...(mutants === 0
       ? []

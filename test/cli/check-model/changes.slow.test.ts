@@ -30,6 +30,16 @@ describe("check:model --changed", () => {
     expect([code, counts()]).toEqual([0, ["170", "170"]])
   })
 
+  it("names the proofs and the modules without a model that depend on a change", () => {
+    const { path, check } = repository()
+    writeFileSync(path("RolesProof.tla"), "EXTENDS Roles\nTHEOREM TRUE\n")
+    writeFileSync(path("RolesTrace.tla"), "EXTENDS Roles\n")
+    writeFileSync(path("OtherProof.tla"), "THEOREM TRUE\n")
+    commitAll(path("."))
+    appendFileSync(path("Roles.tla"), "\n")
+    expect(check("--changed").stdout).toMatch(/no model: .*RolesTrace.tla.*\nNot proved again: RolesProof.tla; run/)
+  })
+
   it("does not pass without a change, and finds a committed one with --since", () => {
     const { path, check } = repository()
     appendFileSync(path("models/step.cfg"), "\n")
