@@ -103,6 +103,15 @@ DoCommit(l, e, q) ==
     /\ counted' = [counted EXCEPT ![e] = @ \cup {ConfigOf(log[e])}]
     /\ UNCHANGED <<electors, kept, lostBy, following, settled, passedBy>>
 
+\* No change lies between the commit k and h. The leader may have proposed one since its notice.
+DoCommitEarly(e, h, q, k) ==
+    /\ k \in committed[e]
+    /\ Prefix(initial[e], k) /\ Prefix(k, h)
+    /\ \A g \in Past(h) : Prefix(k, g) => ConfigOf(g) = ConfigOf(h)
+    /\ Elects(q, h)
+    /\ CommitEarly(e, h, q)
+    /\ UNCHANGED ghosts
+
 DoPropose(e, h) ==
     /\ ConfigOf(h) = ConfigOf(log[e])
     /\ Propose(e, h)
@@ -151,6 +160,7 @@ ChangingNext ==
     \/ \E e \in Epoch, h, k \in History : Reconfigure(e, h, k)
     \/ \E s \in Server, e \in Epoch : DoLog(s, e)
     \/ \E l \in Server, e \in Epoch, q \in Quorum : DoCommit(l, e, q)
+    \/ \E e \in Epoch, h \in History, q \in Quorum, k \in History : DoCommitEarly(e, h, q, k)
     \/ \E s \in Server, e \in Epoch : DoDeliver(s, e)
 
 allVars == <<vars, ghosts>>

@@ -218,6 +218,12 @@ LostAreNotAcked ==
     \A e \in Epoch : \A h \in History : \A q \in Quorum :
         (Established(e) /\ Prefix(h, log[e]) /\ h \notin kept[e] /\ Elects(q, log[e])) => \E s \in q : s \in electors[lostBy[e][h]]
 
+\* The same holds for the quorum of an early commit.
+LostAreNotAckedEarly ==
+    \A e \in Epoch : \A h \in History : \A q \in Quorum :
+        (Established(e) /\ Prefix(settled[e], h) /\ Prefix(h, log[e]) /\ h \notin kept[e] /\ Elects(q, h)) =>
+            \E s \in q : s \in electors[lostBy[e][h]]
+
 \* An epoch without a leader is skipped, or has lost nothing.
 LostAreAdopted ==
     \A e \in Epoch : \A h \in History :
@@ -280,6 +286,7 @@ Lemmas ==
     /\ LeadersNear
     /\ SkippedAreNotJoined
     /\ LostAreNotAcked
+    /\ LostAreNotAckedEarly
     /\ LostAreAdopted
     /\ CandidateInItsEpoch
     /\ CandidateHasCommits

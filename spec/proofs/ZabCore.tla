@@ -57,7 +57,7 @@ VARIABLES
     initial, log,
     \* acked[s][e]: the histories that s has acknowledged in epoch e.
     acked,
-    \* committed[e]: the histories that the leader of epoch e has committed.
+    \* committed[e]: the histories that are committed in epoch e.
     committed,
     \* shown[s]: the history that s has shown to clients.
     shown
@@ -223,6 +223,18 @@ Commit(l, e, q) ==
                 /\ \E shows \in {shown[l], h} : shown' = [shown EXCEPT ![l] = shows]
     /\ UNCHANGED <<acceptedEpoch, currentEpoch, promised, leaders, initial, log>>
 
+(***************************************************************************)
+(* A follower commits without its leader, because it knows the             *)
+(* acknowledgements of a quorum: its own, and the leader's notice. The     *)
+(* leader may have stopped since. ZooKeeper has no such step; see module   *)
+(* EarlyCommit.                                                            *)
+(***************************************************************************)
+CommitEarly(e, h, q) ==
+    /\ initial[e] \in committed[e]
+    /\ \A s \in q : h \in acked[s][e]
+    /\ committed' = [committed EXCEPT ![e] = @ \cup Past(h)]
+    /\ UNCHANGED <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, log, acked, shown>>
+
 Deliver(s, e) ==
     /\ \E h \in committed[e] : shown' = [shown EXCEPT ![s] = h]
     /\ UNCHANGED <<acceptedEpoch, currentEpoch, history, promised, leaders, initial, log, acked, committed>>
@@ -240,6 +252,7 @@ Next ==
     \/ \E e \in Epoch, h \in History : Propose(e, h)
     \/ \E s \in Server, e \in Epoch : Log(s, e)
     \/ \E l \in Server, e \in Epoch, q \in Quorum : Commit(l, e, q)
+    \/ \E e \in Epoch, h \in History, q \in Quorum : CommitEarly(e, h, q)
     \/ \E s \in Server, e \in Epoch : Deliver(s, e)
 
 Spec == Init /\ [][Next]_vars

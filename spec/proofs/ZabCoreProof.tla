@@ -25,7 +25,7 @@ Acknowledged(q, e, h) == \A s \in q : h \in acked[s][e]
 \* They have done so, or still can: those that have not have promised no later epoch.
 CanCommit(q, e, h) == \A s \in q : h \in acked[s][e] \/ acceptedEpoch[s] <= e
 
-\* A quorum has acknowledged each committed transaction. [CommitWithoutQuorum]
+\* A quorum has acknowledged each committed transaction. [CommitWithoutQuorum, CommitsWithoutNotice]
 CommitsAcknowledged ==
     /\ \A e \in Epoch : \A h \in History : h \in committed[e] => \E q \in Quorum : Acknowledged(q, e, h)
     /\ \A q \in Quorum : \A e \in Epoch : \A h \in History : Acknowledged(q, e, h) => CanCommit(q, e, h)

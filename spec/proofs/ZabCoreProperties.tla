@@ -17,7 +17,7 @@ OneLeaderPerEpoch == \A e \in Epoch : \A l, m \in leaders[e] : l = m
 \* A server writes an epoch to currentEpoch only after it has promised it in acceptedEpoch.
 EpochFilesSane == \A s \in Server : currentEpoch[s] <= acceptedEpoch[s]
 
-\* Of two histories that servers show, or that leaders have committed at any time, one is the beginning of the other.
+\* All histories that servers show to clients, or that were ever committed, are prefixes of one history.
 PrefixAgreement ==
     /\ \A s, t \in Server : Prefix(shown[s], shown[t]) \/ Prefix(shown[t], shown[s])
     /\ \A d, e \in Epoch : \A g \in committed[d] : \A h \in committed[e] : Prefix(g, h) \/ Prefix(h, g)

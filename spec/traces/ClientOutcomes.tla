@@ -33,7 +33,7 @@ Replies == UNION {Range(c.replies) : c \in Connections}
 None == {}
 
 \* A single epoch that has committed these transactions.
-Terms(txns) == <<[log |-> txns, commits |-> Len(txns)]>>
+Terms(txns) == <<[log |-> txns, announced |-> 0, acked |-> 0, commits |-> Len(txns)]>>
 -----------------------------------------------------------------------------
 S(sessions, replies) == INSTANCE SessionsProperties WITH
     Client <- sessions, Path <- {"/lock"}, Server <- {1}, tree <- <<[zxid |-> Len(log)]>>,

@@ -210,6 +210,19 @@ SkipEpochs ==
     /\ UNCHANGED <<diskVars, roleVars, treeVars, pending, commitQueue, at, told, channel, cut, faults, ghostVars>>
 
 (***************************************************************************)
+(* The steps of module EarlyCommit change no variable of Zab. The          *)
+(* comparison with module ZabCore relates each early commit to its notice, *)
+(* and each notice to the later synchronizations.                          *)
+(***************************************************************************)
+Announces ==
+    /\ Leads /\ at[Self][Event.to] = "SERVING" /\ CanCommit({Self, Event.to})
+    /\ Event.zxid <= LogsTo(Self)
+
+CommitsEarly ==
+    /\ role[Self] = "FOLLOWING" /\ phase[Self] = "BROADCAST" /\ ~repair
+    /\ Contains(pending[Self], Event.zxid) /\ Event.zxid <= LogsTo(Self)
+
+(***************************************************************************)
 (* The step that an event names.                                           *)
 (***************************************************************************)
 Step ==
@@ -243,7 +256,9 @@ Step ==
     \/ Event.action = "LeaveLeader" /\ LeaveLeader(Self)
     \/ Event.action = "LeaveOffice" /\ LeaveOffice(Self)
     \/ Event.action = "SkipEpochs" /\ SkipEpochs
-    \/ Event.action \in {"Configure", "BeginRepair", "StopWaiting", "Return"} /\ UNCHANGED vars
+    \/ Event.action = "Announce" /\ Announces /\ UNCHANGED vars
+    \/ Event.action = "CommitEarly" /\ CommitsEarly /\ UNCHANGED vars
+    \/ Event.action \in {"Configure", "BeginRepair", "StopWaiting", "Return", "HearNotice"} /\ UNCHANGED vars
 
 Happened ==
     /\ Start \/ (ready /\ Step)

@@ -20,6 +20,22 @@ it("the assumptions hold for histories with up to three transactions of two epoc
   expect(oracle.evaluate("Assumptions", oracle.initialStates()[0]!)).toBe(true)
 })
 
+it("a follower can commit early with the former voters, but not the change itself", async () => {
+  const [write, change] = [changes(1, [1, 2, 3]), changes(1, [1, 2, 3], [1, 2, 3, 4])]
+  const refusalOf = async (history: typeof write) => {
+    const steps: ChangingRun["steps"] = [
+      ...establishes(1, [1, 2]),
+      ["DoPropose", 1, write],
+      ["Reconfigure", 1, change],
+      ["DoLog", 1, 1],
+      ["DoLog", 2, 1],
+      ["DoCommitEarly", 1, history, { quorum: [1, 2] }],
+    ]
+    return (await play({ servers: 4, voters: [1, 2, 3], steps })).refused
+  }
+  expect([await refusalOf(write), await refusalOf(change)]).toEqual([undefined, "DoCommitEarly"])
+})
+
 it("the invariant holds in a run with every action, in which a learner stops between two changes", async () => {
   const { levels, fails, refused } = await play({
     servers: 3,
@@ -31,6 +47,7 @@ it("the invariant holds in a run with every action, in which a learner stops bet
       ...commits(1, [1, 2]),
       ["Reconfigure", 1, changes(1, [1, 2], [1])],
       ["DoPropose", 1, changes(1, [1, 2], [1], [1])],
+      ["DoCommitEarly", 1, changes(1, [1, 2]), { quorum: [1, 2] }],
       ["DoRejoin", 2, 1],
       ["DoBeRefused", 3, 1],
       ["DoTakeHistory", 3, 1],

@@ -138,6 +138,16 @@ export const coreMutants: Readonly<Record<string, CoreMutant>> = {
     breaks: ["Commit", "CommitsAcknowledged"],
     run: loses([...propose, "Commit", ...adopt]),
   },
+  CommitsWithoutNotice: {
+    ...mutant("a follower commits early what only it has logged")`
+../spec/proofs/ZabCore.tla
+-\\A s \\in q : h \\in acked[s][e]
+-    /\\ committed'
++\\E s \\in q : h \\in acked[s][e]
++    /\\ committed'`,
+    breaks: ["CommitEarly", "CommitsAcknowledged"],
+    run: loses([...propose, "Log", "CommitEarly", ...adopt]),
+  },
   StaleAcksCount: {
     ...mutant("a learner removes transactions although its acknowledgements still count")`
 ../spec/proofs/ZabCore.tla

@@ -31,7 +31,7 @@ VARIABLES
     \* joined[s]: the epoch of the role of s, or 0 between two roles.
     joined,
     \* The sync: its stage, the leader's numbers of proposals and of confirmations at its arrival,
-    \* and the number of COMMITs before the leader's answer.
+    \* the number of COMMITs before the leader's answer, and the last notice before the present stage.
     sync,
     \* The write behind the read: NONE, FORWARDED to the leader, or ORDERED by it.
     write,
@@ -51,12 +51,18 @@ Term(leader, log) ==
      log       |-> log,
      commits   |-> Len(log),
      acked     |-> Len(log),    \* the number of proposals that a quorum has acknowledged
+     announced |-> 0,           \* the number of proposals in the leader's last notice
      begun     |-> 0,           \* the number of confirmations,
      echoed    |-> 0,           \* of those that a quorum has echoed,
      confirmed |-> 0]           \* and of those whose echoes have arrived
 
 Epoch == Len(terms)
-Committed == First(terms[Epoch].log, terms[Epoch].commits)
+
+\* The number of transactions that a follower can show after these COMMITs and this notice; see
+\* module EarlyCommit.
+Shown(term, commits, announced) == Max({commits, IF announced < term.acked THEN announced ELSE term.acked})
+
+Committed == LET term == terms[Epoch] IN First(term.log, Shown(term, term.commits, term.announced))
 
 \* The leader of e still has its role, although it may be deposed.
 Leads(e) == e # 0 /\ joined[terms[e].leader] = e
@@ -73,8 +79,9 @@ Positions(log, kind) == {i \in 1..Len(log) : log[i].kind = kind}
 Proposed(e, kind) == [terms EXCEPT ![e].log = Append(@, [kind |-> kind, epoch |-> e])]
 
 \* The stages are NONE, FORWARDED, WAITING at the leader, ANSWERED by it, HELD and READ.
-Stage(name) == [stage |-> name, proposals |-> 0, begun |-> 0, commits |-> 0]
+Stage(name) == [stage |-> name, proposals |-> 0, begun |-> 0, commits |-> 0, announced |-> 0]
 Answered(commits) == [Stage("ANSWERED") EXCEPT !.commits = commits]
+AnsweredIn(term) == [Answered(term.commits) EXCEPT !.announced = IF Home = term.leader THEN 0 ELSE term.announced]
 -----------------------------------------------------------------------------
 \* A server forwards requests only in its role, so the request itself is its echo.
 IsQuorumWithHome(term) == IsQuorum({term.leader, Home})
@@ -86,6 +93,15 @@ IsConfirmed(term) == IsQuorumWithHome(term) \/ IsEchoedLater(term)
 
 \* The next commit is that of a proposal which is younger than the sync.
 CommitConfirms(term) == term.commits >= sync.proposals
+
+\* A model of early commits replaces this by TRUE.
+SendsNotices == FALSE
+
+\* A follower may have answered a write of which the leader has no ACK yet.
+HasEarlyCommits(term) == term.commits >= sync.announced
+
+\* A notice must not let the client's server apply the write behind an unanswered sync.
+MayAnnounce(e) == ~(sync.stage = "WAITING" /\ joined[Home] = e /\ Home # terms[e].leader)
 
 \* The next leader can be deposed, too, so it gets the sync again.
 Repeated == Stage("FORWARDED")
@@ -101,22 +117,24 @@ SendSync ==
 HearSync ==
     LET e == joined[Home] IN
     /\ sync.stage = "FORWARDED" /\ Leads(e)
-    /\ sync' = [Stage("WAITING") EXCEPT !.proposals = Len(terms[e].log), !.begun = terms[e].begun]
+    /\ sync' = [Stage("WAITING") EXCEPT !.proposals = Len(terms[e].log), !.begun = terms[e].begun,
+                                        !.announced = terms[e].announced]
     /\ UNCHANGED <<terms, joined, write, promised, floor, seen>>
 
 \* As in ZooKeeper, the answer to a learner follows the commits of all earlier proposals.
 AnswerSync ==
     LET e == joined[Home] IN
     /\ sync.stage = "WAITING" /\ Leads(e) /\ IsConfirmed(terms[e])
-    /\ Home = terms[e].leader \/ terms[e].commits >= sync.proposals
-    /\ sync' = Answered(terms[e].commits)
+    /\ IF Home = terms[e].leader THEN HasEarlyCommits(terms[e]) ELSE terms[e].commits >= sync.proposals
+    /\ sync' = AnsweredIn(terms[e])
     /\ UNCHANGED <<terms, joined, write, promised, floor, seen>>
 
 \* The server has applied the COMMITs before the answer, because a link keeps the order.
 ReadTree ==
     /\ sync.stage = "ANSWERED"
     /\ sync' = Stage("READ")
-    /\ seen' = First(terms[joined[Home]].log, sync.commits)
+    /\ LET term == terms[joined[Home]]
+       IN  \E n \in sync.commits..Shown(term, sync.commits, sync.announced) : seen' = First(term.log, n)
     /\ UNCHANGED <<terms, joined, write, promised, floor>>
 -----------------------------------------------------------------------------
 \* Leases and the syncs of other clients share the confirmations, so one can begin at any time.
@@ -152,12 +170,18 @@ Acknowledge(e) ==
     /\ terms' = [terms EXCEPT ![e].acked = @ + 1]
     /\ UNCHANGED <<joined, sync, write, promised, floor, seen>>
 
+SendNotice(e) ==
+    /\ SendsNotices /\ Leads(e) /\ MayAnnounce(e)
+    /\ \E n \in Max({terms[e].commits, terms[e].announced}) + 1..Len(terms[e].log) :
+           terms' = [terms EXCEPT ![e].announced = n]
+    /\ UNCHANGED <<joined, sync, write, promised, floor, seen>>
+
 \* A waiting sync is answered before the COMMIT, which can be that of the client's own write.
 CommitNext(e) ==
     /\ Leads(e) /\ terms[e].commits < terms[e].acked
     /\ terms' = [terms EXCEPT ![e].commits = @ + 1]
     /\ sync' = IF sync.stage = "WAITING" /\ joined[Home] = e /\ CommitConfirms(terms[e])
-               THEN Answered(terms[e].commits) ELSE sync
+               THEN AnsweredIn(terms[e]) ELSE sync
     /\ UNCHANGED <<joined, write, promised, floor, seen>>
 -----------------------------------------------------------------------------
 \* The role of the client's server ends, and the packets on its link are lost.
@@ -208,11 +232,11 @@ Next ==
        \/ \E leader \in Voter, quorum \in SUBSET Voter : Establish(leader, quorum)
        \/ \E e \in 1..Epoch :
            \/ BeginConfirmation(e) \/ EndConfirmation(e) \/ OrderChange(e) \/ CommitNext(e) \/ EndHold(e)
-           \/ Echo(e) \/ Acknowledge(e)
+           \/ Echo(e) \/ Acknowledge(e) \/ SendNotice(e)
 
 Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
-\* The read shows everything that any leader had committed when the client sent the sync, and only
+\* The read shows everything that any server had committed when the client sent the sync, and only
 \* committed transactions.
 SyncIsLatest == sync.stage = "READ" => IsPrefix(floor, seen) /\ IsPrefix(seen, Committed)
 

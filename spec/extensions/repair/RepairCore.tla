@@ -200,6 +200,9 @@ DoEstablish(l, e, q) == Establish(l, e, q) /\ UNCHANGED <<losses, supporters, gh
 DoPropose(e, h)      == Propose(e, h) /\ UNCHANGED <<losses, supporters, ghosts>>
 DoDeliver(s, e)      == Deliver(s, e) /\ UNCHANGED <<losses, supporters, ghosts>>
 
+\* A leader's notice counts even if the leader has lost its disk since.
+DoCommitEarly(e, h, q) == CommitEarly(e, h, q) /\ UNCHANGED <<losses, supporters, ghosts>>
+
 \* Only Apache's leaders take this step. It is not safe after a server has returned in the epoch.
 DoResendCommits(f, e, q) ==
     /\ e \notin repaired
@@ -222,6 +225,7 @@ RepairNext ==
     \/ \E e \in Epoch, h \in History : DoPropose(e, h)
     \/ \E s \in Server, e \in Epoch : DoLog(s, e)
     \/ \E l \in Server, e \in Epoch, q \in Quorum : DoCommit(l, e, q)
+    \/ \E e \in Epoch, h \in History, q \in Quorum : DoCommitEarly(e, h, q)
     \/ \E s \in Server, e \in Epoch : DoDeliver(s, e)
 
 allVars == <<vars, losses, supporters, ghosts>>

@@ -20,6 +20,12 @@ AnyCommitConfirms(term) == TRUE
 \* For CommitConfirms: a sync waits for the echoes, while later proposals are committed.
 CommitOvertakes(term) == FALSE
 
+\* For HasEarlyCommits: a leader answers a sync from its own commits.
+SyncOvertakesEarlyCommit(term) == TRUE
+
+\* For MayAnnounce: a leader sends notices while a follower's sync waits.
+NoticeOvertakesSync(e) == TRUE
+
 \* For Repeated: a server answers a held sync from the history of its next role.
 HeldSyncNotRepeated == Answered(terms[joined'[Home]].commits)
 =============================================================================
