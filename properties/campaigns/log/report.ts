@@ -197,6 +197,7 @@ export const story = (first: World, steps: readonly Step[]): Story => {
     start: [],
     rows,
     end: last.servers.map((server) => `${server.id}: ${serverText(last, server)}`),
+    hasZxids: false,
     terms: [
       [/DELIVERS/, "DELIVERS: applies a committed value"],
       [/RESTORES/, "RESTORES: replaces its applied values, as from a snapshot"],

@@ -76,9 +76,15 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
     withPlayer(campaign, testedIn(options), async (player) => {
       const directed = Object.entries(campaign.directed?.(options.own, options) ?? {})
       const scenarios = campaign.scenarios?.(options.own, options)
-      const claims = (property: string, seed: number): boolean => {
+      const claims = ({ property, result }: Failure, seed: number): boolean => {
         if (isViolated) return false
-        violated(property, seed)
+        // Shrinking can take minutes, and an error in the simulation itself is usually clear without it.
+        const errors = result.hasThrown === true ? result.violations : []
+        violated(
+          property,
+          seed,
+          errors.map(({ message }) => `  ${message.split("\n")[0]}`),
+        )
         return (isViolated = true)
       }
       // Without a simulator, nothing else would let the event loop deliver Ctrl+C.
@@ -87,13 +93,13 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
         if (number < 0) {
           const [name, scenario] = directed.at(number)!
           const run = await playKnown(player, scenario, tally)
-          if ("property" in run && claims(run.property, options.seed)) return explained(player, options, run, name)
+          if ("property" in run && claims(run, options.seed)) return explained(player, options, run, name)
           continue
         }
         if (scenarios === undefined || number >= options.runs || (isLate && number >= runsMin)) break
         const seed = runSeedOf(options.seed, number)
         const played = (result: Played): void => add(tally(), result)
-        const found = await playSeed(player, { seed, scenarios, attempts, played, claims: ({ property }) => claims(property, seed) })
+        const found = await playSeed(player, { seed, scenarios, attempts, played, claims: (failure) => claims(failure, seed) })
         if (found !== undefined) return explained(player, options, found, { seed, path: found.path })
       }
       return undefined

@@ -15,7 +15,8 @@ export type Report = {
   readonly values: readonly string[]
   /** The ensemble, and the length of the run. */
   readonly about: readonly string[]
-  readonly diagram?: (Diagram & { readonly terms?: readonly Term[] }) | undefined
+  /** `hasZxids` is false for a protocol in which a number such as 2.1 can mean something else. */
+  readonly diagram?: (Diagram & { readonly terms?: readonly Term[]; readonly hasZxids?: boolean }) | undefined
   /** Lines between the diagram and the command, such as stored files. */
   readonly remarks?: readonly string[]
   readonly command: string
@@ -77,7 +78,7 @@ export const reportLines = (report: Report, { verbose, width = usualWidth }: Sty
   ]
   const withSteps = (most?: number): readonly string[] => {
     const { lines = [], legend = [] } = diagram === undefined || diagram.rows.length === 0 ? {} : drawn(diagram, width, most)
-    const terms = [zxidTerm, primeTerm, ...(diagram?.terms ?? [])]
+    const terms = [...(diagram?.hasZxids === false ? [] : [zxidTerm]), primeTerm, ...(diagram?.terms ?? [])]
     const meanings = [...legend, ...meaningsOf(terms, [...values, ...lines.toReversed()], verbose ? Number.POSITIVE_INFINITY : legendMax)]
     const body = [...head, ...lines, ...(meanings.length === 0 ? [] : wrapped("Legend: ", meanings.join(" · "), width, 2))]
     return [...body, ...(body.at(-1) === "" ? [] : [""]), ...remarks, `Repeat with: ${command}`]

@@ -15,6 +15,7 @@ export type StoryRow = Row & {
 
 export type Story = Omit<Diagram, "rows"> & {
   readonly rows: readonly StoryRow[]
+  readonly hasZxids?: boolean
   /** The last state, with one line for each lane. */
   readonly end?: readonly string[]
   readonly terms?: readonly Term[]
