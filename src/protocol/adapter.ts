@@ -52,8 +52,11 @@ type Conclusion =
   /** @deprecated A leader that stops or hands over sets the timer `role`. */
   | { readonly _tag: "TimePassed"; readonly timer: "shutdown" }
 
-/** Inputs of a server: those of a process, and short cuts for them. */
-export type Input = ProcessInput | Conclusion
+/**
+ * Inputs of a server: those of a process, and short cuts for them. As a leader, this server sends no
+ * notices for early commits, because they need the cooperation of the service for clients.
+ */
+export type Input = Exclude<ProcessInput, { readonly _tag: "NoticeRequested" }> | Conclusion
 
 /** The time limits of roles, in ms, and two switches that processes do not have. */
 export type RoleSettings = ProcessRoleSettings & {

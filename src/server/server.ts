@@ -15,6 +15,7 @@ import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
 import { unreported } from "../base/progress.ts"
 import { isLeftOut } from "../protocol/extensions/heartbeats/reach.ts"
+import { earlyCommitOf } from "../protocol/extensions/early-commit/early-commit.ts"
 import { allRecordMoves } from "../protocol/extensions/holds/holds.ts"
 import { idMax } from "../protocol/extensions/identity/state.ts"
 import { isQuorumWith } from "../protocol/extensions/leases/leases.ts"
@@ -93,7 +94,7 @@ export const open = Effect.fnUntraced(function* ({
   lastCounter,
 }: ServerOptions): Effect.fn.Return<Server, ServerError, Services | Scope.Scope> {
   const { settings, own } = config
-  const { keepConnections, leaderServes } = settings.service.sessions
+  const { earlyCommit, keepConnections, leaderServes } = settings.service.sessions
   const system = yield* readSystem
   const { clock } = system
   const openedAtMs = clock.now()
@@ -120,6 +121,8 @@ export const open = Effect.fnUntraced(function* ({
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
       if (isReplaced) tree().progress = progress
       inbox.feed(done)
+      if (earlyCommit && done._tag === "Logged")
+        inbox.feed(({ zab }) => (service.logged(zab.lastLogged) ? { _tag: "NoticeRequested" } : undefined))
       if (isReplaced) inbox.feed({ _tag: "LogReplaced", configuration: reconfiguration.inTree() })
     },
     dropTail: (zxid): readonly Txn[] | undefined => zabHost.dropTail(zxid),
@@ -173,6 +176,7 @@ export const open = Effect.fnUntraced(function* ({
             isLeftOut: () => isLeftOut(inbox.state()),
             report: (sessions) => zabHost.report(sessions),
             poll: (learner) => zabHost.poll(learner),
+            lastNotice: () => earlyCommitOf(inbox.state()).notice,
             allRecordMoves: () => allRecordMoves(inbox.state()),
           }
         : undefined,

@@ -42,6 +42,11 @@ export type Guard = {
 
   /** Called before a connection asks for a global session. */
   readonly attach: (connection: Connection, isResumed: boolean) => void
+  /**
+   * True if another server may have committed this transaction, which the tree lacks. Then
+   * calls `done` when it is applied.
+   */
+  readonly awaitsCommit: (zxid: Zxid, done: () => void) => boolean
   /** Called if the session of a connection may have ended unnoticed. */
   readonly doubt: (connection: Connection) => void
   /** Called after the events and the answer of a transaction. */
@@ -70,6 +75,7 @@ export const passThrough: Guard = {
   applied: () => undefined,
   trustsRole: true,
   whenCurrent: (_server, done) => done(),
+  awaitsCommit: () => false,
   answerMove: ({ isValid, proposed }, answer) => answer(isValid, proposed),
   servedBy: () => undefined,
   permitExpiry: (expire) => expire(() => true),

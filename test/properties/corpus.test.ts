@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { Kept, ViolatingRun } from "../../properties/engine/corpus.ts"
 import { findingsOf } from "../../properties/engine/walk/finding.ts"
+import { earlyCommitMutants } from "../../properties/worlds/mutants/early-commit.ts"
 import { repairMutantNames } from "../../properties/worlds/mutants/machine.ts"
 import { serverMutantNames } from "../../properties/worlds/mutants/server.ts"
 import { timedWalk } from "../../properties/campaigns/invariants/timed/walk.ts"
@@ -46,7 +47,9 @@ describeCorpus("complete servers", 10, machine)
 describeCorpus("complete servers with a clock", 4, findingsOf(timedWalk))
 
 it("the corpus of complete servers has a run for each of their mutants", () => {
-  expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(expect.arrayContaining([...serverMutantNames]))
+  expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(
+    expect.arrayContaining([...serverMutantNames, ...Object.keys(earlyCommitMutants)]),
+  )
 })
 
 it("a run of complete servers in the form of earlier versions is repeated", async () => {

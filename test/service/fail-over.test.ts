@@ -1,6 +1,6 @@
 /** Leases, and clients that stay connected during an election. The tests play the other server, and decide when each packet arrives. */
 import { describe, expect, it } from "vitest"
-import type { Zxid } from "../../src/base/zxid.ts"
+import { zero, type Zxid } from "../../src/base/zxid.ts"
 import { errorCode } from "../../src/request/error-code.ts"
 import { opCode, type Request } from "../../src/request/request.ts"
 import { isProbe, leaseSession, probeSession } from "../../src/service/extensions/leases/probing.ts"
@@ -37,6 +37,7 @@ const follower = ({ recordsMoves = true, settings = {}, leaderServes = true, all
       allRecordMoves: () => allRecordMoves,
       isQuorumWith: () => false,
       isLeftOut: () => isLeftOut,
+      lastNotice: () => zero,
       confirmLead: () => undefined,
       report: (all) => void reported.push(...all.map((one) => one.sessionId)),
     },
@@ -188,6 +189,7 @@ describe("a leader", () => {
       leaderServes: true,
       isQuorumWith: (server: number) => server === partner,
       isLeftOut: () => false,
+      lastNotice: () => zero,
       confirmLead: () => void (asked += 1),
       report: () => undefined,
       poll: (learner: number) => void polls.push(learner),

@@ -39,7 +39,7 @@ export const hasClock = (constants: Bound): boolean => "tickMs" in constants
 export const walkOf = (constants: Bound, timed = timedWalk) =>
   (hasClock(constants) ? timed : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
 
-const { usual, losses, identities, adapted } = untimedScenarios
+const { usual, losses, identities, adapted, early } = untimedScenarios
 
 /** Draws from each of these with its weight. */
 const mixed = (...parts: readonly (readonly [weight: number, arbitrary: fc.Arbitrary<unknown>])[]) =>
@@ -52,7 +52,16 @@ const withClock = mixed([30, allScenarios], [15, denseScenarios], [2, extremeSce
  * ten times shorter, so there are more of them.
  */
 export const scenarios = {
-  any: mixed([8, denseScenarios], [2, timedScenarios], [2, operatorScenarios], [4, usual], [2, losses], [2, identities], [1, adapted]),
+  any: mixed(
+    [8, denseScenarios],
+    [2, timedScenarios],
+    [2, operatorScenarios],
+    [4, usual],
+    [2, losses],
+    [2, identities],
+    [1, adapted],
+    [2, early],
+  ),
   timed: withClock,
   timedWithReturns: mixed([3, withClock], [1, returnScenarios]),
   /** Short runs in which no server loses files. */

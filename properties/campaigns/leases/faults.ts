@@ -74,9 +74,10 @@ export const inject = async (surroundings: Surroundings, { kind, direction, ms }
       process.pause()
       await sleep(ms)
       return process.resume()
-    // The leader can commit nothing, because the logs of all other servers hang.
+    // The logs of all other servers hang, so the leader can commit nothing. In a stall, only this server's log hangs.
     case "hang":
-      for (const other of outside([server])) {
+    case "stall":
+      for (const other of kind === "hang" ? outside([server]) : [server]) {
         const disk = tree.diskOf(hostOf(other))
         disk.hangs = [...disk.hangs, { calls: /sync/, concerns: /\/log\./, untilMs: world.now() + ms }]
       }

@@ -26,6 +26,7 @@ export const faultKinds = [
   "reset",
   "pause",
   "hang",
+  "stall",
   "restart",
   "hand over",
   "lose files",
@@ -222,11 +223,46 @@ const lateCommits = fc.tuple(scenariosWith(6 * tickMs), fc.integer({ min: 350, m
   ],
 }))
 
+/**
+ * Three servers learn of each commit at different times: that of client 0 has a slow link, and that of client 2 a stalled disk. Mostly,
+ * client 0 writes and client 1 reads.
+ */
+const unevenServers = fc
+  .record({
+    drawn: scenariosWith(6 * tickMs),
+    servers: fc.shuffledSubarray(clientNumbers, { minLength: clientNumbers.length }),
+    steps: fc.array(
+      fc.record({
+        afterMs: fc.nat(100),
+        act: weighted<Act>(
+          [12, fc.constant({ _tag: "Send", client: 0, operations: ["set"] })],
+          [12, fc.constant({ _tag: "Send", client: 1, operations: ["sync", "read"] })],
+          [1, actsOf(6 * tickMs, 0).send],
+          [1, actsOf(6 * tickMs, 0).move],
+          [1, actsOf(6 * tickMs, 0).faultOf("reset")],
+        ),
+      }),
+      { maxLength: 30, size: "max" },
+    ),
+  })
+  .map(({ drawn, servers, steps }): Scenario => ({
+    ...drawn,
+    voters: 3,
+    observers: 0,
+    clients: servers.map((server) => ({ server, routine: [] })),
+    steps: [
+      { afterMs: 0, act: { _tag: "Fault", kind: "slow", target: 0, direction: "both", ms: 2 * tickMs } },
+      { afterMs: 0, act: { _tag: "Fault", kind: "stall", target: 2, direction: "both", ms: 3 * tickMs } },
+      ...steps,
+    ],
+  }))
+
 /** With the longer timeout, a lease outlasts an election. */
 export const scenarios = weighted(
   [9, scenariosWith(3 * tickMs)],
   [3, scenariosWith(6 * tickMs)],
   [1, lateCommits],
+  [4, unevenServers],
   [4, scenariosWith(3 * tickMs, reactions)],
   [2, scenariosWith(6 * tickMs, reactions)],
 )

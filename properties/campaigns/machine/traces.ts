@@ -137,8 +137,8 @@ export const compare = async (
   events: readonly Event[],
   only?: number,
 ): Promise<{ readonly steps: number; readonly rejected?: Rejection<Event> & { readonly server: number } }> => {
-  // Inputs and outputs do not show the packets that a learner has held back, nor that it has refused a DIFF.
-  if (beginning.stage.apacheLeaders || beginning.stage.identities) return { steps: 0 }
+  // Inputs and outputs do not show the packets that a learner has held back, nor that it has refused a DIFF, nor which commits are early.
+  if (beginning.stage.apacheLeaders || beginning.stage.identities || beginning.stage.notices !== 0) return { steps: 0 }
   let allowed = 0
   let first: (ServerTrace & { readonly last: number; readonly rejected: string }) | undefined
   for (const one of tracesOf(beginning, events)) {

@@ -7,6 +7,7 @@ import { membersOf } from "../../engine/ensembles.ts"
 import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../engine/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import { isExempt } from "../../engine/exemptions.ts"
+import { earlyCommitMutants } from "../../worlds/mutants/early-commit.ts"
 import { isRepairMutant } from "../../worlds/mutants/machine.ts"
 import { membersText } from "../../engine/report/members.ts"
 import { changeOf } from "../../worlds/zab/checks/change.ts"
@@ -65,6 +66,16 @@ const withIdentities: fc.Arbitrary<Partial<Bound>> = fc.record({
   losses: among("minority", "any", "any"),
   isNew: among(false, false, true),
   identities: fc.constant(true),
+})
+
+/** Runs with early commits. These need a follower that is a quorum with its leader, so the other sizes are rare. */
+const withNotices: fc.Arbitrary<Partial<Bound>> = fc.record({
+  voters: among(3, 3, 3, 3, 2, 4),
+  observers: fc.constant(0),
+  notices: fc.oneof(fc.constant(255), fc.nat(255)),
+  returns: fc.boolean(),
+  splitFlush: fc.constant(true),
+  losses: among(undefined, "minority"),
 })
 
 /** The constants of a run. The specification uses four bits for the counter of a zxid. */
@@ -174,6 +185,7 @@ export const untimedScenarios = {
   usual: scenariosOf(ensemblesWith(special), phases),
   losses: scenariosOf(ensemblesWith(withLosses), phasesWithLosses),
   identities: scenariosOf(ensemblesWith(withIdentities), phasesWithLosses),
+  early: scenariosOf(ensemblesWith(withNotices), phasesWithLosses),
   /** ZooKeeper's peer alone. */
   plain: scenariosOf(ensemblesWith(special.map((conditions) => ({ ...conditions, isPlain: true, endsEarly: false }))), phases),
   /** The state machine with the further inputs of `zoocheck/protocol`. */
@@ -187,6 +199,7 @@ export const untimedScenarios = {
 const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitrary<Scenario<World, Event, Bound>> => {
   if (subject !== undefined) return scenariosOf(ensemblesWith(special).map(serverIn(subject).supported), phases)
   if (mutant === undefined && seed % 4 === 2) return untimedScenarios.identities
+  if (mutant === undefined ? seed % 8 === 7 : mutant in earlyCommitMutants) return untimedScenarios.early
   const hasLosses = mutant === undefined ? seed % 4 === 0 : isRepairMutant(mutant)
   return hasLosses ? untimedScenarios.losses : untimedScenarios.usual
 }

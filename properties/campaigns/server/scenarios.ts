@@ -62,6 +62,7 @@ export const scenarioOf = ({
     seed,
     shapeSeed: seed,
     conditions: Object.fromEntries(conditions.map((name) => [name, seed])),
+    earlyCommit: true,
     ...(skipsSyncs === true && { skipsSyncs }),
     ...(tickTimeMs !== undefined && { tickTimeMs }),
   }

@@ -5,7 +5,7 @@ import { familyNames, mutantTable as simulatedTable } from "../../campaigns/serv
 import { diskMutantTable, storedKills } from "../../campaigns/disk/mutants.ts"
 import { election } from "./election.ts"
 import { stored } from "./mutated-protocol.ts"
-import { inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
+import { earlyCommitMutantTable, inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
 import { zab } from "./zab.ts"
 
 const help = helpOf({
@@ -23,6 +23,7 @@ export const listings = (): readonly Listing[] => [
   serverMutantTable(),
   repairMutantTable(),
   inputMutantTable(),
+  earlyCommitMutantTable(),
   diskMutantTable(storedKills()),
   ...familyNames.map(simulatedTable),
 ]

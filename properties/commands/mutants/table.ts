@@ -1,6 +1,7 @@
 /** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
 import { counted } from "../../../src/base/plural.ts"
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
+import { earlyCommitMutants } from "../../worlds/mutants/early-commit.ts"
 import { inputMutants, repairMutants } from "../../worlds/mutants/machine.ts"
 import { serverMutantNamed, serverMutantNames } from "../../worlds/mutants/server.ts"
 import type { Listing } from "../../engine/report/listing.ts"
@@ -74,4 +75,10 @@ export const inputMutantTable = (): Listing => ({
   about: "Standalone servers and backups",
   titles: ["campaign"],
   rows: Object.entries(inputMutants).map(([name, { description, breaks }]) => [name, description, `invariants: ${breaks}`]),
+})
+
+export const earlyCommitMutantTable = (): Listing => ({
+  about: "Early commits",
+  titles: ["campaign"],
+  rows: Object.entries(earlyCommitMutants).map(([name, { description }]) => [name, description, "machine"]),
 })

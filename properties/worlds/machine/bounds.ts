@@ -31,6 +31,7 @@ export type Bound = Partial<Conditions> & {
   /** Only for random runs: the servers that can lose their files. */
   readonly losses?: Setting["losses"]
   readonly identities?: boolean
+  readonly notices?: Setting["notices"]
   readonly isPlain?: boolean
   /** Only for such runs: true if the servers begin without files. `history` and `logs` then have no effect. */
   readonly isNew?: boolean
@@ -168,6 +169,7 @@ export const settingOf = (bound: Bound, isForSubject = false): Setting => {
     losses: bound.losses,
     isPlain: bound.isPlain ?? false,
     identities: bound.identities ?? false,
+    notices: bound.notices ?? 0,
     lastCounter: bound.lastCounter,
     promised: ensemble.members.map(({ id }) => bound.promised?.[id] ?? epoch),
     logs: ensemble.members.map(({ id }) => (logs?.[id] ?? history).map(txnOf)),

@@ -35,6 +35,7 @@ const zabInputs: ReadonlySet<string> = new Set<ZabInput["_tag"]>([
 
 /** The input that a subject gets in this role. The end of a connection arrives as its consequence. */
 export const subjectInputOf = (input: Input, { role }: Pick<ZabState, "role">): SubjectInput => {
+  if (input._tag === "NoticeRequested") throw new Error("runs of other implementations have no notices")
   if (input._tag !== "ConnectionLost") return input
   return role === "LEADING" ? { _tag: "LearnerLost", learner: input.other } : { _tag: "LeaderLost" }
 }

@@ -23,7 +23,7 @@ import type { Draft } from "../../engine/explorer/drafts.ts"
 import { finished } from "../zab/world/disk.ts"
 import type { Output as ZabOutput } from "../zab/world/machine.ts"
 import { changesGhosts, ghostsAfter } from "../zab/world/step.ts"
-import { type Faults, historyOf, pairBit, recoveredFrom } from "../zab/world/world.ts"
+import { type Faults, historyOf, isPrefix, pairBit, recoveredFrom } from "../zab/world/world.ts"
 import { apachePackets, withCompleteTree } from "./apache-leader.ts"
 import { type Event, isCut, isLooking, isOpen, isUp } from "./events.ts"
 import { asReceived, asSpecified } from "./hand-over.ts"
@@ -32,6 +32,7 @@ import {
   atOnceBit,
   down,
   type Ghosts,
+  isAheadOfZab,
   otherTimers,
   type Position,
   roleSettings,
@@ -157,7 +158,7 @@ export class Turn implements Host {
     if (this.#ghosts !== undefined) this.draft.write(layout.ghosts, this.#ghosts)
   }
 
-  protected done(before: State | undefined, _input: Input | undefined, { state, outputs, action }: StepResult): void {
+  protected done(before: State | undefined, input: Input | undefined, { state, outputs, action }: StepResult): void {
     if (action !== "Ignore") this.action ??= action
     this.server = { ...this.server, peer: state }
     this.before = before
@@ -165,6 +166,18 @@ export class Turn implements Host {
     // A role can end in the step that establishes its epoch. Only the output then shows this epoch.
     const isOver = before?.zab.role === "LEADING" && state.zab.phase !== "BROADCAST" && outputs.some(({ _tag }) => _tag === "Established")
     this.#witness(before, isOver ? { ...before.zab, phase: "BROADCAST" } : state.zab)
+    if (state.earlyCommit !== before?.earlyCommit && isAheadOfZab(this.server)) this.#witnessEarlyCommit()
+    if (input?._tag === "Logged" && this.#wantsNotice(state.zab)) this.inputs.push({ _tag: "NoticeRequested" })
+  }
+
+  #wantsNotice({ role, lastLogged }: State["zab"]): boolean {
+    return role === "LEADING" && (this.stage.notices & (1 << (lastLogged.counter % 8))) !== 0 && !this.isApache(this.at)
+  }
+
+  /** (Spec: CommitEarly in module EarlyCommit.) */
+  #witnessEarlyCommit(): void {
+    const ghosts = this.#ghosts ?? this.draft.read(this.stage.layout.ghosts, whole)
+    if (isPrefix(ghosts.committed, this.server.tree)) this.#ghosts = { ...ghosts, committed: this.server.tree }
   }
 
   #witness(before: State | undefined, zab: State["zab"]): void {
@@ -206,7 +219,8 @@ export class Turn implements Host {
   /** Sends a packet if the connection is open. A learner that is not connected yet keeps the packet until its leader accepts the connection. */
   send(id: number, packet: Packet): void {
     // Other PINGs only show that the connection is alive.
-    if (packet._tag !== "PING" || extensionOf(packet.zxid)?._tag === "EnsembleId") this.transmit(id, packet)
+    const kind = packet._tag === "PING" ? extensionOf(packet.zxid)?._tag : undefined
+    if (packet._tag !== "PING" || kind === "EnsembleId" || kind === "Notice") this.transmit(id, packet)
   }
 
   protected transmit(id: number, packet: Packet): void {

@@ -4,6 +4,7 @@
  * identified by their position in the ensemble.
  */
 import { usualSizes } from "../../../src/base/sizes.ts"
+import * as Zxid from "../../../src/base/zxid.ts"
 import { createServer as createAdapted } from "../../../src/protocol/adapter.ts"
 import type { RoleSettings } from "../../../src/protocol/extensions/border.ts"
 import type { StoredIdentity } from "../../../src/protocol/extensions/identity/state.ts"
@@ -50,6 +51,10 @@ export type Server = Pick<Zab.Server, "disk" | "tree" | "isLost" | "forgotten"> 
   /** The assertion of the state machine that has failed. */
   readonly failed?: string
 }
+
+/** True if the tree of a follower has early commits for which no COMMIT has arrived yet. */
+export const isAheadOfZab = ({ peer }: Server): boolean =>
+  peer?.earlyCommit !== undefined && Zxid.compare(peer.earlyCommit.shown, peer.zab.processed) > 0
 
 /** The bits of the timers that can end here. The others are about a shutdown, members, and servers that cannot be reached. */
 export const timerBits: Readonly<
@@ -138,6 +143,8 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
     readonly losses: "minority" | "any" | undefined
     /** True if the servers know the ids of ensembles, and fill quorums. Otherwise they are like Apache's servers and earlier versions. */
     readonly identities: boolean
+    /** Eight bits. A leader is asked for a notice after a flush if the bit of its last counter, modulo 8, is set. */
+    readonly notices: number
     /** True if the servers are ZooKeeper's peer, without any extension. */
     readonly isPlain: boolean
     /** The highest counter of a zxid; undefined for the limit of real servers. */

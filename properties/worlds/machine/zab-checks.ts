@@ -1,14 +1,14 @@
 /** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
 import type { Inspector } from "../../../packages/tla/src/index.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { type State, withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
+import { type State, upTo, withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
 import type { RowChecks } from "../../engine/explorer/state-space.ts"
 import { Memo } from "../../engine/explorer/memo.ts"
 import { Packing as ZabPacking } from "../zab/explorer/packing.ts"
 import { checksOf } from "../zab/explorer/judging.ts"
 import * as Zab from "../zab/world/world.ts"
 import type { Packing } from "./packing.ts"
-import { partOf, type Position, type Server, type Stage, type World } from "./world.ts"
+import { isAheadOfZab, partOf, type Position, type Server, type Stage, type World } from "./world.ts"
 
 /** The tasks that the simulation of Zab also has. */
 export const tasksOfZab = (todo: Server["todo"]): Zab.Server["todo"] =>
@@ -32,7 +32,8 @@ export const asZabServer = ({ zab }: Stage, position: Position, server: Server):
     return { ...Zab.started(zab, position, { ...disk, log: disk.log.slice(0, disk.flushed) }), todo: unflushed, ...losses }
   }
   const inZab = unsent === undefined ? peer.zab : { ...peer.zab, ...withoutRole(peer.zab.settings) }
-  return { disk, peer: zab.membersAfter === undefined ? inZab : withAllLearners(zab, inZab), tree, todo: tasksOfZab(todo), ...losses }
+  const trees = isAheadOfZab(server) ? { tree: upTo(tree, peer.zab.processed), shown: tree } : { tree }
+  return { disk, peer: zab.membersAfter === undefined ? inZab : withAllLearners(zab, inZab), ...trees, todo: tasksOfZab(todo), ...losses }
 }
 
 /** The packets of a connection that the specification has. */

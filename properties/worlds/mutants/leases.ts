@@ -47,6 +47,14 @@ service/extensions/leases/confirming.ts
 service/ordering/learner-syncs.ts
 -isConfirmed: false
 +isConfirmed: true`,
+  SyncOvertakesEarlyCommit: mutant("a leader answers a sync before it has applied the writes that a follower may have answered")`
+service/extensions/extended-service.ts
+-() => afterCommit(early, notice, done)
++done`,
+  NoticeOvertakesSync: mutant("a leader sends notices while the sync of a follower waits")`
+service/extensions/extended-service.ts
+-parts.ordering.learnerSyncs.length === 0
++true`,
   ExpiresEarly: mutant("a leader ends sessions after a quarter of their timeout, without a poll")`
 service/extensions/leases/granting.ts
 -covering.length === 0

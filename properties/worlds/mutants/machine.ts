@@ -15,6 +15,7 @@ import { isEstablished } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { rules as electionWorld, type Rules as ElectionWorldRules } from "../elections/world/quorum-peer.ts"
 import type { Rules } from "../machine/world.ts"
 import * as Zab from "../zab/world/world.ts"
+import { earlyCommitMutants } from "./early-commit.ts"
 import { mutantNamed, mutantNames } from "./registry.ts"
 import { serverMutantNamed, serverMutantNames } from "./server.ts"
 import { zabMutantNamed, zabMutantNames } from "./zab.ts"
@@ -110,6 +111,10 @@ const decorations: ReadonlyMap<string, (rules: Rules) => Rules> = new Map([
       [name, (rules: Rules) => ({ ...rules, server: { ...rules.server, repair: { ...repairRules, ...replaced } } })] as const,
   ),
   ...Object.entries(inputMutants).map(([name, { read }]) => [name, misreading(read)] as const),
+  ...Object.entries(earlyCommitMutants).map(
+    ([name, { around }]) =>
+      [name, (rules: Rules): Rules => ({ ...rules, around: ({ start, step }) => ({ start, step: around(step) }) })] as const,
+  ),
   // NoFinalizeWait changes the connections, and not the state machine.
   ...mutantNames
     .filter((name) => name !== "NoFinalizeWait")

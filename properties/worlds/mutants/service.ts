@@ -57,7 +57,8 @@ service/requests/requests.ts
 +    else answerRequest(requests, connection, next, readerOfCopy(next))`,
   ConnectIgnoresLastZxid: mutant("a server accepts clients that have seen a later zxid than the server", withoutLeases)`
 service/sessions/connecting.ts
--  if (isClientAhead(sessions, request)) return refuseAhead(sessions, connection, request)`,
+-isClientAhead(sessions, request)
++false`,
   MovedSessionNotRefused: mutant("the former server of a session may still write for it")`
 service/registry/session-registry.ts
 -present === undefined || present === owner ? errorCode.ok : errorCode.sessionMoved

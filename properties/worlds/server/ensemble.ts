@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import { type Observer, type ServerOptions, startServer } from "../../../src/cli/zk-server/start.ts"
+import type { Environment } from "../../../src/server/config/java-properties.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
@@ -68,7 +69,7 @@ export type SimulatedEnsemble = Omit<Ensemble, "members"> & {
   readonly note: (what: string | Violation) => void
 }
 
-export type Simulation = { readonly world: World; readonly tree: FileTree; readonly network: Network }
+export type Simulation = { readonly world: World; readonly tree: FileTree; readonly network: Network; readonly environment?: Environment }
 
 /** The lines in the zoo.cfg of every server. */
 export const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enableServer=false", "4lw.commands.whitelist=srvr,mntr"]
@@ -79,19 +80,20 @@ export const commonSettings = [...usualLimits, "maxClientCnxns=0", "admin.enable
  */
 const startProgram = (
   options: ServerOptions,
+  environment: Environment,
   system: System,
   out: (text: string) => void,
   observer: Observer,
   ended: (code: number | string) => void,
 ): (() => void) => {
-  const fiber = runSimulated(startServer(options, { out, err: out }, {}, observer), system)
+  const fiber = runSimulated(startServer(options, { out, err: out }, environment, observer), system)
   fiber.addObserver((exit) => ended(Exit.isSuccess(exit) ? exit.value : Cause.hasInterruptsOnly(exit.cause) ? 0 : Cause.pretty(exit.cause)))
   return () => fiber.interruptUnsafe()
 }
 
 /** Creates the process of a server without starting it. */
 export const serverProcessOf = (
-  { world, tree }: Simulation,
+  { world, tree, environment = {} }: Simulation,
   system: System,
   machine: Machine,
   config: string,
@@ -165,6 +167,7 @@ export const serverProcessOf = (
       const own = world.spawn(machine, () => {
         stop = startProgram(
           { config, trace: null, traceZab: traceFileIn(world), traceFailOver: failOverTraceFileIn(world) },
+          environment,
           system,
           (text) => {
             isLoaded = true

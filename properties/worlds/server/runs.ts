@@ -24,6 +24,7 @@ import { beginRun, lineOf, type PlayedRun } from "./running.ts"
 import { servicePopulation } from "./service/population.ts"
 import { silenceMsOf } from "./service/verdict.ts"
 import { shortTickMs } from "./shape.ts"
+import { environmentOf } from "./scenario.ts"
 import { clientSizesOf, serverSizesOf, setSocketBytes } from "./system/constants.ts"
 import { drawDisk } from "./system/disk-sizes.ts"
 import { fileTree } from "./system/file-tree.ts"
@@ -103,7 +104,7 @@ const play = async (
     },
   })
   const scene = enterWorld(world, tree, network)
-  const simulation = { world, tree, network }
+  const simulation = { world, tree, network, environment: environmentOf(scenario) }
   const parts = openParts(run, simulation, checks.facts)
   const first = <Key extends keyof Part>(key: Key): Part[Key] | undefined => parts.find((part) => part[key] !== undefined)?.[key]
   const lists = faultListsOf(run, simulation, parts, scenario.catalog)

@@ -1,4 +1,5 @@
 /** A run of complete servers as plain data. It has no reference to the order or the length of any list in the code. */
+import type { Environment } from "../../../src/server/config/java-properties.ts"
 import type { ScheduledFault } from "../rounds/schedule.ts"
 import type { CampaignName, Condition } from "./campaigns.ts"
 
@@ -17,6 +18,8 @@ export type Scenario = {
    */
   readonly catalog: Readonly<Record<string, number>>
   readonly faults: readonly ScheduledFault[]
+  /** The setting `earlyCommit`. Generated runs have it. Stored runs without it keep the timing with which they reach their bugs. */
+  readonly earlyCommit?: boolean
   /** True for disks that report a sync without doing it. */
   readonly skipsSyncs?: boolean
   /** The tickTime of the servers, if it is not the usual one of the campaign. */
@@ -25,5 +28,9 @@ export type Scenario = {
 
 /** The part of a scenario that decides which faults are possible. */
 export type Setup = Omit<Scenario, "catalog" | "faults">
+
+/** The environment of the servers. Unlike a line in zoo.cfg, it causes no system call that could change the timing. */
+export const environmentOf = ({ earlyCommit = false }: Setup): Environment =>
+  earlyCommit ? {} : { JVMFLAGS: "-Dzookeeper.earlyCommit=false" }
 
 export const conditionsIn = ({ conditions }: Pick<Scenario, "conditions">): readonly Condition[] => Object.keys(conditions) as Condition[]

@@ -4,7 +4,7 @@
  * Learner.registerWithLeader, Learner.syncWithLeader, LearnerHandler.run.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { fillerVersion } from "../../protocol/extensions/messages.ts"
+import { fillerVersion, noticeIn, noticeVersion } from "../../protocol/extensions/messages.ts"
 import { fingerprintIn } from "../../server/extensions/identity/fingerprints.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { PacketSender } from "../../wire/quorum-packet.ts"
@@ -123,6 +123,9 @@ export const quorumConnection = (
   const stage = { learner: 0, leader: 0 }
   let learner: ServerId | undefined
   let readsFingerprints = false
+  let readsNotices = false
+  /** The last notice that has reached the learner. */
+  let notice = 0
   let isObserver = false
   let accepted = 0
   let term: Term | undefined
@@ -188,6 +191,30 @@ export const quorumConnection = (
     return committed(zxid)
   }
 
+  const announces = (counter: number): Problem | undefined => {
+    if (term === undefined || learner === undefined) return undefined
+    const zxid = markerOf(term.epoch) + counter
+    if (!readsNotices || stage.leader <= adopted)
+      return unlessAccepted("packet-legal", "only a serving follower that has asked for notices can get one")
+    return zxid > end
+      ? unlessAccepted("ack-known", `its notice names ${zxidText(zxid)}, which it has not proposed on this connection`)
+      : terms.announces(term, learner, zxid)
+  }
+
+  /** (Spec: CommitEarly in module EarlyCommit.) */
+  const commitEarly = (): void => {
+    const zxid = Math.min(notice, acknowledgedTo)
+    if (zxid > 0 && term !== undefined && learner !== undefined) terms.commitsEarly(term, learner, zxid)
+  }
+
+  /** The problem of a TRUNC or SNAP that removes an early commit. `reported` is the zxid of ACKEPOCH, and 0 asks for a snapshot. */
+  const removesEarlyCommit = (reported: number): Problem | undefined => {
+    const early = Math.min(term?.early.get(learner ?? leader) ?? 0, reported === 0 ? Number.POSITIVE_INFINITY : reported)
+    return early > end
+      ? unlessAccepted("committed-kept", `it removes ${zxidText(early)}, which the learner has committed early`)
+      : undefined
+  }
+
   const acknowledges = (zxid: number): Problem | undefined => {
     if (isMarker(zxid)) {
       if (term !== undefined && zxid === markerOf(term.epoch)) {
@@ -208,6 +235,7 @@ export const quorumConnection = (
       return problem("ack-known", `it acknowledges ${zxidText(zxid)}, which it has not received on this connection`)
     unacknowledged.removeTo(zxid)
     acknowledgedTo = Math.max(acknowledgedTo, zxid)
+    commitEarly()
     if (learner !== undefined) terms.logs(learner, zxid)
     if (isLost) return problem("repair-quorum", `it acknowledges ${zxidText(zxid)}, but is under repair`)
     return isEarly
@@ -241,6 +269,7 @@ export const quorumConnection = (
         learner = packet.serverId
         isObserver = packet._tag === "OBSERVERINFO"
         readsFingerprints = packet.ensembleId !== undefined
+        readsNotices = packet.protocolVersion >= noticeVersion && !isObserver
         accepted = packet.acceptedEpoch
         return terms.reports(learner, accepted)
       case "LEADERINFO": {
@@ -265,12 +294,18 @@ export const quorumConnection = (
       }
       case "DIFF":
       case "TRUNC":
-      case "SNAP":
+      case "SNAP": {
+        const reported = end
         if (packet._tag !== "DIFF") end = numberOf(packet.zxid)
         lastProposal = packet._tag === "SNAP" ? undefined : end
         committedEnd = end
         firstEnd = end
-        return term === undefined ? undefined : terms.synchronizes(term, isFiller)
+        return term === undefined ? undefined : (removesEarlyCommit(reported) ?? terms.synchronizes(term, isFiller))
+      }
+      case "PING": {
+        const counter = side === "leader" ? noticeIn(packet) : undefined
+        return counter === undefined ? undefined : announces(counter)
+      }
       case "PROPOSAL": {
         const zxid = numberOf(packet.txn.zxid)
         uncommitted.add(zxid)
@@ -353,6 +388,13 @@ export const quorumConnection = (
           const zxid = numberOf(packet.zxid)
           if (!isMarker(zxid)) term?.acknowledged.set(learner, Math.max(zxid, term.acknowledged.get(learner) ?? 0))
           else if (!isLost) term?.adopted.add(learner)
+          break
+        }
+        case "PING": {
+          const counter = side === "leader" ? noticeIn(packet) : undefined
+          if (counter === undefined || term === undefined) break
+          notice = markerOf(term.epoch) + counter
+          commitEarly()
           break
         }
         case "REQUEST":

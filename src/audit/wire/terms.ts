@@ -3,7 +3,7 @@
  * committed transactions. A learner that the audit cannot observe may have sent any answer, so it counts for every quorum.
  * (Spec: OneLeaderPerEpoch, EpochFilesSane, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
  */
-import { type Ensemble, isQuorum, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorum, isQuorumOf, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
 import { nounFor } from "../../base/plural.ts"
 import { firstCounter } from "../../base/zxid.ts"
 import { isWithoutVote } from "../../protocol/extensions/messages.ts"
@@ -36,6 +36,8 @@ export type Term = {
   readonly adopted: Set<ServerId>
   /** The last transaction that each learner has acknowledged. */
   readonly acknowledged: Map<ServerId, number>
+  /** The last transaction that each learner may have committed early: it has got the notice, and has sent its ACK. */
+  readonly early: Map<ServerId, number>
   /** The end of the leader's initial history, as far as all learners have received it before the epoch was established. */
   initial: number
   /** The last transaction that this leader has committed. */
@@ -118,6 +120,10 @@ export type Terms = {
   readonly establishes: (term: Term) => Problem | undefined
   /** The leader commits a transaction. */
   readonly commits: (term: Term, zxid: number) => Problem | undefined
+  /** The leader tells a learner in a notice that it has logged this transaction. (Spec: Announce in module EarlyCommit.) */
+  readonly announces: (term: Term, learner: ServerId, zxid: number) => Problem | undefined
+  /** A transaction is on the disks of the leader and of a learner that knows this. */
+  readonly commitsEarly: (term: Term, learner: ServerId, zxid: number) => void
   /** A transaction is on the learner's disk. */
   readonly logs: (learner: ServerId, zxid: number) => void
   /** The learner's log is replaced or truncated. */
@@ -260,6 +266,7 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
         fillers: new Set(),
         adopted: new Set(),
         acknowledged: new Map(),
+        early: new Map(),
         initial: Number.POSITIVE_INFINITY,
         committed: 0,
         isEstablished: false,
@@ -328,8 +335,19 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
         without === undefined ? undefined : unlessAccepted("commit-quorum", `${names(without)} did not acknowledge ${zxidText(zxid)}`)
       if (found !== undefined) return found
       term.committed = zxid
-      committed.set(epochOf(zxid), zxid)
+      committed.set(epochOf(zxid), Math.max(zxid, committed.get(epochOf(zxid)) ?? 0))
       return undefined
+    },
+    announces: ({ leader }, learner, zxid) =>
+      ensemble === undefined || isQuorumOf(ensemble, (id) => id === leader || id === learner)
+        ? undefined
+        : unlessAccepted(
+            "commit-quorum",
+            `its notice lets server ${learner} commit ${zxidText(zxid)}, but these two servers are no quorum`,
+          ),
+    commitsEarly: ({ early, epoch }, learner, zxid) => {
+      early.set(learner, Math.max(zxid, early.get(learner) ?? 0))
+      committed.set(epoch, Math.max(zxid, committed.get(epoch) ?? 0))
     },
     logs: (learner, zxid) => {
       const disk = diskOf(learner)

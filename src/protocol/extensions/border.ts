@@ -167,7 +167,7 @@ type Harmless =
 type Apart<Others extends string = never> = object & { readonly [Field in keyof PeerView | Others]?: never }
 
 /** The fields of the extensions that guard data. */
-type Guarding = "repair" | "knownCommit" | "identity" | "founding" | "confirmation" | "hasServed"
+type Guarding = "repair" | "knownCommit" | "identity" | "founding" | "confirmation" | "hasServed" | "earlyCommit"
 
 /**
  * A step, for an extension that concerns only time. A bug in it can delay an election or end a

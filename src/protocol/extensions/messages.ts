@@ -116,6 +116,9 @@ declare module "../zookeeper/zab/packet.ts" {
 /** The protocol version in the LEADERINFO for a learner whose offer to fill the quorum is accepted. */
 export const fillerVersion = 0x10002
 
+/** The protocol version in the LearnerInfo of a learner that reads notices; see early-commit/early-commit.ts. */
+export const noticeVersion = 0x10003
+
 /**
  * The messages that travel as a PING. The zxid has a negative epoch, which names the message, and a
  * number as its counter. No transaction has such an epoch, and Apache's learners echo the zxid of a
@@ -134,6 +137,8 @@ const epochs = {
   TrialFailed: -5,
   /** The service asks a learner for the sessions that it has heard. The number is 0. */
   Poll: -6,
+  /** The counter of the last transaction that is durable at the leader. It gets no echo. */
+  Notice: -7,
   /** The id of the ensemble. */
   EnsembleId: -16,
   /**
@@ -159,3 +164,7 @@ export const extensionOf = ({ epoch, counter }: Zxid.Zxid): Extension | undefine
   const name = names.get(epoch)
   return name && { _tag: name, value: counter }
 }
+
+/** The counter in a leader's notice; undefined for every other packet. */
+export const noticeIn = (packet: { readonly _tag: string; readonly zxid?: Zxid.Zxid }): number | undefined =>
+  packet._tag === "PING" && packet.zxid?.epoch === epochs.Notice ? packet.zxid.counter : undefined

@@ -6,6 +6,7 @@
 import { assert } from "../../base/assert.ts"
 import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
+import * as EarlyCommit from "../extensions/early-commit/early-commit.ts"
 import * as HandOver from "../extensions/hand-over/hand-over.ts"
 import { handsOver } from "../extensions/hand-over/state.ts"
 import * as Successor from "../extensions/hand-over/successor.ts"
@@ -18,7 +19,7 @@ import * as Holds from "../extensions/holds/holds.ts"
 import * as Identity from "../extensions/identity/identity.ts"
 import * as LateLearners from "../extensions/late-learners/late-learners.ts"
 import * as Leases from "../extensions/leases/leases.ts"
-import { type Extension, extensionOf } from "../extensions/messages.ts"
+import { type Extension, extensionOf, noticeVersion } from "../extensions/messages.ts"
 import {
   earlyVoters,
   isKnown,
@@ -60,6 +61,11 @@ export const take = (step: Draft, input: Input): void => {
       return received(step, input.from, input.packet)
     case "Propose":
       return state.hasPausedWrites ? undefined : Peer.take(step, input)
+    case "Logged":
+      Peer.take(step, input)
+      return EarlyCommit.commitEarly(step)
+    case "NoticeRequested":
+      return EarlyCommit.announce(step)
     case "CurrentEpochWritten":
       Peer.take(step, input)
       return RepairLearner.returnAsFiller(step)
@@ -97,6 +103,7 @@ export const take = (step: Draft, input: Input): void => {
       if (peerOf(state.peers, input.peer).connection === "lost") step.note(input.peer, { connection: "gone" })
       return Calls.unreachable(step, input.peer)
     case "Beat":
+      EarlyCommit.beat(step)
       Heartbeats.beat(step, input.busyMs, () => review(step))
       return Heartbeats.isSlowBeat(step.state) && awaitsBootstrap(step) ? Bootstrap.askUnheard(step) : undefined
     case "HeartbeatReceived":
@@ -145,6 +152,9 @@ const hearExtension = (step: Draft, from: ServerId, { _tag, value }: Extension):
       return Leases.hear(step, from, value)
     case "Poll":
       return true
+    case "Notice":
+      EarlyCommit.noticeReceived(step, value)
+      return false
     case "HandOver":
       HandOver.followSuccessor(step, value)
       return false
@@ -170,6 +180,7 @@ const halfTick = (step: Draft, unloggedBytes: number): void => {
   Stalls.withdrawIfStuck(step)
   Peer.take(step, { _tag: "HalfTick" })
   Leases.sendPings(step)
+  EarlyCommit.halfTick(step)
   Stalls.halfTick(step, unloggedBytes)
 }
 
@@ -291,15 +302,19 @@ export const hooks: Hooks<Draft> = {
     if (afterMs !== undefined) Bootstrap.electionTimerSet(step)
     return afterMs
   },
-  // The offer and the wish are encoded with the id, so they need one.
-  learnerInfo: (step) =>
-    step.state.identity && {
+  learnerInfo: (step) => ({
+    protocolVersion: noticeVersion,
+    // The offer and the wish are encoded with the id, so they need one.
+    ...(step.state.identity && {
       ensembleId: step.state.identity.id,
       ...RepairLearner.learnerInfo(step.state),
       ...Holds.learnerInfo(step),
-    },
+    }),
+  }),
   admitsPacket: (step, from, packet) => {
-    if (!("acceptedEpoch" in packet)) return RepairLearner.admitsPacket(step, from, packet)
+    if (!("acceptedEpoch" in packet))
+      return RepairLearner.admitsPacket(step, from, packet) && EarlyCommit.admitsPacket(step, from, packet)
+    EarlyCommit.introduced(step, from, packet)
     if (!LaterEpoch.isLater(step, from, packet.acceptedEpoch)) return true
     const resigns = LaterEpoch.resignsFor(step, from, packet.acceptedEpoch)
     // Each report of a history counts only once, because the files of the server can be replaced
@@ -307,7 +322,9 @@ export const hooks: Hooks<Draft> = {
     if (peerOf(step.state.peers, from).history !== undefined) step.note(from, { history: undefined })
     return !resigns
   },
-  mayOutput: (step, output) => step.state.repair === undefined || RepairLearner.mayOutput(step, output),
+  mayOutput: (step, output) =>
+    !EarlyCommit.isRepeated(step.state, output) &&
+    (step.state.repair === undefined || RepairLearner.mayOutput(step, output)),
   mayServe: (step) => step.mayServe(),
 
   electionChanged: Abstention.review,
@@ -330,7 +347,8 @@ export const hooks: Hooks<Draft> = {
     step.set({ peers: withoutLearners(step.state.peers), hasPausedWrites: false })
     if (step.beats())
       for (const id of earlyVoters(step.state.peers, step.state.election)) step.note(id, { isWaiting: true })
-    Repair.roleLeft(step, before)
+    Repair.roleLeft(step, { ...before, processed: EarlyCommit.lastDelivered(step.state, before.processed) })
+    EarlyCommit.roleLeft(step)
     Leases.roleLeft(step)
     Holds.roleLeft(step, before)
     Stalls.roleLeft(step)
@@ -373,6 +391,7 @@ export const complete = (step: Draft, before: State): void => {
   if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Identity.spreadId(step)
   if (step.state.members !== before.members || step.action === "HearUptodate") Identity.followVoters(step)
   if (step.state.zab.settings !== before.zab.settings) Leases.recount(step)
+  EarlyCommit.proceed(step)
   HandOver.proceed(step)
   Peer.complete(step)
   if (step.state.election !== before.election || step.state.peers !== before.peers) deliverVotes(step)

@@ -42,6 +42,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     founding: bootstrapOf(settings.role.asksStandalone),
     confirmation: undefined,
     hasServed: false,
+    earlyCommit: undefined,
     heartbeats: undefined,
     pacing: undefined,
     stop: "none",

@@ -2,6 +2,7 @@
 import type { ServerId } from "../../base/ensemble.ts"
 import type * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
 import type { Decision, PeerView, RoleSettings } from "../extensions/border.ts"
+import type * as EarlyCommit from "../extensions/early-commit/early-commit.ts"
 import type * as HandOver from "../extensions/hand-over/state.ts"
 import type * as Heartbeats from "../extensions/heartbeats/state.ts"
 import type * as Holds from "../extensions/holds/holds.ts"
@@ -34,6 +35,7 @@ export type State = PeerView &
   Bootstrap.Own &
   Leases.Own &
   Holds.Own &
+  EarlyCommit.Own &
   Heartbeats.Own &
   HandOver.Own &
   QuickElection.Own &
@@ -82,6 +84,7 @@ export type Input =
   | Identity.Input
   | Bootstrap.Input
   | Leases.Input
+  | EarlyCommit.Input
   | Heartbeats.Input
   | HandOver.Input
 

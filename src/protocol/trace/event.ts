@@ -241,11 +241,23 @@ export type RepairEvent =
   | { readonly action: "Return"; readonly server: number; readonly sent: TracedSends }
 
 /**
+ * A step of module EarlyCommit. A leader sends the notice `zxid` to `learner`; a follower
+ * receives it; a follower applies its proposals up to `zxid` without their COMMITs.
+ */
+export type EarlyCommitEvent = {
+  readonly action: "Announce" | "HearNotice" | "CommitEarly"
+  readonly server: number
+  readonly zxid: string
+  readonly learner?: number
+}
+
+/**
  * An event in the trace of Zab, in which one server records each of its steps after a header.
  * Actions have the names of module Synchronization.
  */
 export type ZabEvent =
   | RepairEvent
+  | EarlyCommitEvent
   | {
       readonly action: "Start"
       readonly server: number

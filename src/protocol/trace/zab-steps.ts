@@ -1,7 +1,7 @@
 /** Converts the steps of Zab on one server to trace events. (Format: event.ts.) */
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
-import { format, uninitialized } from "../../base/zxid.ts"
-import { fillerVersion } from "../extensions/messages.ts"
+import { compare, format, uninitialized } from "../../base/zxid.ts"
+import { fillerVersion, noticeIn } from "../extensions/messages.ts"
 import { peerOf } from "../extensions/peers.ts"
 import { acknowledgedBy } from "../extensions/repair/learner.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
@@ -10,6 +10,7 @@ import { sendsOf } from "../zookeeper/zab/leader.ts"
 import type { Packet } from "../zookeeper/zab/packet.ts"
 import type { Input, Output, State, StepResult } from "../zookeeper/zab/state.ts"
 import {
+  type EarlyCommitEvent,
   type RepairEvent,
   type TracedMember,
   type TracedZabPacket,
@@ -203,6 +204,27 @@ export const repairEvent = (step: Step): RepairEvent | undefined => {
   return asked?._tag === "Do" && asked.task._tag === "WriteAcceptedEpoch"
     ? { action: "SkipEpochs", server, epoch: asked.task.epoch }
     : undefined
+}
+
+/** The notices and early commits in the input and the outputs of a step. They follow the steps of Zab. */
+export const earlyCommitEvents = (step: Step): readonly EarlyCommitEvent[] => {
+  const { input, state } = step
+  const { epoch, processed, settings } = state.zab
+  const server = settings.self
+  const outputs = zabOutputsOf(step)
+  const events: EarlyCommitEvent[] = []
+  const heard = input?._tag === "Received" && input.from === state.zab.leader ? noticeIn(input.packet) : undefined
+  if (heard !== undefined) events.push({ action: "HearNotice", server, zxid: format({ epoch, counter: heard }) })
+  for (const output of outputs) {
+    if (output._tag !== "Send") continue
+    const counter = noticeIn(output.packet)
+    if (counter !== undefined)
+      events.push({ action: "Announce", server, zxid: format({ epoch, counter }), learner: output.to })
+  }
+  const last = outputs.findLast((output) => output._tag === "Deliver")?.txn.zxid
+  if (last !== undefined && compare(last, processed) > 0)
+    events.push({ action: "CommitEarly", server, zxid: format(last) })
+  return events
 }
 
 /**

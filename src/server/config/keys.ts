@@ -73,7 +73,7 @@ const fileKeys = [
 ] as const
 
 /** The keys that only zoocheck has. */
-const ownKeys = ["autoRepair", "keepConnections", "memoryLimitMb", "scrub.intervalMs"] as const
+const ownKeys = ["autoRepair", "earlyCommit", "keepConnections", "memoryLimitMb", "scrub.intervalMs"] as const
 
 /** The keys that can also be set with the Java property `zookeeper.KEY`. */
 const propertyKeys = [

@@ -139,6 +139,7 @@ const readSessions = (reading: SettingsReader, defaults: SessionSettings): Sessi
     readOnlyEnabled: get("readonlymode.enabled", flag(false), defaults.readOnlyEnabled),
     leaderServes: !get("leaderServes", wordOr("no", "yes"), !defaults.leaderServes),
     keepConnections: get("keepConnections", boolean, defaults.keepConnections),
+    earlyCommit: get("earlyCommit", boolean, defaults.earlyCommit),
   }
 }
 

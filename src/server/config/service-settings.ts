@@ -110,6 +110,8 @@ export type SessionSettings = {
   readonly leaderServes: boolean
   /** True if a member keeps its clients during an election, answers them only with a lease, and exchanges heartbeats. */
   readonly keepConnections: boolean
+  /** True if a leader lets its followers commit early. It also needs `keepConnections`. */
+  readonly earlyCommit: boolean
 }
 
 export type RequestSettings = {
@@ -218,6 +220,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     readOnlyEnabled: false,
     leaderServes: true,
     keepConnections: true,
+    earlyCommit: true,
   },
   requests: {
     outstandingMax: 1000,

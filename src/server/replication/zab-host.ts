@@ -215,7 +215,12 @@ export const openZabHost = Effect.fnUntraced(function* (
       close: (peer, why) => end(connections.with(peer), why),
       dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
       submit: (task) => database.submit(withCompleteSnapshot(task)),
-      deliver: deliveries.deliver,
+      deliver: (txn, isCommitted) => {
+        const { processed, leader } = state().zab
+        // The ACK of an early commit leaves before the reply, because the client may read at the leader next.
+        if (Zxid.compare(txn.zxid, processed) > 0) connections.with(leader)?.flush()
+        deliveries.deliver(txn, isCommitted)
+      },
       acceptLearners: connections.lead,
       connect: connections.follow,
       disconnect: () => {

@@ -5,7 +5,15 @@ import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import type { Recovered, Step } from "../../protocol/server/state.ts"
 import { changesElection, eventsOf, recoveredEvent } from "../../protocol/trace/steps.ts"
 import { traceHeader } from "../../protocol/trace/writing.ts"
-import { repairEvent, tracedMembers, zabEventIn, zabHeader, zabStart, type ZabStep } from "../../protocol/trace/zab-steps.ts"
+import {
+  earlyCommitEvents,
+  repairEvent,
+  tracedMembers,
+  zabEventIn,
+  zabHeader,
+  zabStart,
+  type ZabStep,
+} from "../../protocol/trace/zab-steps.ts"
 import type { Zab } from "../../protocol/zookeeper/zab/zab.ts"
 import type { Log } from "../log/log.ts"
 import type { TraceFile, TraceFileError } from "./trace-file.ts"
@@ -85,6 +93,10 @@ export const zabTracingOf = (trace: TraceFile, self: ServerId): ZabTracing => {
         const event = zabEventIn(step, one)
         if (event === undefined) continue
         if (one.before.settings.ensemble !== traced) configure(one.before.settings.ensemble)
+        trace.write(event)
+      }
+      for (const event of earlyCommitEvents(step)) {
+        if (step.state.zab.settings.ensemble !== traced) configure(step.state.zab.settings.ensemble)
         trace.write(event)
       }
     },

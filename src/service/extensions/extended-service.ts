@@ -1,9 +1,9 @@
 /**
- * ZooKeeper's service with leases and holds. The two extensions do not know each other: this file
+ * ZooKeeper's service with leases, holds and early commits. They do not know each other: this file
  * calls them in a fixed order, and passes facts between them.
  *
  *     server ──► extended service ──► plain service ──► guard
- *                       └──────► leases, holds ◄──────────┘
+ *                       └────────► extensions ◄───────────┘
  */
 import { usualSizes } from "../../base/sizes.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -15,6 +15,15 @@ import { type Parts, partsOf } from "../parts.ts"
 import { ordersTransactions } from "../role.ts"
 import { type Service, serviceOf, serviceOver } from "../service.ts"
 import { entryPoints, readTime } from "../time.ts"
+import {
+  afterCommit,
+  committed,
+  createEarlyCommit,
+  type EarlyCommit,
+  type EarlyCommitDependencies,
+  endEarlyCommit,
+  logged,
+} from "./early-commit/early-commit.ts"
 import { afterHold, beginHold, closeUnfit, endHold, giveUp } from "./holds/holding.ts"
 import { type HoldDependencies, type Holds, holdsOf } from "./holds/holds.ts"
 import { answerMove, beginMoves, endMoves, releaseMoves } from "./holds/moves.ts"
@@ -46,7 +55,7 @@ import type { LeaseDependencies, Leases } from "./leases/state.ts"
 import { refusesClients, sendAway } from "./trouble.ts"
 
 /** The functions of the surrounding server that the extensions need. */
-export type FailOver = LeaseDependencies & HoldDependencies
+export type FailOver = LeaseDependencies & HoldDependencies & EarlyCommitDependencies
 
 export type ExtendedDependencies = ServiceDependencies & {
   /** Undefined on a standalone server, and with `keepConnections=false`. */
@@ -69,13 +78,15 @@ export type ExtendedService = Service & {
   readonly leadConfirmed: () => void
   /** On a leader: must be called before a commit is sent to a learner, and before it is applied. */
   readonly committing: (zxid: Zxid.Zxid) => void
+  /** On a leader: must be called after each flush of the log. Returns true if a notice should follow at once. */
+  readonly logged: (zxid: Zxid.Zxid) => boolean
   /** Must be called with each transaction before it is applied to the tree. */
   readonly applying: (txn: Uint8Array) => void
   /** On a leader: must be called after `touched` if that report has answered a poll. */
   readonly polled: (learner: number) => void
 }
 
-const guardOf = (leases: Leases, holds: Holds): Guard => ({
+const guardOf = (leases: Leases, holds: Holds, early: EarlyCommit, { lastNotice }: FailOver): Guard => ({
   send: leases.gate.send,
   close: (connection, last, close) => {
     const end = (isAnswered: boolean): void => {
@@ -92,19 +103,29 @@ const guardOf = (leases: Leases, holds: Holds): Guard => ({
   applied: (txn, session) => {
     releaseMoves(holds, txn, session)
     if (txn.body.type === txnType.closeSession) sessionEnded(leases, session)
+    committed(early)
   },
   trustsRole: false,
-  whenCurrent: (server, done) => whenCurrent(leases, server, done),
+  whenCurrent: (server, done) => {
+    const notice = lastNotice()
+    whenCurrent(leases, server, () => afterCommit(early, notice, done))
+  },
+  awaitsCommit: (zxid, done) => {
+    if (Zxid.compare(zxid, lastNotice()) > 0) return false
+    afterCommit(early, zxid, done)
+    return true
+  },
   answerMove: (move, answer) => answerMove(holds, move, answer),
   servedBy: (learner, sessions) => noteHolder(leases, learner, sessions),
   permitExpiry: (expire) => permitExpiry(leases, expire),
 })
 
-const withExtensions = (parts: Parts, leases: Leases, holds: Holds): ExtendedService => {
+const withExtensions = (parts: Parts, leases: Leases, holds: Holds, early: EarlyCommit): ExtendedService => {
   const plain = serviceOver(parts)
   const { lease, gate } = leases
   const leaveRole = (): void => {
     endMoves(holds)
+    endEarlyCommit(early)
     endLeaseRole(leases)
     endRole(parts)
   }
@@ -144,6 +165,15 @@ const withExtensions = (parts: Parts, leases: Leases, holds: Holds): ExtendedSer
     treeReplaced: () => (holds.hold === undefined ? undefined : giveUp(holds)),
     leadConfirmed: () => leadConfirmed(leases),
     committing: (zxid) => committing(leases, zxid),
+    forwarded: (learner, request) => {
+      const before = parts.ordering.proposed
+      plain.forwarded(learner, request)
+      if (parts.ordering.proposed !== before) early.forwarded = parts.ordering.proposed
+    },
+    // A learner expects the answer to a sync or a move before it applies any later proposal.
+    // (Spec: MayAnnounce and SendNotice in module Confirmation.)
+    logged: (zxid) =>
+      logged(early, zxid) && parts.ordering.learnerSyncs.length === 0 && holds.moves.answers.length === 0,
     applying: (txn) => answerSyncsBefore(parts, txn),
     applied: (result) => {
       if (parts.role.mode !== undefined) lease.contactAtMs = readTime(parts.time)
@@ -184,6 +214,7 @@ const withoutExtensions = (plain: Service): ExtendedService => ({
   treeReplaced: ignore,
   leadConfirmed: ignore,
   committing: ignore,
+  logged: () => false,
   applying: ignore,
   polled: ignore,
   // The probes of other servers must not count as resumed sessions.
@@ -204,8 +235,9 @@ export const extendedServiceOf = (
   const leases = leasesOf(parts, failOver, (isValid) => void (holds.recordsMoves = isValid))
   const { shut, open, of } = leases.gate
   const holds: Holds = holdsOf(parts, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
-  Object.assign(parts.guard, guardOf(leases, holds))
-  const service = withExtensions(parts, leases, holds)
+  const early = createEarlyCommit(parts)
+  Object.assign(parts.guard, guardOf(leases, holds, early, failOver))
+  const service = withExtensions(parts, leases, holds, early)
   const entries = entryPoints(parts.time, service)
   return {
     ...entries,

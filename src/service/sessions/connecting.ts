@@ -192,8 +192,10 @@ export const beginSession = (sessions: Sessions, connection: Connection): void =
     sessions.connections.bySession.delete(connection.session)
   if (sessions.role.mode === "read-only" && request.readOnly !== true)
     return closeConnection(sessions.connections, connection, "not_read_only_client")
-  if (isClientAhead(sessions, request)) return refuseAhead(sessions, connection, request)
-  if (request.sessionId === 0n) startSession(sessions, connection)
+  if (isClientAhead(sessions, request)) {
+    const retry = (): void => (connection.phase === "connecting" ? beginSession(sessions, connection) : undefined)
+    if (!sessions.guard.awaitsCommit(request.lastZxidSeen, retry)) refuseAhead(sessions, connection, request)
+  } else if (request.sessionId === 0n) startSession(sessions, connection)
   else resumeSession(sessions, connection, request)
 }
 

@@ -20,10 +20,10 @@ export const at = (epoch: number, counter: number): Zxid => ({ epoch, counter })
 const lastZxid = at(1, 7)
 const recovered = { currentEpoch: 1, acceptedEpoch: 2, lastZxid, base: at(0, 0), window: [] }
 
-export const received = (from: number, packet: Packet): Input => ({ _tag: "Received", from, packet })
+export const received = (from: number, packet: Packet): Extract<Input, { _tag: "Received" }> => ({ _tag: "Received", from, packet })
 export const ack = (from: number, zxid: Zxid): Input => received(from, { _tag: "ACK", zxid })
 /** The vote of a server that follows `leader`, or leads itself. */
-export const vote = (from: number, leader: number): Input => ({
+export const vote = (from: number, leader: number): Extract<Input, { _tag: "Notified" }> => ({
   _tag: "Notified",
   notification: { _tag: "Received", from, notification: says(from === leader ? "LEADING" : "FOLLOWING", voteFor(leader), 1) },
 })

@@ -4,7 +4,12 @@ import { pauses } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { ConfigurationReader, VersionedConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 
 /** The end of the connection to a leader or a learner. */
-export const lost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })
+export const lost = (other: number): Extract<Input, { _tag: "ConnectionLost" }> => ({
+  _tag: "ConnectionLost",
+  other,
+  why: "closed",
+  isReplaced: false,
+})
 
 /** Time limits that do not end during a test. */
 export const roleSettings: RoleSettings = {

@@ -63,6 +63,7 @@ describe("the settings of the service", () => {
       "readonlymode.enabled=true",
       "leaderServes=no",
       "keepConnections=false",
+      "earlyCommit=false",
       "globalOutstandingLimit=10",
       "multiRead.maxOps=-1",
       "multiRead.maxResponseBytes=4294967296",
@@ -97,6 +98,7 @@ describe("the settings of the service", () => {
       readOnlyEnabled: true,
       leaderServes: false,
       keepConnections: false,
+      earlyCommit: false,
     })
     expect(requests).toEqual({
       outstandingMax: 10,

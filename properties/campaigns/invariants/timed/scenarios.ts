@@ -168,6 +168,9 @@ const usual = fc
     }
   })
 
+/** Leaders send notices never, always, or for some transactions. */
+const noticesOf = (seed: number): number => [0, 255][seed % 3] ?? seed % 256
+
 type Drill = (present: () => World, seed: number) => Iterable<Event>
 
 const scenariosWith = (
@@ -185,7 +188,7 @@ const scenariosWith = (
     )
     .map(([drawn, changed, episodes, seed]) => {
       // `reconfigEnabled` alone must change no promise.
-      const constants = { ...drawn, ...(seed % 7 === 0 && { spares: 0 }), ...changed }
+      const constants = { ...drawn, notices: noticesOf(seed), ...(seed % 7 === 0 && { spares: 0 }), ...changed }
       const count = constants.voters + constants.observers
       const scripts: readonly Script<World, Event>[] = [
         (present) => opening?.(present, seed) ?? [],
@@ -314,7 +317,11 @@ export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = f
           Drills.suddenFailure(present, one),
     )
     const changed = { voters, observers: 0, weighting: "even", apache: [], windowSize: 5, tickMs: 600, losses: "minority" } as const
-    return { constants: { ...drawn, ...changed }, phases: [[...scripts, (present) => ending(present, seed)]], seed }
+    return {
+      constants: { ...drawn, notices: noticesOf(seed), ...changed },
+      phases: [[...scripts, (present) => ending(present, seed)]],
+      seed,
+    }
   })
 
 /** The smallest and the largest ensemble. Each report expects them, and `usual` draws them too seldom for a minute. */

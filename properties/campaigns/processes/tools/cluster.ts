@@ -81,6 +81,8 @@ export type ClusterOptions = Partial<Pick<EnsemblePlan, "settings" | "observers"
   readonly data?: string | undefined
   /** Replaces the configuration files of all servers, in the order of their ids. */
   readonly reconfigure?: ((configs: readonly string[]) => Promise<readonly string[]>) | undefined
+  /** Puts relays between the servers. */
+  readonly route?: (ports: EnsemblePlan["ports"]) => Promise<EnsemblePlan["route"]>
   /** The number of servers at the end of the list that get no data, and only run after `start`. */
   readonly absent?: number
 }
@@ -108,9 +110,11 @@ const copyData = (data: string, dataDir: string): void => {
 export const startMixed = async (products: readonly Product[], options: ClusterOptions = {}): Promise<Cluster> => {
   const { data, settings, observers = [], reconfigure, absent = 0 } = options
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-bench-"))
+  const assigned = await assignPorts(idsUpTo(products.length), freePorts)
   const launcher = createLauncher({
     folder,
-    ports: await assignPorts(idsUpTo(products.length), freePorts),
+    ports: assigned,
+    route: await options.route?.(assigned),
     settings: (own) => ({ ...defaults, ...(observers.includes(own.id) && { peerType: "observer" }), ...settings?.(own) }),
     observers,
     isStandalone: products.length === 1,

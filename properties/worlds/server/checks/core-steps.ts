@@ -7,6 +7,7 @@ import type { ZabEvent, ZabTraceHeader } from "../../../../src/protocol/trace/ev
 import { countJudged, countOmitted } from "../../../engine/exemptions.ts"
 import { Configurations, moduleOf } from "../../traces/zab/changes.ts"
 import { coreOfServer } from "../../traces/zab/core.ts"
+import { reach } from "../points.ts"
 import type { Shape } from "../shape.ts"
 import type { filesOf } from "../system/files.ts"
 import type { Machine, World } from "../system/world.ts"
@@ -86,6 +87,7 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
       const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
       if ("trace" in event) continue
       countJudged("ZabCore")
+      if (event.action === "CommitEarly") reach("early commits")
       const rule = servers.get(machine)!(event)
       const time = `${(world.now() / 1000).toFixed(3)} s`
       if (rule !== undefined)

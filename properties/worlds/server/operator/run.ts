@@ -19,7 +19,7 @@ import { checksOf, Violated } from "./checks.ts"
 import { type Operator, procedures, workAndBackUp } from "./procedures.ts"
 import { routeAmong, type Server, siteOf } from "./site.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
-import { conditionsIn } from "../scenario.ts"
+import { conditionsIn, environmentOf } from "../scenario.ts"
 import { eventCountsIn } from "../events.ts"
 import { takePoints } from "../points.ts"
 
@@ -49,7 +49,10 @@ export const playOperator = async (
   const system = simulatedSystem(enterWorld(world, tree, network), serverSizesOf())
   const random = new Random(shapeSeed * 10_000)
   const settings = linesOf(drawSettings(random, choices))
-  const site = siteOf({ world, tree, network }, { system, tickTimeMs, settings, hasLogDir: random.chance(0.3), skipsSyncs })
+  const site = siteOf(
+    { world, tree, network, environment: environmentOf(scenario) },
+    { system, tickTimeMs, settings, hasLogDir: random.chance(0.3), skipsSyncs },
+  )
   const sizes = [3, 4, 5].filter((voters) => conditionsIn(scenario).some((name) => conditionNamed(name).voters === voters))
   const size = pick(random, sizes.length > 0 ? sizes : [3, 3, 3, 3, 4, 5])
   const checks = checksOf(site)

@@ -121,7 +121,7 @@ const staleInputs = (state: State): readonly Input[] => {
     ...when(leaving, ...ofPort(learner ?? zab.leader), timer("role"), { _tag: "LearnerConnected", learner: learner ?? stranger }),
     ...when(rolePhase._tag === "Pausing", { _tag: "ConnectionLost", other: zab.leader, why: "closed", isReplaced: false }),
     ...when(learner !== undefined, { _tag: "ConnectionLost", other: learner!, why: "closed", isReplaced: true }),
-    ...when(!leads, { _tag: "ConfirmationRequested" }, { _tag: "Propose", payload: 1 }),
+    ...when(!leads, { _tag: "ConfirmationRequested" }, { _tag: "NoticeRequested" }, { _tag: "Propose", payload: 1 }),
     ...when(zab.role !== "LOOKING", timer("readOnly"), timer("repair"), { _tag: "ContinueRequested" }),
     ...when(zab.role !== "LOOKING", { _tag: "Appointed", leader: zab.settings.self }, { _tag: "StandaloneFound", zxids: {} }),
     ...when(zab.phase === "BROADCAST", timer("calls")),

@@ -26,7 +26,12 @@ const isRefusal = (result: StepResult): boolean => outputsOf(result, "Zab").some
 const received = (from: number, packet: Packet): Input => ({ _tag: "Received", from, packet })
 
 /** The notification of a server that proposes itself. */
-const proposal = ({ election }: State, from: number, fields: Partial<Notification>, origin?: Origin): Input => ({
+const proposal = (
+  { election }: State,
+  from: number,
+  fields: Partial<Notification>,
+  origin?: Origin,
+): Extract<Input, { _tag: "Notified" }> => ({
   _tag: "Notified",
   notification: { _tag: "Received", from, notification: { ...standing(election), state: "LOOKING", leader: from, ...fields } },
   origin,
@@ -114,7 +119,7 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
     machine.step(machine.step(one, { _tag: "PeerConnected", peer: from }).state, {
       ...proposal(one, from, { electionEpoch: 0, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
       isEmpty,
-    } as Input)
+    })
   const among = (origin: Origin, fields?: Partial<Notification>): State =>
     rest.reduce((one, id) => hear(one, id, origin, false, fields).state, state)
   const startsAnew = (one: State, origin: Origin, isEmpty = true): boolean => puts(hear(one, first, origin, isEmpty), "StartAnew")

@@ -8,7 +8,14 @@
  */
 import { type Ensemble, ensembleOf, isQuorum, meetsEveryQuorum } from "../../../../src/base/ensemble.ts"
 import type { Loss } from "../../../../src/protocol/extensions/repair/state.ts"
-import type { RepairEvent, TracedMember, TracedZabPacket, TracedZabServer, ZabEvent } from "../../../../src/protocol/trace/event.ts"
+import type {
+  EarlyCommitEvent,
+  RepairEvent,
+  TracedMember,
+  TracedZabPacket,
+  TracedZabServer,
+  ZabEvent,
+} from "../../../../src/protocol/trace/event.ts"
 import type { CoreRule, RepairRule } from "../../zab/checks/core.ts"
 import { areNear, type ChangeRule, type Configurations } from "./changes.ts"
 
@@ -36,6 +43,8 @@ type Role = {
   readonly adopt: (epoch: number) => Broken
   /** Compares the sent packets and the shown history. */
   readonly act: (step: Step) => Broken
+  /** (Spec: CommitEarly in module ZabCore.) */
+  readonly early: (event: EarlyCommitEvent) => Broken
   /**
    * Only for a learner: true if it has logged a committed transaction that was proposed after it connected, or has taken the epoch whose quorum it
    * has filled. (Spec: Return, ReturnAsFiller.)
@@ -51,6 +60,7 @@ const looking = (disk: Disk): Role => ({
   write: (logged) => wrongWrite(disk, logged),
   adopt: () => "AdoptsWithPromises",
   act: () => undefined,
+  early: () => "CommitsWithQuorum",
 })
 
 /** (Spec: AcceptEpoch, TakeHistory, TakeEpoch, Log, Deliver.) */
@@ -66,6 +76,7 @@ const learning = (disk: Disk): Role => {
   let differs = true
   /** The last transaction before UPTODATE. The leader sends UPTODATE as an answer, so it has proposed later ones after this process started. */
   let freshAfter: bigint | undefined
+  let notice = 0n
   const hasInitial = (): boolean => known !== undefined && !differs && disk.logged >= known.initial
   const send = (packet: TracedZabPacket): Broken => {
     const zxid = zxidIn(packet)
@@ -110,6 +121,12 @@ const learning = (disk: Disk): Role => {
     act: ({ sent = {}, after }) =>
       firstBroken(Object.values(sent).flat(), send) ??
       (after.phase === "BROADCAST" && BigInt(after.processed) > (known?.committed ?? 0n) ? "ShowsCommitted" : undefined),
+    early: ({ action, zxid: text }) => {
+      const zxid = BigInt(text)
+      if (action === "HearNotice") return void (notice = zxid)
+      const isOnBothDisks = zxid <= notice && zxid <= disk.logged && disk.current === epoch
+      return action === "CommitEarly" && isOnBothDisks ? undefined : "CommitsWithQuorum"
+    },
     mayReturn: () =>
       disk.current === epoch &&
       (isFiller ? hasInitial() : freshAfter !== undefined && disk.logged > freshAfter && (known?.committed ?? 0n) > freshAfter),
@@ -138,6 +155,8 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
   /** The learners that have acknowledged the initial history at any time, and those that have since their last synchronization. */
   const [synchronized, counted] = [new Set<number>(), new Set<number>()]
   const acked = new Map<number, bigint>()
+  /** The last notice to each learner. */
+  const announced = new Map<number, bigint>()
 
   /** The broken rule if these servers are no quorum of the last configuration. */
   const withoutQuorum = (rule: CoreRule, has: (id: number) => boolean, hasSelf: boolean): Broken => {
@@ -164,6 +183,8 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
     acked.delete(to)
     const own = reported.get(to) ?? 0n
     const base = header.type === "DIFF" ? own : zxidIn(header)
+    // The learner may have committed early. If it reports no history, it may only want a snapshot.
+    if (base < (announced.get(to) ?? 0n) && (base < own || own === 0n)) return "KeepsWhatCounts"
     // Apache's learners can report the beginning of an epoch, which does not name their last transaction.
     if (header.type === "DIFF" && isMarker(base) && base !== 0n) return undefined
     if (base > committed) return "ShowsCommitted"
@@ -222,6 +243,12 @@ const leading = (disk: Disk, self: number, present: () => Ensemble, configuratio
       if (configurations !== undefined && voters === undefined) return "WritesForItsLeader"
       if (voters !== undefined) configurations?.add(BigInt(epoch) << 32n, voters)
       return againstAdoption
+    },
+    early: ({ learner = self, zxid: text }) => {
+      const zxid = BigInt(text)
+      announced.set(learner, zxid)
+      if (changed > committed) return "ChangesAfterCommit"
+      return withoutQuorum("CommitsWithQuorum", (id) => id === learner && counted.has(id), isEstablished && disk.logged >= zxid)
     },
     act: (step) => {
       // The members can change while the epoch is written.
@@ -353,6 +380,7 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
       ensemble = membersOf(event.members)
       return "disk" in event ? start(event, isFirst) : undefined
     }
+    if ("zxid" in event) return repair !== undefined && event.action === "CommitEarly" ? "LostCountsForNothing" : role.early(event)
     if (!("after" in event)) return changeRepair(event)
     if (repair === undefined && event.action === "WriteAcceptedEpoch") beforeLoss = undefined
     const { action, server, from, packet, after } = event
@@ -365,7 +393,14 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
   }
 }
 
-const withoutSends: ReadonlySet<string | undefined> = new Set(["BeginRepair", "StopWaiting", "SkipEpochs"])
+const withoutSends: ReadonlySet<string | undefined> = new Set([
+  "BeginRepair",
+  "StopWaiting",
+  "SkipEpochs",
+  "Announce",
+  "HearNotice",
+  "CommitEarly",
+])
 
 const isComplete = (event: Partial<Step>): boolean =>
   "members" in event ||

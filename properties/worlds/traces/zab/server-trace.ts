@@ -80,6 +80,9 @@ const fieldsOf: ReadonlyMap<string, ReadonlySet<string>> = new Map<string, Reado
   ["StopWaiting", new Set(base)],
   ["SkipEpochs", new Set([...base, "epoch"])],
   ["Return", new Set([...base, "sent"])],
+  ["Announce", new Set([...base, "zxid", "learner"])],
+  ["HearNotice", new Set([...base, "zxid"])],
+  ["CommitEarly", new Set([...base, "zxid"])],
   ["Configure", new Set([...base, "members"])],
   ...[...causes].map(
     ([action, keys]) =>
@@ -114,6 +117,8 @@ const eventReader = (servers: readonly number[], self: number): EventReader => {
     if (fields["server"] !== self) Read.wrong("server", `the server ${self}, which has recorded the trace, is expected`, fields["server"])
     if (action === "Start") return { action, server: self, ...Read.convertedIn(fields, { disk, loss: Read.lossIn }, ["disk"]) }
     if (action === "SkipEpochs") return { action, server: self, epoch: epoch("epoch", fields["epoch"]) }
+    if (action === "Announce") return { action, server: self, zxid: zxid("zxid", fields["zxid"]), to: server("learner", fields["learner"]) }
+    if (action === "HearNotice" || action === "CommitEarly") return { action, server: self, zxid: zxid("zxid", fields["zxid"]) }
     if (action === "Return") {
       // The acknowledgements belong to earlier steps of the specification.
       Read.convertedIn(fields, readings)

@@ -381,10 +381,22 @@ export class CoreRun {
     return undefined
   }
 
+  /** (Spec: CommitEarly in module ZabCore.) */
+  #commitEarly(epoch: Epoch, history: readonly Txn[]): void {
+    const { acked, committed, initial, log } = epoch
+    if (history.length <= committed || committed < initial) return
+    const hasQuorum = (after: readonly Txn[]): boolean => isQuorumAfter(this.#stage, after, (at) => acked[at]! >= history.length)
+    if (!hasQuorum(history) || !hasQuorum(log.slice(0, committed))) return
+    epoch.committed = history.length
+    this.#took("CommitEarly")
+  }
+
   /** (Spec: Deliver.) */
-  #ofTree(at: Position, { peer, tree }: Simulated): CoreRule | undefined {
+  #ofTree(at: Position, { peer, shown, tree: applied }: Simulated): CoreRule | undefined {
+    const tree = shown ?? applied
     const server = this.servers[at]!
     if (peer?.phase !== "BROADCAST" || tree === server.shown) return undefined
+    if (shown !== undefined) this.#commitEarly(this.#epoch(peer.epoch), shown)
     const { log, committed } = this.#epoch(peer.epoch)
     if (tree.length > committed || shared(tree, log) < tree.length) return "ShowsCommitted"
     server.shown = tree

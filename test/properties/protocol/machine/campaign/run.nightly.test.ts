@@ -1,5 +1,6 @@
 /** Random runs of complete servers obey each rule of ZabCore, and find every mutant. */
 import { describe, expect, it } from "vitest"
+import { earlyCommitMutants } from "../../../../../properties/worlds/mutants/early-commit.ts"
 import { repairMutantNames } from "../../../../../properties/worlds/mutants/machine.ts"
 import { serverMutantNames } from "../../../../../properties/worlds/mutants/server.ts"
 import { coreRules } from "../../../../../properties/worlds/zab/checks/core.ts"
@@ -16,7 +17,7 @@ describe("a random run", () => {
   })
 
   // `npm test` repeats a stored run of each of these mutants.
-  it.each([...serverMutantNames, ...repairMutantNames])("finds the mutant %s", async (name) => {
+  it.each([...serverMutantNames, ...repairMutantNames, ...Object.keys(earlyCommitMutants)])("finds the mutant %s", async (name) => {
     expect(await firstViolating(2000, { mutant: name })).toBeDefined()
   })
 
