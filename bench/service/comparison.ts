@@ -12,11 +12,14 @@ export type ComparedRow = { readonly row: Row; readonly zoocheck: readonly numbe
 const ratiosOf = (compared: ComparedRow): readonly number[] =>
   compared.zoocheck.map((value, round) => value / (compared.apache[round] ?? Number.NaN))
 
+const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length
+
 const cellsOf = (compared: ComparedRow): readonly string[] => {
   const ratios = ratiosOf(compared)
   const spread = ratios.length < 2 ? "" : ` (${shown(Math.min(...ratios))}–${shown(Math.max(...ratios))})`
   // A count that is usually 0 has no ratio, and its median would hide a single bad round.
   if (compared.row.unit === "number") return [nameOf(compared.row), compared.zoocheck.join(", "), compared.apache.join(", "), "–"]
+  if (compared.row.unit === "%") return [nameOf(compared.row), shown(mean(compared.zoocheck)), shown(mean(compared.apache)), "–"]
   return [nameOf(compared.row), shown(median(compared.zoocheck)), shown(median(compared.apache)), `${shown(median(ratios))}${spread}`]
 }
 

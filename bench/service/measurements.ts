@@ -1,11 +1,12 @@
 /** Measures the parts of the benchmark `service`. */
 import { percentile } from "../statistics.ts"
 import { type Cluster, startCluster } from "../../properties/campaigns/processes/tools/cluster.ts"
+import { distantSteps, startDistant } from "./distant.ts"
 import { measureLargePart } from "./large-loads.ts"
 import { failOver, fanOut, javaLatencies, latenciesAt, learnerOf, newSessions, prepare } from "./load.ts"
 import { loadSteps, type Measured, singleStep, type Step, warmUp, whileRunning } from "./measured.ts"
 import type { Product } from "../../properties/campaigns/processes/tools/product.ts"
-import { type Figures, type LargePart, type RepeatedPart, type ServicePart, singleWrites } from "./rows.ts"
+import { type Figures, isDistant, type LargePart, type RepeatedPart, roundTripsMs, type ServicePart, singleWrites } from "./rows.ts"
 import { handshakes, startSecured } from "./secured.ts"
 import { dataWith } from "./snapshots.ts"
 
@@ -68,12 +69,13 @@ const singleSteps = (count: number): readonly Step[] =>
 
 /** The first requests of a part. Pipelined ones share their flushes, so they leave much of a single write's code uncompiled. */
 export const warmUpOf = (part: ServicePart, requests: number): Step => {
-  if (part !== "single") return warmUp(requests)
+  if (part !== "single" && !isDistant(part)) return warmUp(requests)
+  const count = Math.ceil(requests / 4 / (isDistant(part) ? 2 * roundTripsMs[part] : 1))
   return {
     load: "first requests",
     run: async (cluster) => {
       await prepare(cluster)
-      for (const port of [await cluster.leader(), await learnerOf(cluster)]) await latenciesAt(port, Math.ceil(requests / 4), "set")
+      for (const port of [await cluster.leader(), await learnerOf(cluster)]) await latenciesAt(port, count, "set")
       return new Map()
     },
   }
@@ -82,6 +84,7 @@ export const warmUpOf = (part: ServicePart, requests: number): Step => {
 /** The loads of the parts that can be measured again and again on the same servers. */
 export const stepsOf = (part: RepeatedPart, requests: number): readonly Step[] => {
   if (part === "single") return singleSteps(requests)
+  if (isDistant(part)) return distantSteps(roundTripsMs[part], requests)
   if (part === "java-client") return [singleStep("Apache's Java client", requests, javaLatencies)]
   if (part === "tls") return [...loadSteps("three servers with TLS", requests), handshakeStep(Math.min(requests, 1000))]
   if (part === "standalone") return loadSteps("one server", requests)
@@ -89,8 +92,10 @@ export const stepsOf = (part: RepeatedPart, requests: number): readonly Step[] =
 }
 
 /** Starts the servers of such a part. */
-export const startFor = (part: RepeatedPart, product: Product): Promise<Cluster> =>
-  part === "tls" ? startSecured(product, 3) : startCluster(product, part === "standalone" ? 1 : 3)
+export const startFor = (part: RepeatedPart, product: Product): Promise<Cluster> => {
+  if (isDistant(part)) return startDistant(product, roundTripsMs[part])
+  return part === "tls" ? startSecured(product, 3) : startCluster(product, part === "standalone" ? 1 : 3)
+}
 
 /** The figures of such a part that need new servers each time. */
 export const measureOnNewServers = async (part: RepeatedPart, product: Product): Promise<Figures> => {

@@ -45,25 +45,43 @@ export const largeParts = {
   ...neighbourParts,
 } as const satisfies Readonly<Record<string, Limits>>
 
+/** The parts with distant servers, and their round-trip times in ms. */
+export const roundTripsMs = { zones: 2, regions: 30 } as const
+type DistantPart = keyof typeof roundTripsMs
+
+export const isDistant = (part: string): part is DistantPart => part in roundTripsMs
+
+/** The rows of such a part. */
+export const distantNames = (roundTripMs: number) => ({
+  follower: `${roundTripMs} ms round trip: a write at a follower, p50`,
+  leader: `${roundTripMs} ms round trip: a write at the leader, p50`,
+  stale: ["the leader", "the other follower"].map((place) => `${roundTripMs} ms round trip: stale reads at ${place}`),
+})
+
 export type LargePart = keyof typeof largeParts
-export type ServicePart = (typeof standardParts)[number] | "java-client" | "tls" | LargePart
+export type ServicePart = (typeof standardParts)[number] | "java-client" | "tls" | DistantPart | LargePart
 
 export const serviceParts: readonly ServicePart[] = [
   ...standardParts,
   "java-client",
   "tls",
+  "zones",
+  "regions",
   ...(Object.keys(largeParts) as readonly LargePart[]),
 ]
 
 /** The parts whose loads can be repeated on running servers. */
-const repeatedParts = ["standalone", "ensemble", "single", "java-client", "tls"] as const
+const repeatedParts = ["standalone", "ensemble", "single", "java-client", "tls", "zones", "regions"] as const
 export type RepeatedPart = (typeof repeatedParts)[number]
 
 /** True if the loads of a part can be repeated on running servers. */
 export const isRepeated = (part: string): part is RepeatedPart => (repeatedParts as readonly string[]).includes(part)
 
 /** The table with the figures of a part. */
-export const pageTableOf = (part: ServicePart): string => (part in neighbourParts ? "neighbours" : part in largeParts ? "loads" : "service")
+export const pageTableOf = (part: ServicePart): string => {
+  if (part === "single" || isDistant(part)) return "latency"
+  return part in neighbourParts ? "neighbours" : part in largeParts ? "loads" : "service"
+}
 
 /** The rows that docs/performance.md shows. They include loads with which zoocheck is worse. */
 export const publishedRows: ReadonlySet<string> = new Set([
@@ -82,6 +100,9 @@ export const publishedRows: ReadonlySet<string> = new Set([
   "a single write of 100 KB, p50",
   "herd: longest pause",
   "flood-large: longest pause",
+  "a single write at a follower, p50",
+  "a single write at the leader, p50",
+  ...Object.values(roundTripsMs).flatMap((ms) => Object.values(distantNames(ms)).flat()),
 ])
 
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
@@ -110,6 +131,11 @@ const loadRows = (where: string): readonly Row[] => [
   ...singleRows(where),
 ]
 
+const distantRows = (part: DistantPart): readonly Row[] => {
+  const { follower, leader, stale } = distantNames(roundTripsMs[part])
+  return [row(follower, "ms"), row(leader, "ms"), ...stale.map((name) => row(name, "%"))]
+}
+
 const neighbourRows = (part: Neighbour): readonly Row[] => [row(`${part}: longest pause`, "ms"), row(`${part}: disconnections`, "number")]
 
 /** The figures of each part, in the order of the report. */
@@ -122,6 +148,8 @@ export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
     row("three servers: set of a node with 1,000 watches, answer", "ms"),
   ],
   single: singleWrites.map(({ name }) => row(name, "ms")),
+  zones: distantRows("zones"),
+  regions: distantRows("regions"),
   "java-client": singleRows("Apache's Java client"),
   "fail-over": [row("kill -9 of the leader to the next acknowledged write", "ms")],
   large: [row("restart with 1,000,000 znodes", "ms"), row("resident memory with 1,000,000 znodes", "MiB")],
