@@ -42,7 +42,7 @@ const server = loadedFrom(fromDisk, "src/cli/zk-server/fast-start.ts")
 const client = loadedFrom(fromDisk, "src/client/index.ts")
 
 /** These parts of src/ check or show results. They are not simulated. */
-const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/(?:engines|spec)))\//.test(module)
+const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/(?:engines|report|spec)))\//.test(module)
 
 /** The frames of the raw clients, which play the part of other client libraries. */
 const rawFrames = "src/testing/frames.ts"

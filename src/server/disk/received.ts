@@ -33,9 +33,12 @@ const waitingParts = 8
 export class StoredSnapshot {
   /** The zxid in the SNAP packet. */
   readonly label: Zxid
+  /** The Adler-32 of the received bytes. The file's own checksum also fits if a misdirected write has put another snapshot there. */
+  readonly sum: number
 
-  constructor(label: Zxid) {
+  constructor(label: Zxid, sum: number) {
     this.label = label
+    this.sum = sum
   }
 }
 
@@ -119,19 +122,20 @@ export const receiverOf = ({ system, folders, waits, disk, enqueue }: Options) =
       end: () => {
         writePieces()
         run([...writePart(receivedFile, written.length, snapshotTrailer(written, undefined), sizes), datasync(receivedFile)])
-        return new StoredSnapshot(label)
+        return new StoredSnapshot(label, written.sum)
       },
       discard: () => enqueue(removeFiles),
     }
   }
 
   /** Reads the received tree, and applies the transactions that have followed it. */
-  const load = async ({ label }: StoredSnapshot, later: readonly Txn[]): Promise<ReplayedTree> => {
+  const load = async ({ label, sum }: StoredSnapshot, later: readonly Txn[]): Promise<ReplayedTree> => {
     const name = { name: receivedFile.name, zxid: label, compression: "none" } as const
     const read = await readInParts(folders, readSnapshotFile(name, replica.load), { waits, system })
-    if (read._tag === "Snapshot") return completed(read.state, later)
-    const place = `${join(folders.data, name.name)}${read.offset === undefined ? "" : `, offset ${read.offset}`}`
-    throw new SnapshotRefused(`the leader's snapshot cannot be used: ${place}: ${read.what}`)
+    if (read._tag === "Snapshot" && read.sum === sum) return completed(read.state, later)
+    const { offset, what } = read._tag === "Snapshot" ? { offset: undefined, what: "the file does not contain the received bytes" } : read
+    const place = `${join(folders.data, name.name)}${offset === undefined ? "" : `, offset ${offset}`}`
+    throw new SnapshotRefused(`the leader's snapshot cannot be used: ${place}: ${what}`)
   }
 
   /** `sums` has the checksum of each part. A damaged outline could hide a loss. */

@@ -77,6 +77,8 @@ export type ReadBody<S> = <R>(
 export type SnapshotRead<S> = {
   readonly _tag: "Snapshot"
   readonly state: S
+  /** The Adler-32 of the header and the body. */
+  readonly sum: number
   /** Undefined if the snapshot has no digest, or a digest of an old version, which is not a number. */
   readonly digest: SnapshotDigest | undefined
 }
@@ -111,7 +113,7 @@ export function* readSnapshotFrom<S, R>(
   yield* input.load(body.end, trailerBytes)
   const wrong = sealDefect(input, 0)
   if (wrong !== undefined) return wrong
-  const none = { _tag: "Snapshot", state: body.state, digest: undefined } as const
+  const none = { _tag: "Snapshot", state: body.state, sum: input.sumUpTo(0), digest: undefined } as const
   // Snapshots of old ZooKeeper versions end here. A file that was truncated here is complete as well, because the first seal covers all
   // nodes.
   if (input.bytes.length < trailerBytes) return none
