@@ -38,7 +38,7 @@ export type CampaignResult = {
   readonly seed: number
   /** The number of runs, and their size. */
   readonly summary: string
-  /** Processor time of the simulation. */
+  /** CPU time of the simulation. */
   readonly processorSeconds: number
   /** The violated properties, each with the command that repeats the run. */
   readonly violations: readonly { readonly property: string; readonly again: string }[]

@@ -1,7 +1,7 @@
 /** The result of a campaign: it passes if no property is violated, and if all situations occurred that a campaign must reach. */
 import { count } from "./report/table.ts"
 
-/** Processor time in seconds that a campaign needs before a missing situation counts as a failure. */
+/** CPU time in seconds that a campaign needs before a missing situation counts as a failure. */
 export const minCpuSeconds = 20
 
 /**
@@ -12,7 +12,7 @@ export const minSubjectSteps = 20_000
 
 /** The work that a campaign needs for a verdict, if the usual amount is too small. */
 export type NeededWork = {
-  /** The processor time after which a missing situation is a failure. */
+  /** The CPU time after which a missing situation is a failure. */
   readonly neededSeconds?: number
   /** The runs that another implementation needs to pass, instead of `minSubjectSteps`. */
   readonly neededRuns?: number
@@ -44,6 +44,6 @@ export const judgementOf = <Missing>(
   if (subject !== undefined) return { exitCode: 0, sentence: `no property is violated by ${subject}`, missing }
   if (missing.length === 0) return { exitCode: 0, sentence: "no property is violated, and all expected situations occurred", missing }
   if (cpuMs < 1000 * neededSeconds)
-    return { exitCode: 2, sentence: `not enough time to decide: ${neededSeconds} s of processor time are needed`, missing }
+    return { exitCode: 2, sentence: `not enough time to decide: ${neededSeconds} s of CPU time are needed`, missing }
   return { exitCode: 1, sentence: "some expected situations never occurred", missing }
 }

@@ -1,4 +1,4 @@
-/** The processor time of a campaign's threads, and of their subjects. */
+/** The CPU time of a campaign's threads, and of their subjects. */
 import { readdirSync, readFileSync } from "node:fs"
 
 type CpuUsage = { readonly user: number; readonly system: number }
@@ -7,14 +7,14 @@ const { threadCpuUsage } = process as { readonly threadCpuUsage?: () => CpuUsage
 /** The real function, because some threads simulate the clock. */
 const elapsedMs = performance.now.bind(performance)
 
-/** Processor time in milliseconds. Before Node.js 23.9 it is the elapsed time, because these threads never wait. */
+/** CPU time in milliseconds. Before Node.js 23.9 it is the elapsed time, because these threads never wait. */
 export const threadCpuMs = (): number => {
   if (threadCpuUsage === undefined) return elapsedMs()
   const { user, system } = threadCpuUsage.call(process)
   return (user + system) / 1000
 }
 
-/** The processor time of all threads of this process, in milliseconds. */
+/** The CPU time of all threads of this process, in milliseconds. */
 export const processCpuMs = (): number => {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000
@@ -42,7 +42,7 @@ const treeMs = (pid: number | string): number => {
   }
 }
 
-/** The processor time of this thread's subjects, in ms. */
+/** The CPU time of this thread's subjects, in ms. */
 export const programsCpuMs = (): number => {
   for (const [pid, ms] of programs) programs.set(pid, Math.max(ms, treeMs(pid)))
   return [...programs.values()].reduce((sum, ms) => sum + ms, closedMs)

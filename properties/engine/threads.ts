@@ -11,7 +11,7 @@ export type Threads<Program extends Functions> = {
     name: Name,
     argument: Parameters<Program[Name]>[0],
   ) => Promise<Awaited<ReturnType<Program[Name]>>>
-  /** The processor time of all threads, up to their last results, in ms. */
+  /** The CPU time of all threads, up to their last results, in ms. */
   readonly processorMs: () => number
   /** Ends the threads. Calls in progress never return. */
   readonly close: () => Promise<void>

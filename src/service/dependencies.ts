@@ -84,7 +84,7 @@ export type ClientTransport = {
   readonly close: (reason: string, why?: string, session?: bigint) => void
   /** The connection's state in the admission. A transport without one delivers each request at once. */
   readonly ticket?: Ticket | undefined
-  /** True while a request waits for the admission, or for processor time. */
+  /** True while a request waits for the admission, or for CPU time. */
   readonly isDelayed?: (() => boolean) | undefined
   /** Stops reading until `resume`, so that TCP slows the client down. */
   readonly pause: () => void

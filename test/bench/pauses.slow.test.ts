@@ -10,7 +10,7 @@ import { readPauses, reasonOf, writeObserver } from "../../properties/campaigns/
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-pauses-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-/** Computes for 200 ms of processor time, between two waits. */
+/** Computes for 200 ms of CPU time, between two waits. */
 const busy = `
   const compute = () => {
     const begun = process.cpuUsage().user

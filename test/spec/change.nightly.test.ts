@@ -42,7 +42,7 @@ it("the manual leads from a wrong idea to a changed protocol", { timeout: 3_600_
       (sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds),
       0,
     )
-    process.stderr.write(`${step}: ${((performance.now() - since) / 1000).toFixed(0)} s, ${processor.toFixed(0)} s of processor time\n`)
+    process.stderr.write(`${step}: ${((performance.now() - since) / 1000).toFixed(0)} s, ${processor.toFixed(0)} s of CPU time\n`)
     expect.soft(status, stdout).toBe(exitCode)
     for (const part of shown.flatMap((line) => line.split("…"))) expect.soft(squeezed(stdout)).toContain(squeezed(part))
   }

@@ -10,7 +10,7 @@ export type Measurement = {
   readonly wall: number
   /** Elapsed time of the search, without start-up, reading and compilation. */
   readonly search: number
-  /** Processor time of all threads of the process, which other work on the machine affects least. Null if it is unknown. */
+  /** CPU time of all threads of the process, which other work on the machine affects least. Null if it is unknown. */
   readonly processor: number | null
 }
 

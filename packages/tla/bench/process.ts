@@ -1,4 +1,4 @@
-/** Runs a program, and measures its elapsed time and processor time. */
+/** Runs a program, and measures its elapsed time and CPU time. */
 import { spawn } from "node:child_process"
 
 /** The exit of a program. Times are in seconds. */
@@ -9,7 +9,7 @@ export type ProgramResult = {
   readonly processor: number | null
 }
 
-/** The command `times` of POSIX shells prints the processor time of ended child processes: user, then system. */
+/** The command `times` of POSIX shells prints the CPU time of ended child processes: user, then system. */
 const shell = "/bin/sh"
 const timed = '"$@"; code=$?; times >&2; exit $code'
 const timesLine = /^(\d+)m([\d.]+)s (\d+)m([\d.]+)s$/

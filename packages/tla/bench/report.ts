@@ -115,7 +115,7 @@ export const reportLines = ({ comparisons, machine, mutants, oracle, parallel, r
     ? []
     : [
         `Distinct states per second with one worker, medians of ${rounds} alternating rounds. Times: the whole process, the search, and`,
-        "the processor time (cpu) of the whole process. Targets: a ratio of 4, and 150 bytes/state without garbage (rss includes garbage).",
+        "the CPU time (cpu) of the whole process. Targets: a ratio of 4, and 150 bytes/state without garbage (rss includes garbage).",
         ...comparisonLines(comparisons),
         "",
       ]),

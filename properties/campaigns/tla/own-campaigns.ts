@@ -27,7 +27,7 @@ const campaign = async <Case>(
   const printCounts = (done: number): void => {
     const { user, system } = process.cpuUsage()
     const kinds = [...counts].toSorted(([, a], [, b]) => b - a).map(([kind, count]) => `${count} ${kind}`)
-    console.log(`${done} cases in ${Math.round((user + system) / 1e6)} s of processor time: ${kinds.join(", ")}`)
+    console.log(`${done} cases in ${Math.round((user + system) / 1e6)} s of CPU time: ${kinds.join(", ")}`)
   }
   console.log(`seed ${seed}`)
   let done = 0

@@ -70,7 +70,7 @@ export const allCampaigns = (
     const { seed = randomSeed(), threads, json } = values
     const names = [...first, ...later]
     const seconds = values.seconds ?? (values.minutes === undefined ? defaultSeconds : 60 * values.minutes)
-    if (!json) say(`${names.length} campaigns, seed ${seed}, ${seconds} s, ${threads} threads; processor time and result of each:`)
+    if (!json) say(`${names.length} campaigns, seed ${seed}, ${seconds} s, ${threads} threads; CPU time and result of each:`)
     const until = performance.now() + 1000 * seconds
     let isStopped = false
     const stop = (): void => void (isStopped = true)
@@ -91,7 +91,7 @@ export const allCampaigns = (
     if (json) say(JSON.stringify({ seed, seconds, threads, processorSeconds, campaigns: entries }, undefined, 2))
     else {
       const commands = [...new Set(problems.map(({ again }) => `  ${again}`))]
-      say(`\n${count(processorSeconds)} s of processor time, ${commands.length === 0 ? "no violation" : "violations"} (seed ${seed})`)
+      say(`\n${count(processorSeconds)} s of CPU time, ${commands.length === 0 ? "no violation" : "violations"} (seed ${seed})`)
       if (commands.length > 0) say(["repeat with:", ...commands].join("\n"))
     }
     return problems.length === 0 ? 0 : 1

@@ -68,7 +68,7 @@ const conditionRounds = 4
 /** The conditions that `service` has only for its model of replies. They enter the same code as in `server`. */
 const repeatedConditions: readonly string[] = ["outages", "scrubbing", "losses", "shortages", "failover", "names", "successors"]
 
-/** The progress of a measurement. `seconds` is processor time. */
+/** The progress of a measurement. `seconds` is CPU time. */
 export type Measured = { readonly coverage: readonly ModuleCoverage[]; readonly runs: number; readonly seconds: number }
 
 /** Plays short runs of all campaigns, with some of their conditions in turn, until `isEnough` returns true. */
@@ -144,7 +144,7 @@ export const coverageText = ({ coverage, runs, seconds }: Measured): readonly st
       entered.filter(hasReason).map(({ module }) => module),
     ),
     ...section(`modules that need a simulated run, a longer measurement, or a reason in ${list}:`, unexplainedIn(coverage)),
-    `${count(runs)} runs in ${count(seconds)} s of processor time have entered ${entered.length} of ${coverage.length} modules`,
+    `${count(runs)} runs in ${count(seconds)} s of CPU time have entered ${entered.length} of ${coverage.length} modules`,
     `functions: ${numberOf("with faults")} with faults, ${numberOf("without faults")} only without faults, ${numberOf("never")} never`,
   ]
 }
@@ -155,7 +155,7 @@ const command = {
 without faults, in ${folders.join(", ")}.
 A phase with faults lasts from its first fault until the servers agree again.`,
   options: {
-    seconds: integer("processor time in seconds", 1, 120),
+    seconds: integer("CPU time in seconds", 1, 120),
     seed: integer("seed of the runs", 0, 1),
     json: jsonFlag,
   },

@@ -12,7 +12,7 @@ import { membersText } from "../../engine/report/members.ts"
 
 export const machineExploration: Exploration<BoundName, ServerMutantName> = {
   name: "machine",
-  section: "Complete servers",
+  section: "Server state machines",
   about: `Runs the server state machine (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
 step with the proved module ZabCore.`,

@@ -106,7 +106,7 @@ const sampleOf = (all: readonly Mutant[], seed: number, count: number): readonly
   return Array.from({ length: Math.min(count, all.length) }, () => rest.splice(random.between(0, rest.length - 1), 1)[0]!)
 }
 
-/** The processor time of one run after which the mutant counts as an endless loop. */
+/** The CPU time of one run after which the mutant counts as an endless loop. */
 const hangSeconds = 10
 
 const processorSeconds = (): number => processCpuMs() / 1000
@@ -156,7 +156,7 @@ With --part service, the mutants are from src/service, and npm run campaign -- l
     part: oneOf("the mutated code", Object.keys(parts) as Part[], "protocol"),
     files: textOption("NAMES", "draws only from these files or subfolders of the part, separated by commas"),
     count: integer("number of mutants", 1, 100),
-    seconds: integer("limit of the processor time for each mutant", 1, 30),
+    seconds: integer("limit of the CPU time for each mutant", 1, 30),
     only: integer("tries only the mutant with this number", 1, undefined),
     from: integer("begins with the mutant with this number", 1, 1),
     json: jsonFlag,
@@ -180,7 +180,7 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
     const numbered = sampleOf(all, seed, count).map((mutant, at) => ({ number: at + 1, mutant }))
     const chosen = numbered.filter(({ number }) => (only === undefined ? number >= from : number === only))
     if (chosen.length === 0) throw new UsageError(`--from and --only must be at most --count, which is ${count}`)
-    if (!json) say(`${chosen.length} of ${all.length} mutants, seed ${seed}, at most ${seconds} s of processor time for each`)
+    if (!json) say(`${chosen.length} of ${all.length} mutants, seed ${seed}, at most ${seconds} s of CPU time for each`)
     // A violation of the unchanged code would count for each mutant. It gets more time, because mutants can make runs shorter.
     const control = await tryMutant(undefined, seed, 1.5 * seconds, part)
     if (control.found !== undefined) {

@@ -51,7 +51,7 @@ const optionsFor = (names: readonly string[], seconds: number) => ({
     ...someOf("runs only these mutants", names),
     ...(names.length > listedMax && { help: "runs only these mutants, separated by commas; npm run campaign -- faults lists them" }),
   },
-  seconds: decimal("processor time for each search, in seconds", 0.1, seconds),
+  seconds: decimal("CPU time for each search, in seconds", 0.1, seconds),
   runs: integer("limit of runs for each search (default: no limit)", 1, Number.POSITIVE_INFINITY),
   seed: integer("seed of the campaign", 0, 1),
 })

@@ -140,7 +140,7 @@ export type Limits = {
   readonly mutantSeed: number | undefined
   /** The number of generated scenarios that run even after the time limit. */
   readonly runsMin: number
-  /** The processor time after which a missing coverage point is a failure. */
+  /** The CPU time after which a missing coverage point is a failure. */
   readonly neededSeconds: number
   /** The number of runs for shrinking. It is no time, so that all machines get the same result. */
   readonly attempts: number

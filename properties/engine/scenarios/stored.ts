@@ -22,7 +22,7 @@ export type StoredRun = {
   /** The bug, or the first violation. */
   readonly about: string
   readonly witness: Witness
-  /** The effort of the search that has found it: the number of runs, and their processor time. */
+  /** The effort of the search that has found it: the number of runs, and their CPU time. */
   readonly search?: { readonly runs: number; readonly seconds: number }
   readonly scenario: unknown
 }

@@ -11,7 +11,7 @@ import { fileOfFinding, missingIn, type StoredRun, storeRun, type Witness } from
 /** A source of runs. A search takes its sources in turn. */
 export type Source = { readonly campaign: AnyCampaign; readonly scenarios: fc.Arbitrary<unknown> }
 
-/** `seconds` is processor time. */
+/** `seconds` is CPU time. */
 export type Effort = { readonly seed: number; readonly seconds: number; readonly runs: number }
 
 /** A witness whose property may be any. */

@@ -6,7 +6,7 @@ import { findingsOf } from "./finding.ts"
 import { searchRuns } from "./play.ts"
 import type { RunOptions, Walk, WalkTally } from "./walk.ts"
 
-/** The number of runs and steps until the violation. `seconds` is their processor time, and `seed` is the seed of the campaign. */
+/** The number of runs and steps until the violation. `seconds` is their CPU time, and `seed` is the seed of the campaign. */
 type Effort = { readonly seed: number; readonly runs: number; readonly steps: number; readonly seconds: number }
 
 /** The stored result of a mutant. Only controls, which are mutants that violate no safety property, survive all runs. */

@@ -1,4 +1,4 @@
-/** Runs servers of a product on the loopback interface, and measures their processor time and memory. */
+/** Runs servers of a product on the loopback interface, and measures their CPU time and memory. */
 import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -21,7 +21,7 @@ export type Cluster = {
   readonly dataDirs: readonly string[]
   /** Milliseconds from the start of the processes until each server has opened a session. */
   readonly startedMs: number
-  /** Processor time of all running servers, in seconds. */
+  /** CPU time of all running servers, in seconds. */
   readonly cpuSeconds: () => number
   /** Resident memory in MiB, of all running servers or of one. */
   readonly residentMiB: (port?: number) => number
@@ -56,7 +56,7 @@ const ticksPerSecond = 100
 const startTimeoutMs = 300_000
 
 /**
- * Processor time in seconds, from the fields 14 and 15 of /proc/PID/stat. Splits the text after field 2, the name, which can contain
+ * CPU time in seconds, from the fields 14 and 15 of /proc/PID/stat. Splits the text after field 2, the name, which can contain
  * spaces.
  */
 export const cpuOf = (pid: number): number => {

@@ -13,7 +13,7 @@ export type Pause = {
   readonly at: number
   /** Its length without the time in which the thread could run, but other programs used the processors. */
   readonly ms: number
-  /** Processor time of the main thread, which includes most of the garbage collection. */
+  /** CPU time of the main thread, which includes most of the garbage collection. */
   readonly processorMs: number
   readonly garbageMs: number
   /** The functions that ran for most of the pause, if the server was profiled. */
@@ -43,7 +43,7 @@ const observe = (file: string, minMs: number, isProfiled: boolean): void => {
   session?.post("Profiler.setSamplingInterval", { interval: 1000 })
   session?.post("Profiler.start")
 
-  // The kernel's statistics of the main thread, in ns: its processor time, and its time in the queue for a processor.
+  // The kernel's statistics of the main thread, in ns: its CPU time, and its time in the queue for a processor.
   const measure = () => {
     const [processor = 0, queued = 0] = read("/proc/self/schedstat", "latin1").split(" ").map(Number)
     return { now: clock.now(), processorMs: processor / 1e6, queuedMs: queued / 1e6, garbageMs }

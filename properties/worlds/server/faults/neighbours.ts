@@ -14,7 +14,7 @@ import { seconds } from "../troubles.ts"
 import { expectAnswer, openWithNode, type Scene, sceneFaults, type Scenes } from "./scenes.ts"
 import { violation } from "../../../engine/violation.ts"
 
-/** The processor time of a server for bytes that it sends to a client, in ms. A large value stands for a long list. */
+/** The CPU time of a server for bytes that it sends to a client, in ms. A large value stands for a long list. */
 export const answerCostMs = (bytes: number): number => (bytes > largeValueBytes ? 4 : 0)
 
 /** The limits for one write. Each neighbour asks for several times as much. */

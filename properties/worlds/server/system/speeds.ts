@@ -5,7 +5,7 @@ import { pick } from "../../../engine/ensembles.ts"
 export type Speed = {
   /** The rate of each connection to another server. The slower end decides. */
   readonly bytesPerMs: number
-  /** The processor time before each reading of the clock. A server reads it for each request and each transaction. */
+  /** The CPU time before each reading of the clock. A server reads it for each request and each transaction. */
   readonly workMs: number
   /** The most unread bytes of a connection. Runs with scaled amounts need it, or a socket would hide a whole burst from its sender. */
   readonly socketBytesMax?: number
@@ -25,7 +25,7 @@ export const unlimited: Speed = { bytesPerMs: Number.POSITIVE_INFINITY, workMs: 
 /** With slow links, each link between two servers has a random minimum latency up to this limit, in ms. */
 export const latencyMaxMs = 60
 
-/** Receiving this many bytes takes as much processor time as `workMs`. */
+/** Receiving this many bytes takes as much CPU time as `workMs`. */
 export const bytesPerWork = 2048
 
 /** The lowest rate of a voter with the condition `overload`. An observer can have a third of it. */

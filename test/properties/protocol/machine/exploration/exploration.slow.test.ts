@@ -58,7 +58,7 @@ describe("complete servers", () => {
 describe("the properties of complete servers", () => {
   it("are those that spec/properties.md describes", () => {
     const page = readFileSync(new URL("../../../../../spec/properties.md", import.meta.url), "utf8")
-    const [, section = ""] = /\n## Complete servers\n(.*?)\n## /s.exec(page) ?? []
+    const [, section = ""] = /\n## Server state machines\n(.*?)\n## /s.exec(page) ?? []
     expect(serverProperties).toEqual([...section.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name))
   })
 })
