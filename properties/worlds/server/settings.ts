@@ -21,6 +21,7 @@ export const usualChoices: Choices = {
 
 /** The settings that runs do not draw, by the reason. */
 export const leftOut: Readonly<Record<string, RegExp>> = {
+  "a field of the scenario": /^earlyCommit$/,
   "the campaign decides it": /^(?:tickTime|localSessions\w+|.*\.superDigest)$/,
   "the simulation writes the members into zoo.cfg itself, and knows the addresses of their ports":
     /^(?:dynamicConfigFile|version|clientPort|clientPortAddress)$/,

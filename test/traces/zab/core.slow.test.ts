@@ -13,7 +13,9 @@ import { serverRun } from "../../properties/protocol/machine/runs.ts"
 /** The traces of a random run of complete servers, which continues after a violation. */
 const tracesIn = async (seed: number, mutant?: string) => {
   const { constants, events } = await serverRun(seed, { mutant, only: "none" })
-  return tracesOf(beginningIn(constants, mutant), events)
+  const beginning = beginningIn(constants, mutant)
+  // This recorder knows only ZooKeeper's steps. The full-server simulations check the traces of early commits.
+  return beginning.stage.notices === 0 ? tracesOf(beginning, events) : []
 }
 
 /** The first trace with a step that breaks a rule, or this rule. */

@@ -19,8 +19,8 @@ it("has the same events in the traces of random runs", async () => {
   const rare = await Promise.all(Object.values(rareSteps).map(seedWith))
   for (const seed of [...Array.from({ length: 60 }, (_, at) => at + 1), ...rare]) {
     const run = await serverRun(seed)
-    // Inputs and outputs do not show the packets that a learner holds back, nor that it refuses a DIFF.
-    if (run.constants.apacheLeaders === true || run.constants.identities === true) continue
+    // Inputs and outputs do not show the packets that a learner holds back, that it refuses a DIFF, or why it commits early.
+    if (run.constants.apacheLeaders === true || run.constants.identities === true || (run.constants.notices ?? 0) !== 0) continue
     const traces = tracesOf(first(stageOf(settingOf(run.constants), protocol)), run.events)
     const observed = traces.map(
       ({ server, trace }) => [server, Array.from(trace.events(), ({ text }) => JSON.parse(text) as object)] as const,
