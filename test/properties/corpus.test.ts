@@ -6,6 +6,7 @@ import { earlyCommitMutants } from "../../properties/worlds/mutants/early-commit
 import { repairMutantNames } from "../../properties/worlds/mutants/machine.ts"
 import { serverMutantNames } from "../../properties/worlds/mutants/server.ts"
 import { timedWalk } from "../../properties/campaigns/invariants/timed/walk.ts"
+import { logWalk } from "../../properties/campaigns/log/walk.ts"
 import { findings as elections } from "./protocol/elections/runs.ts"
 import { findings as machine } from "./protocol/machine/runs.ts"
 import { findings as zab } from "./protocol/zab/runs.ts"
@@ -45,6 +46,7 @@ describeCorpus("elections", 25, elections)
 describeCorpus("Zab", 25, zab)
 describeCorpus("complete servers", 10, machine)
 describeCorpus("complete servers with a clock", 4, findingsOf(timedWalk))
+describeCorpus("the replicated log", 0, findingsOf(logWalk))
 
 it("the corpus of complete servers has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(

@@ -33,7 +33,9 @@ const received = (
   configuration: VersionedConfiguration,
   state: "LOOKING" | "LEADING" | "FOLLOWING" = "FOLLOWING",
   from = 2,
-): MembersInput => ({ _tag: "NotificationReceived", from, state, configuration })
+  ownEpoch = 0,
+  candidateEpoch?: number,
+): MembersInput => ({ _tag: "NotificationReceived", from, state, configuration, ownEpoch, candidateEpoch })
 const replaced = (configuration?: VersionedConfiguration): MembersInput => ({ _tag: "LogReplaced", configuration })
 
 describe("effectiveConfiguration", () => {
@@ -78,6 +80,17 @@ describe("a server that looks for a leader", () => {
   it("borrows the configuration of a server without a leader only if it is newer", () => {
     expect(effectiveConfiguration(after(start(four), received(five, "LOOKING"))).ensemble.members).toHaveLength(5)
     expect(effectiveConfiguration(after(start(five), received(four, "LOOKING")))).toBe(five)
+  })
+
+  it("does not borrow a configuration that its own history of a later epoch lacks", () => {
+    expect(after(start(four), received(five, "LOOKING", 2, 1)).borrowed).toBeUndefined()
+  })
+
+  it("borrows the older configuration of a candidate that it has removed, if that candidate has a later epoch", () => {
+    const removed = start(version(9n, [1, 3, 4]))
+    expect(after(removed, received(four, "LOOKING", 2, 0, 1)).borrowed).toBe(four)
+    expect(after(removed, received(four, "LOOKING", 2, 1, 1)).borrowed).toBeUndefined()
+    expect(after(removed, received(four, "LOOKING", 3, 0, 1)).borrowed).toBeUndefined()
   })
 
   it("ignores a configuration with the same members and other addresses", () => {

@@ -17,11 +17,13 @@ import { addZabOutputs, changeMembers, elect, endRole, nameSuccessor, runZab } f
 
 /** Handles the configuration in a notification. */
 export const hearConfiguration = (step: Draft, from: ServerId, notification: Notification): void => {
-  const { members, reader, election } = step.state
+  const { members, reader, election, zab } = step.state
   if (members === undefined || election.state !== "LOOKING" || notification.configuration === members.last.text) return
   const configuration = reader?.inText(notification.configuration)
-  if (configuration !== undefined)
-    changeMembers(step, { _tag: "NotificationReceived", from, state: notification.state, configuration })
+  if (configuration === undefined) return
+  const { state, leader, peerEpoch } = notification
+  const epochs = { ownEpoch: zab.currentEpoch, candidateEpoch: leader === from ? peerEpoch : undefined }
+  changeMembers(step, { _tag: "NotificationReceived", from, state, configuration, ...epochs })
 }
 
 /**

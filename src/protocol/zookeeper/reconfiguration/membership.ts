@@ -144,6 +144,10 @@ export type MembersInput =
       readonly from: ServerId
       readonly state: ServerState
       readonly configuration: VersionedConfiguration
+      /** The currentEpoch of this server. */
+      readonly ownEpoch: number
+      /** The currentEpoch of the sender, if it votes for itself. */
+      readonly candidateEpoch: number | undefined
     }
   /** The leader of this server has sent its configuration with NEWLEADER. */
   | { readonly _tag: "LeaderAnnounced"; readonly configuration: VersionedConfiguration }
@@ -263,6 +267,20 @@ const withCommittedRole = (members: Members): Members => {
 const omits = (configuration: VersionedConfiguration, { own }: Members): boolean =>
   isInitial(configuration) && roleIn(configuration, own.id) !== "participant"
 
+/**
+ * True if the election of a LOOKING sender may need this server. Usually, that is the one with the
+ * newer configuration. But a configuration that a history of a later epoch lacks was never
+ * committed. Nobody needs to borrow it, and its owner must be able to vote for a candidate that it
+ * has removed.
+ */
+const mayNeedVote = (
+  last: VersionedConfiguration,
+  { from, configuration, ownEpoch, candidateEpoch = 0 }: Extract<MembersInput, { _tag: "NotificationReceived" }>,
+): boolean => {
+  if (orderOf(configuration) > orderOf(last)) return Number(configuration.version >> 32n) >= ownEpoch
+  return orderOf(configuration) < orderOf(last) && candidateEpoch > ownEpoch && !isVoter(last.ensemble, from)
+}
+
 /** Applies an event. */
 export const membersStep = (members: Members, input: MembersInput): Members => {
   const { last, borrowed, postponed } = members
@@ -290,7 +308,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       if (!members.isUnlisted && isVoter(last.ensemble, from) && omits(configuration, members))
         return membersStep({ ...members, isUnlisted: true }, input)
       if (membersText(configuration.ensemble) === membersText(last.ensemble)) return members
-      if (state === "LOOKING" && orderOf(configuration) <= orderOf(last)) return members
+      if (state === "LOOKING" && !mayNeedVote(last, input)) return members
       // Only a newer configuration replaces the borrowed one. Otherwise, two senders with different
       // configurations would make this server switch between them and start a new election with
       // each notification.
