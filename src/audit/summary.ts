@@ -71,8 +71,15 @@ const repairSummary = (facts: Facts): string | undefined => {
   const { servers, ids, repairs } = facts
   const { shortage, underRepair } = repairs
   if (shortage !== undefined) return `${capitalized(shortageText(shortage))}. ${lossText(shortage)} ${shortageAction(facts, shortage)}`
-  if (servers.length === 1 && servers[0]?.facts.loss !== undefined)
-    return "Start this server: it counts for no quorum until a leader of the others has repaired it. If they have no leader, audit all servers together."
+  if (servers.length === 1 && servers[0]?.facts.loss !== undefined) {
+    const advice =
+      "Start this server: it counts for no quorum until a leader of the others has repaired it. If they have no leader, audit all servers together."
+    // A standalone server of zoocheck has epoch files, too.
+    const { id, isMember } = servers[0].source
+    return id === undefined && isMember === undefined
+      ? `${advice} This assumes an ensemble, although there is no myid. For a standalone server, audit its zoo.cfg instead.`
+      : advice
+  }
   const first = toStartFirst(facts)
   if (underRepair.length === 0)
     return first.length === 0 ? undefined : `${capitalized(startAll(facts))}: without ${pronoun(first)}, they would begin a new ensemble.`

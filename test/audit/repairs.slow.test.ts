@@ -182,6 +182,12 @@ describe("a single directory without its newest log", () => {
     expect(report.summary).toMatch(/^Start this server: it counts for no quorum until /)
   })
 
+  it("may belong to a standalone server if it has no myid", async () => {
+    const source = member(2, withoutNewestLog)
+    expect((await audited([{ ...source, id: undefined }])).summary).toMatch(/For a standalone server, audit its zoo.cfg instead.$/)
+    expect((await audited([source])).summary).not.toMatch(/standalone/)
+  })
+
   it("is refused by a standalone server", async () => {
     const report = await audited([{ ...member(2, withoutNewestLog), isMember: false }])
     expect(problemsIn(report)).toEqual(["log-lost"])
