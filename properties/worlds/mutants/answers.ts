@@ -15,9 +15,11 @@ export const deviations: Readonly<Record<string, Deviation>> = {
   // Sessions.
   NewSessionForEnded: deviation("sessions/closed", "a client whose session has ended silently gets a new one")`
 service/sessions/connecting.ts
--  if (request.sessionId === 0n) startSession(sessions, connection)
-+  if (!sessions.dependencies.tree().sessions.has(request.sessionId)) connection.greeting = { ...request, sessionId: 0n }
-+  if (connection.greeting.sessionId === 0n) startSession(sessions, connection)`,
+-  } else if (request.sessionId === 0n) startSession(sessions, connection)
++  } else if (!sessions.dependencies.tree().sessions.has(request.sessionId)) {
++    connection.greeting = { ...request, sessionId: 0n }
++    startSession(sessions, connection)
++  }`,
   NoSessionResumed: deviation("sessions/resume", "every returning client silently gets a new session")`
 service/sessions/connecting.ts
 -  connection.greeting = { ...request, passwd: request.passwd.slice() }
