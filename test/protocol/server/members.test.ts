@@ -82,8 +82,8 @@ describe("a server that looks for a leader", () => {
     expect(effectiveConfiguration(after(start(five), received(four, "LOOKING")))).toBe(five)
   })
 
-  it("does not borrow a configuration that its own history of a later epoch lacks", () => {
-    expect(after(start(four), received(five, "LOOKING", 2, 1)).borrowed).toBeUndefined()
+  it("borrows a newer configuration of an earlier epoch, because its own epoch may never have been established", () => {
+    expect(after(start(four), received(five, "LOOKING", 2, 1)).borrowed).toBe(five)
   })
 
   it("borrows the older configuration of a candidate that it has removed, if that candidate has a later epoch", () => {

@@ -268,17 +268,17 @@ const omits = (configuration: VersionedConfiguration, { own }: Members): boolean
   isInitial(configuration) && roleIn(configuration, own.id) !== "participant"
 
 /**
- * True if the election of a LOOKING sender may need this server. Usually, that is the one with the
- * newer configuration. But a configuration that a history of a later epoch lacks was never
- * committed. Nobody needs to borrow it, and its owner must be able to vote for a candidate that it
- * has removed.
+ * True if the election of a LOOKING sender may need this server. Usually, such a sender has the
+ * newer configuration. But if a candidate of a later epoch lacks the change that removed it, this
+ * change was probably lost, and the candidate may be the only server that can lead.
  */
 const mayNeedVote = (
   last: VersionedConfiguration,
   { from, configuration, ownEpoch, candidateEpoch = 0 }: Extract<MembersInput, { _tag: "NotificationReceived" }>,
 ): boolean => {
-  if (orderOf(configuration) > orderOf(last)) return Number(configuration.version >> 32n) >= ownEpoch
-  return orderOf(configuration) < orderOf(last) && candidateEpoch > ownEpoch && !isVoter(last.ensemble, from)
+  if (orderOf(configuration) > orderOf(last)) return true
+  const hasLaterEpoch = candidateEpoch > Math.max(ownEpoch, Number(last.version >> 32n))
+  return orderOf(configuration) < orderOf(last) && hasLaterEpoch && !isVoter(last.ensemble, from)
 }
 
 /** Applies an event. */
