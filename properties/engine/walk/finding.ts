@@ -112,7 +112,8 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
       return { constants, events: await shorten(events, dies, { ...extent, timekeeper }) }
     // Each attempt can take many steps, so the shortest run is tried first.
     const stepsMax = walk.usualSettlingSteps?.(first)
-    const faults = events.slice(0, faulty)
+    // The stall can depend on the order of the steps without faults. They then belong to the run.
+    const faults = (await attempt(events.slice(0, faulty))) === undefined ? events : events.slice(0, faulty)
     const shorter =
       (await attempt([])) ??
       (await (stepsMax === undefined
