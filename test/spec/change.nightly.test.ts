@@ -55,7 +55,7 @@ it("the manual leads from a wrong idea to a changed protocol", { timeout: 3_600_
   run("drift", 1)
   edit("src/protocol/zookeeper/zab/sync-decision.ts")
   run("corrected code", 0)
-  run("one model with its old counts", 1, [asInCi, "No promise is broken"])
+  run("one model with its old counts", 1, [asInCi, "No property is violated"])
   run("renewed counts", 0)
   run("one model with its new counts", 0, [asInCi, "All as expected"])
   expect([edits, sessions]).toEqual([[], []])

@@ -13,7 +13,7 @@ const walk = {
 
 it("a stall that depends on the order of the steps without faults is stored with these steps", async () => {
   const { findingOf, violatesAgain } = findingsOf(walk as never)
-  const run = { constants: {}, events: ["x", "F", "b", "x", "a", "x"], faulty: 2 }
+  const run = { constants: {}, events: ["x", "F", "b", "x", "a", "x"], violated: "Progress", faulty: 2, slowest: 0 }
   const finding = await findingOf({ property: "Progress", seed: 1, path: "0", run }, { mutant: undefined })
   expect(finding.events).toEqual(["F", "b", "a"])
   expect(await violatesAgain(finding)).toBe(true)
