@@ -350,8 +350,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     return console.log([...differing, passed, ...missingText(missing), ...files].join("\n"))
   }
   const { passed = sentence } = campaign
-  const reason = passed !== sentence && exitCode !== 0 ? [sentence] : []
-  console.log([...statistics, ...differing, "", ...reason, `${passed} (seed ${options.seed})`, ...files].join("\n"))
+  const verdict = passed !== sentence && exitCode !== 0 ? `${passed}, but ${sentence}` : passed
+  console.log([...statistics, ...differing, "", `${verdict} (seed ${options.seed})`, ...files].join("\n"))
 }
 
 const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(

@@ -16,7 +16,7 @@ const command = {
     "no-keep": flag("does not add violations to the corpus"),
     json: jsonFlag,
   },
-  notes: "Exit codes: 0 no violation; 1 a violation, or an expected situation never occurred; 2 invalid usage.",
+  notes: "Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 invalid usage.",
 }
 
 const defaultSeconds = 15 * 60

@@ -38,7 +38,7 @@ it("a coverage point that no run reaches keeps the campaign from passing", () =>
   define(source.replace("expected: {", 'expected: { "never reached": "",'))
   expect(campaign("zxids", "--runs", "10")).toMatchObject({
     status: 2,
-    output: expect.stringContaining("never happened:\n  never reached"),
+    output: expect.stringMatching(/never happened:\n {2}never reached[^]*^no violation, but not enough time to decide/m),
   })
 })
 
