@@ -284,7 +284,7 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
       tables: {
         events: Object.entries(events),
         "actions of the specification": Object.entries(taken),
-        sometimes: sometimesNames.map((name) => [name, seen[name], sometimes[name][1]]),
+        "coverage points": sometimesNames.map((name) => [name, seen[name], sometimes[name][1]]),
       },
     }),
   },

@@ -137,7 +137,7 @@ export const logWalk: Walk<World, Event, Constants, LogOptions, LogTally> = {
       lines: untestedLines(tally, options),
       tables: {
         events: tags.map((tag) => [tag, tally.events[tag]]),
-        situations: situationNames.map((name) => [name, tally.situations[name], situations[name]]),
+        "coverage points": situationNames.map((name) => [name, tally.situations[name], situations[name]]),
       },
     }),
   },

@@ -362,7 +362,7 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
       tables: {
         "actions of the specification": Object.entries(tally.actions),
         "disk tasks that a crash interrupted": Object.entries(tally.interrupted),
-        sometimes: tables.sometimes.map((name) => [name, tally.sometimes[name], sometimes[name][0]]),
+        "coverage points": tables.sometimes.map((name) => [name, tally.sometimes[name], sometimes[name][0]]),
       },
     }),
   },
