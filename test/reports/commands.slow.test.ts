@@ -53,6 +53,10 @@ it.each([
   expect(output.split("\n").length).toBeLessThanOrEqual(60)
 })
 
+it("shows the definitions of a LET whose body is false", () => {
+  expect(reportOf(model("mutant-sync-window-skips-sync"))).toMatch(/Formula NoGaps .*: LET ends == /)
+})
+
 it("prints one violation for several threads, and the statistics only with --verbose", () => {
   const command = "campaign zab --mutant LeaderEpochLate --threads 2 --seed 1 --no-keep"
   const output = outputOf(command)

@@ -94,7 +94,9 @@ export const evidenceLines = (evidence: Evidence, short: Short): readonly string
   const { name, before, part, after } = passage
   const lineStart = before.split("\n").at(-1) ?? ""
   const [own, whole] = [formulaText(" ".repeat(lineStart.length) + part), formulaText(before + part + after)]
-  const line = formulaText(`${lineStart.replace(/^\s*(?:\/\\|\\\/)/, "")}${part}${after.split("\n")[0]}`)
+  // The body of a LET makes no sense without its definitions.
+  const lead = /\bLET\b(?:(?!\bLET\b)[^])*\n *IN\b.*$/.exec(before)?.[0] ?? lineStart
+  const line = formulaText(`${lead.replace(/^\s*(?:\/\\|\\\/)/, "")}${part}${after.split("\n")[0]}`)
   const around = whole.length <= definitionMax ? whole : part.includes("\n") ? own : line
   const read = isComplete
     ? []
