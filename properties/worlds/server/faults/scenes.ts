@@ -47,12 +47,20 @@ export const ephemeral = (path: string, acl: readonly Acl[] = openAcl): Request 
   ttl: -1n,
 })
 
+const resultName = (err: number): string => Object.entries(errorCode).find(([, code]) => code === err)?.[0] ?? `the error code ${err}`
+
+const requestText = (request: Request): string =>
+  `${request._tag}${"path" in request ? ` ${request.path}` : ""}${"version" in request ? ` with version ${request.version}` : ""}`
+
 /** Sends a request, and checks the error code of its answer. Resolves to undefined if the connection or the session ends first. */
 export const expectAnswer = async ({ found }: Scene, handle: Handle, request: Request, err: number): Promise<Answer | undefined> => {
   const answer = await handle.ask(request)
   if (answer === undefined || answer.err === errorCode.sessionExpired) return undefined
-  if (answer.err !== err)
-    found(violation("AnswersFitRequests", `a client gets the error code ${answer.err} for ${request._tag}, instead of ${err}`))
+  if (answer.err !== err) {
+    // The report selects its events by the path and the session in this message.
+    const sent = `${requestText(request)} of session 0x${handle.session.sessionId.toString(16)}`
+    found(violation("AnswersFitRequests", `${sent} gets ${resultName(answer.err)} instead of ${resultName(err)}`))
+  }
   return answer
 }
 
