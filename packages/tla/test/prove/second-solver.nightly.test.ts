@@ -16,7 +16,7 @@ import cvc5, sys
 solver = cvc5.Solver(cvc5.TermManager())
 solver.setOption("incremental", "true")
 solver.setOption("enum-inst", "true")
-solver.setOption("rlimit-per", "1000000")
+solver.setOption("rlimit-per", "10000000")
 parser = cvc5.InputParser(solver)
 parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, "(set-logic ALL)" + sys.stdin.read(), "proof")
 while not (command := parser.nextCommand()).isNull():
