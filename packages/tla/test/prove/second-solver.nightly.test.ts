@@ -16,7 +16,7 @@ import cvc5, sys
 solver = cvc5.Solver(cvc5.TermManager())
 solver.setOption("incremental", "true")
 solver.setOption("enum-inst", "true")
-solver.setOption("rlimit-per", "10000000")
+solver.setOption("rlimit-per", "1000000")
 parser = cvc5.InputParser(solver)
 parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, "(set-logic ALL)" + sys.stdin.read(), "proof")
 while not (command := parser.nextCommand()).isNull():
@@ -45,8 +45,10 @@ const cvc5WithFewFacts: Solver = async (question) => {
   const answers = await z3({ ...question, text: `(set-option :produce-unsat-cores true)\n${named.join("\n")}` })
   const cores = answers.join(" ").split(/\b(?:unsat|sat|unknown) (?=\()/)
   const needed = cores.slice(1).map((core) => new Set(Array.from(core.matchAll(/fact(\d+)/g), ([, at]) => Number(at))))
+  // Named facts change z3's search, so it can give up on a formula. In the last attempt, which has no patterns, cvc5 then gets all facts.
+  const isGiven = (check: number, at: number) => needed[check]?.has(at) || (needed[check]?.size === 0 && !question.hasPatterns)
   const factsOf = (check: number, from: number, to: number): readonly string[] =>
-    lines.slice(from, to).filter((line, at) => isFact(line) && needed[check]?.has(from + at))
+    lines.slice(from, to).filter((line, at) => isFact(line) && isGiven(check, from + at))
   // The facts before the first check belong to all checks.
   const starts = lines.flatMap((line, at) => (line === "(push)" ? [at] : []))
   const [common = 0] = starts
