@@ -53,3 +53,26 @@ it.each([
   const lines = evidenceLines(evidenceOf(spec, violatedIn(spec, "Refines", [before, after]))!, String)
   expect(lines.slice(-2)).toEqual([`The closest action is ${action}, but it requires:`, `  ${miss}`])
 })
+
+const long = `x \\notin {${Array.from({ length: 150 }, (_, at) => at + 10).join(", ")}}`
+
+it.each([
+  ["its own LET, not a nested one", "LET b == 1 IN b \\* IN a comment", "LET a == LET b == 1 IN b IN x > a"],
+  ["no LET that is too long", `IF ${long} THEN 1 ELSE 2`, "x > a"],
+])("shows a false body with %s", async (_, definition, shown) => {
+  const module = String.raw`---- MODULE Nested ----
+EXTENDS Naturals
+VARIABLE x
+Init == x = 0
+Next == x' = x
+Large == /\ ${long}
+         /\ LET a == ${definition}
+            IN x > a
+====`
+  const spec = await loadWith(
+    { root: { file: "Nested.tla", text: module }, config: "INIT Init NEXT Next", checks: { invariants: ["Large"], properties: [] } },
+    {},
+  )
+  const [formula] = evidenceLines(evidenceOf(spec, violatedIn(spec, "Large", [{ x: 0 }]))!, String)
+  expect(formula).toBe(`Formula Large (Nested.tla:8): ${shown}`)
+})

@@ -23,11 +23,13 @@ const operators: Readonly<Record<string, string>> = {
   "<<>>": "[]",
 }
 
+const comments = /\\\*.*|\(\*[^]*?\*\)/g
+
 /** A formula in one line, for readers who do not know TLA+. Brackets replace the indentation of bulleted lists. */
 export const formulaText = (formula: string): string => {
   const columns: number[] = []
   const lines = formula
-    .replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "")
+    .replaceAll(comments, "")
     .split("\n")
     .filter((line) => line.trim() !== "")
     .map((line) => {
@@ -88,16 +90,28 @@ const refinementLines = (module: string, { variables, action, misses }: Refineme
 const definitionMax = 230
 const variablesMax = 6
 
+/** The text from the LET to which the IN at the start of the last line belongs. Its body makes no sense without the definitions. */
+const fromOwnLet = (before: string): string | undefined => {
+  const text = before.replaceAll(comments, "")
+  const open: number[] = []
+  for (const { 0: word, index } of text.matchAll(/"(?:\\.|[^"\\])*"|\b(?:LET|IN)\b/g)) {
+    if (word === "LET") open.push(index)
+    if (word !== "IN") continue
+    const start = open.pop()
+    if (!text.includes("\n", index)) return text.slice(start)
+  }
+  return undefined
+}
+
 export const evidenceLines = (evidence: Evidence, short: Short): readonly string[] => {
   const { at, passage, isTrue, values, variables, isComplete, refinement } = evidence
   if (refinement !== null) return refinementLines(basename(at.file, ".tla"), refinement, short)
   const { name, before, part, after } = passage
   const lineStart = before.split("\n").at(-1) ?? ""
   const [own, whole] = [formulaText(" ".repeat(lineStart.length) + part), formulaText(before + part + after)]
-  // The body of a LET makes no sense without its definitions.
-  const lead = /\bLET\b(?:(?!\bLET\b)[^])*\n *IN\b.*$/.exec(before)?.[0] ?? lineStart
+  const lead = (/^ *IN\b/.test(lineStart) ? fromOwnLet(before) : undefined) ?? lineStart
   const line = formulaText(`${lead.replace(/^\s*(?:\/\\|\\\/)/, "")}${part}${after.split("\n")[0]}`)
-  const around = whole.length <= definitionMax ? whole : part.includes("\n") ? own : line
+  const around = whole.length <= definitionMax ? whole : part.includes("\n") || line.length > 2 * definitionMax ? own : line
   const read = isComplete
     ? []
     : variables
