@@ -46,6 +46,10 @@ it.each([
 it.each([
   ["server --replay properties/corpus/server/mutant-LogUnsynced.json", /sends ACK \d+\.\d+ to server/],
   ["leases --replay properties/corpus/leases/mutant-WriteMadeTwice.json", /Forward session.*\n.*! the specification does not allow/],
+  [
+    "service --replay properties/corpus/server/mutant-LostSyncHidesWrite.json",
+    /setData \/\S+ with version \d+ of session 0x\w+ gets badVersion instead of ok/,
+  ],
 ])("campaign %s", (args, step) => {
   const output = outputOf(`campaign ${args}`)
   expect(output).toMatch(/^\nVIOLATED: .*\n {2}Property: [^]*⋮[^]*\nLegend: [^]*\nRepeat with: .*\n$/)

@@ -44,7 +44,7 @@ const summary = ({ runs, processorSeconds: seconds, amounts }: Totals): readonly
   const speed = `${(runs / Math.max(0.001, seconds)).toFixed(1)} runs and ${count(rate(simulatedMs / 1000, seconds))} simulated seconds per second`
   return [
     `${count(runs)} runs, ${count(faults)} faults, ${count(steps)} events, ${count(simulatedMs / 1000)} s of simulated time`,
-    `each processor: ${speed}, ${count(60 * rate(faults, seconds))} faults per minute`,
+    `each core: ${speed}, ${count(60 * rate(faults, seconds))} faults per minute`,
     `${count(answers)} replies to clients, ${count(acknowledged)} acknowledged writes`,
   ]
 }

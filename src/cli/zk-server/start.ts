@@ -178,7 +178,7 @@ const stateText = (): string => {
   for (const kind of process.getActiveResourcesInfo()) counts.set(kind, (counts.get(kind) ?? 0) + 1)
   const resources = Array.from(counts, ([kind, count]) => `${kind} ${count}`).join(", ")
   return (
-    `Node.js ${version}, up ${Math.round(uptime())} s, ${Math.round((userCPUTime + systemCPUTime) / 1e6)} s of processor time; ` +
+    `Node.js ${version}, up ${Math.round(uptime())} s, ${Math.round((userCPUTime + systemCPUTime) / 1e6)} s of CPU time; ` +
     `memory in MiB: ${mebibytes(rss)}, heap ${mebibytes(heapUsed)} of ${mebibytes(heapTotal)}, outside the heap ${mebibytes(Math.max(0, rss - heapUsed))}; open: ${resources}`
   )
 }
