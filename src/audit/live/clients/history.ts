@@ -148,3 +148,6 @@ export type History = {
   /** The identities with which the client authenticates on each connection. */
   readonly identities?: readonly string[]
 }
+
+/** True for a ping's reply with the zxid -1, which says nothing about the tree. A server sends it ahead of delayed watch events. */
+export const isBarePing = ({ asked, zxid }: Answered): boolean => asked._tag === "ping" && zxid === -1

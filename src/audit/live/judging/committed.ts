@@ -5,7 +5,7 @@ import { errorCode } from "../../../request/error-code.ts"
 import type { OperationResult, Reply } from "../../../request/reply.ts"
 import type { Operation, Request } from "../../../request/request.ts"
 import type { SubTxn, Txn, TxnRecord } from "../../../store/tree/txn.ts"
-import { type Answered, type History, numberOf, type Sent, zxidText } from "../clients/history.ts"
+import { type Answered, type History, isBarePing, numberOf, type Sent, zxidText } from "../clients/history.ts"
 import { sessionText } from "../clients/recorder.ts"
 import type { LastTree } from "./evidence.ts"
 import { aclText, type Identities } from "./model-acl.ts"
@@ -190,7 +190,7 @@ export const replyProblems = (
     return isDeepStrictEqual(outcome, expected) ? undefined : `${outcomeText(outcome)} for request ${id}; expected ${outcomeText(expected)}`
   }
   return entries.flatMap((entry, index) => {
-    const what = entry._tag === "answered" ? problem(entry) : undefined
+    const what = entry._tag === "answered" && !isBarePing(entry) ? problem(entry) : undefined
     return what === undefined ? [] : [violation("ReadsInOrder", `${client} got ${what}`, { client, index })]
   })
 }

@@ -2,7 +2,7 @@
  * Checks that each client receives the events of its watches: once, in the order of the changes, before any reply that has the zxid of the
  * change or a later one, and no other events.
  */
-import { type Answered, type Entry, type History, type Sight, zxidText } from "../clients/history.ts"
+import { type Answered, type Entry, type History, isBarePing, type Sight, zxidText } from "../clients/history.ts"
 import { firstIndex } from "./evidence.ts"
 import { type Guarantee, type Place, type Violation, violation } from "./violation.ts"
 import { concerns, type WatchEvent, type WatchEvents, type WatchMode } from "./watch-events.ts"
@@ -63,7 +63,7 @@ const comesLater = (entries: readonly Entry[], index: number, due: WatchEvent, {
   const reply = entries[index] as Answered
   const isRenewal = reply.asked._tag === "watches"
   const isEnd = (entry: Entry): boolean =>
-    entry._tag === "lost" || (isOnce(mode) && (isRenewal ? entry._tag === "answered" : setsWatch(entry, path)))
+    entry._tag === "lost" || (isOnce(mode) && (isRenewal ? entry._tag === "answered" && !isBarePing(entry) : setsWatch(entry, path)))
   const end = entries.findIndex((entry, at) => at > index && isEnd(entry))
   const last = entries[end]
   const until = isRenewal && last?._tag === "answered" ? last.zxid : Number.POSITIVE_INFINITY
@@ -316,7 +316,7 @@ export const watchProblems = (
   }
 
   for (const [index, entry] of entries.entries())
-    if (entry._tag === "answered") answered(entry, index)
+    if (entry._tag === "answered" && !isBarePing(entry)) answered(entry, index)
     else if (entry._tag === "told") heard(entry, index)
     else if (entry._tag === "lost") {
       told.clear()

@@ -1,5 +1,5 @@
 /** Checks that zxids never go back, neither for a client nor for the servers. */
-import { type Answered, epochOf, type History, zxidText } from "../clients/history.ts"
+import { type Answered, epochOf, type History, isBarePing, zxidText } from "../clients/history.ts"
 import type { LastTree } from "./evidence.ts"
 import { type Place, type Violation, violation } from "./violation.ts"
 
@@ -70,7 +70,7 @@ export const orderProblems = (histories: readonly History[], linearizableSync = 
     for (const [index, entry] of entries.entries()) {
       const place = { client, index }
       if (entry._tag === "wrong") wrong.push(violation("ValidReplies", `${client}: ${entry.what}`, place))
-      if (entry._tag !== "answered") continue
+      if (entry._tag !== "answered" || isBarePing(entry)) continue
       const { asked, zxid, err, floor } = entry
       const what = `${client}: the reply to ${asked._tag} has zxid ${zxidText(zxid)}`
       if (zxid < newest) wrong.push(violation("ZxidsNeverDecrease", `${what}, after a reply with ${zxidText(newest)}`, newestAt, place))

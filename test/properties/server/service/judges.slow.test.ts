@@ -192,6 +192,13 @@ const violated = (run: Run, transactions: readonly TxnRecord[] | "incomplete" = 
 ]
 
 describe("the checks", () => {
+  it("accept the zxid -1 only for a ping, and no other old zxid", () => {
+    const replied = (request: Request, zxid: number) => violated(then(asked(4, request), answered(4, 0, undefined, 0, 0, 0, { zxid })))
+    expect(replied({ _tag: "ping" }, -1)).toEqual([])
+    expect(replied({ _tag: "ping" }, numberOf(at(1)))).toContain("ZxidsNeverDecrease")
+    expect(replied(sync, -1)).toContain("ZxidsNeverDecrease")
+  })
+
   it("accept correct runs", () => {
     expect(violated(right)).toEqual([])
     expect(violated(then(refused(6000)))).toEqual([])

@@ -213,7 +213,7 @@ export const clientOf = ({
     if (waiting[0]?.sent.xid !== setWatchesXid) restoringSince = undefined
     const reply = err === errorCode.ok ? readReply(reader, request) : undefined
     if (reply !== undefined && Jute.isMalformed(reply)) return garbled(reply)
-    if (zxid.counter > 0) lastZxid = zxid
+    if (zxid.counter > 0 && !Zxid.equal(zxid, Zxid.uninitialized)) lastZxid = zxid
     const kind = watchLeftBy(request, err)
     if (kind !== undefined && "path" in request) watched[kind].add(request.path)
     tell({
