@@ -386,6 +386,10 @@ store/tree/apply.ts
 -  for (const row of owned) {
 -    advance(tree.progress)
 +  for (const row of owned) {`,
+  LostServerChoosesEpoch: mutant("a follower under repair counts for the choice of the epoch", withShortages)`
+protocol/extensions/repair/repair.ts
+-!step.awaitsEpoch(from)
++true`,
   ShortIntervalIgnored: mutant("a leader removes no containers if their check interval is shorter than a tick", withRemovals)`
 server/parts/clients.ts
 -checkIntervalMs < settings.tickTimeMs

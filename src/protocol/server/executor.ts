@@ -107,7 +107,7 @@ export const executeZab = (host: ZabHost, output: ZabOutput, isCommitted: boolea
     case "Deliver":
       return host.deliver(output.txn, isCommitted)
     case "Close":
-      return host.close(output.learner, "the learner's history is ahead of this leader's")
+      return host.close(output.learner, output.why ?? "the learner's history is ahead of this leader's")
     case "Violation":
       return host.close(output.from, output.violation)
     // Only metrics and traces need this output.

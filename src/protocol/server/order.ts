@@ -314,6 +314,7 @@ export const hooks: Hooks<Draft> = {
   admitsPacket: (step, from, packet) => {
     if (!("acceptedEpoch" in packet))
       return RepairLearner.admitsPacket(step, from, packet) && EarlyCommit.admitsPacket(step, from, packet)
+    if (packet._tag === "FOLLOWERINFO" && !Repair.admitsFollower(step, from, packet)) return false
     EarlyCommit.introduced(step, from, packet)
     if (!LaterEpoch.isLater(step, from, packet.acceptedEpoch)) return true
     const resigns = LaterEpoch.resignsFor(step, from, packet.acceptedEpoch)

@@ -1,7 +1,7 @@
 /**
  * Repair: keeps a server that may have lost files out of all quorums, until it has everything that
- * it may have promised or acknowledged. This file has the steps without a leader, and learner.ts
- * those with one.
+ * it may have promised or acknowledged. This file has the steps before an epoch, and learner.ts
+ * those with a leader.
  *
  *   loss: possible ──► PossiblyNew ────────── first promise ─────────────► intact
  *                       │    ▲                                               ▲
@@ -36,6 +36,7 @@ import {
   startReadOnlyTimer,
 } from "../../zookeeper/peer/steps.ts"
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
+import type { LearnerInfo } from "../../zookeeper/zab/packet.ts"
 import { isEstablished, type State as Zab } from "../../zookeeper/zab/state.ts"
 import { nextLeader } from "../peers.ts"
 import { clearLoss, finishRepair } from "./learner.ts"
@@ -71,6 +72,19 @@ export const begin = (step: Step): void => {
 export const heard = (step: Step, from: ServerId): void => {
   const { repair } = step.state
   if (isUnderRepair(repair)) step.set({ repair: heardFrom(repair, from) })
+}
+
+/**
+ * Returns false, and closes the connection, if a follower under repair would count for the choice
+ * of the epoch. It has forgotten its promises, and makes no new one. If it connects faster than the
+ * server that the quorum needs, each leader would choose an epoch below that server's promise.
+ */
+export const admitsFollower = (step: Step, from: ServerId, { fills }: LearnerInfo): boolean => {
+  const { role, epoch } = step.state.zab
+  if (role !== "LEADING" || epoch !== 0 || fills === true || !step.awaitsEpoch(from)) return true
+  const why = "the follower is under repair, and can join only an established epoch"
+  addZabOutputs(step.peer, [{ _tag: "Close", learner: from, why }], false)
+  return false
 }
 
 /** Starts the polls. */

@@ -201,8 +201,8 @@ export type Output =
   | { readonly _tag: "Deliver"; readonly txn: Txn; readonly isCommitted?: boolean; readonly successor?: ServerId }
   /** Reports the zxid that the leader gave to a proposal. */
   | { readonly _tag: "Proposed"; readonly txn: Txn }
-  /** Closes the leader's connection to a learner. */
-  | { readonly _tag: "Close"; readonly learner: ServerId }
+  /** Closes the leader's connection to a learner. Without `why`, its history is ahead. */
+  | { readonly _tag: "Close"; readonly learner: ServerId; readonly why?: string }
   /** Reports a packet that the protocol does not allow here. The caller closes the connection. */
   | { readonly _tag: "Violation"; readonly from: ServerId; readonly violation: string }
 
