@@ -8,7 +8,11 @@ describe("the modules of the server and the client", () => {
   const runsMax = 150
 
   it("have a simulated run, or a reason in properties/commands/code-coverage/not-simulated.ts", { timeout: 3_600_000 }, async () => {
-    const measured = await measure(1, ({ coverage, runs }) => runs >= runsMax || unexplainedIn(coverage).length === 0)
+    const measured = await measure(
+      1,
+      ({ coverage, runs, violations }) => violations.length > 0 || runs >= runsMax || unexplainedIn(coverage).length === 0,
+    )
+    expect(measured.violations).toEqual([])
     expect(unexplainedIn(measured.coverage)).toEqual([])
     const reachesIn = (module: string) => measured.coverage.find((one) => one.module === module)?.functions.map(({ reach }) => reach)
     expect(reachesIn("src/protocol/server/server.ts")).toContain("with faults")
@@ -28,7 +32,7 @@ describe("the modules of the server and the client", () => {
       { module: "src/server/old.ts", functions: [{ name: "open", line: 3, reach: "without faults" }, never] },
     ]
     expect(unexplainedIn(coverage)).toEqual(["src/server/new.ts"])
-    expect(coverageText({ coverage, runs: 1, seconds: 1 }).join("\n")).toMatch(
+    expect(coverageText({ coverage, runs: 1, seconds: 1, violations: [] }).join("\n")).toMatch(
       /no run has entered.*\n.*old\.ts {2}close:7\n\n.*only without faults:\n.*old\.ts {2}open:3\n\n.*need a simulated run.*\n.*new\.ts\n/,
     )
   })

@@ -69,7 +69,12 @@ const conditionRounds = 4
 const repeatedConditions: readonly string[] = ["outages", "scrubbing", "losses", "shortages", "failover", "names", "successors"]
 
 /** The progress of a measurement. `seconds` is CPU time. */
-export type Measured = { readonly coverage: readonly ModuleCoverage[]; readonly runs: number; readonly seconds: number }
+export type Measured = {
+  readonly coverage: readonly ModuleCoverage[]
+  readonly runs: number
+  readonly seconds: number
+  readonly violations: readonly string[]
+}
 
 /** Plays short runs of all campaigns, with some of their conditions in turn, until `isEnough` returns true. */
 export const measure = async (seed: number, isEnough: (measured: Measured) => boolean): Promise<Measured> => {
@@ -79,6 +84,7 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
   if (!existsSync(program)) throw new UsageError("coverage needs the source files, so it only works in a clone")
   const modules = coveredModules()
   const thread = simulationThreads<CoverageThread>(program, 1)
+  const violations: string[] = []
   const played = new Map<CampaignName, number>()
   try {
     await thread.call(
@@ -87,7 +93,9 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
     )
     for (let runs = 0; ; runs += 1) {
       const runSeed = runSeedOf(seed, runs)
-      if (runs % campaigns.length === 0) await thread.call("parts", runSeed)
+      if (runs % campaigns.length === 0)
+        for (const one of await thread.call("parts", runSeed))
+          violations.push(`a run of disk or machine from seed ${runSeed} violates ${one}`)
       const campaign = campaigns[runs % campaigns.length] ?? "server"
       const number = played.get(campaign) ?? 0
       played.set(campaign, number + 1)
@@ -106,10 +114,10 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
       const plan = { seed: runSeed, seconds: 0, subject: campaign, conditions }
       const [violation] = await thread.call("servers", { scenario: scenarioOf(plan), tracesFailOver })
       if (violation !== undefined)
-        console.error(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${textOf(violation)}`)
+        violations.push(`npm run campaign -- ${campaign} --replay ${replayOf(plan)} has a violation: ${textOf(violation)}`)
       const counted = await thread.call("counted", undefined)
       const coverage = modules.map((module) => coverageOf(module, counted))
-      const measured = { coverage, runs: runs + 1, seconds: thread.processorMs() / 1000 }
+      const measured = { coverage, runs: runs + 1, seconds: thread.processorMs() / 1000, violations }
       if (isEnough(measured)) return measured
     }
   } finally {
@@ -159,7 +167,7 @@ A phase with faults lasts from its first fault until the servers agree again.`,
     seed: integer("seed of the runs", 0, 1),
     json: jsonFlag,
   },
-  notes: "Exit codes: 0 each module has a simulated run or a reason; 1 a module has neither; 2 invalid usage.",
+  notes: "Exit codes: 0 each module has a simulated run or a reason; 1 a module has neither, or a run has a violation; 2 invalid usage.",
 }
 
 /** Runs the command, and returns its exit code. */
@@ -173,5 +181,6 @@ export const coverageCommand = (args: readonly string[]): Promise<number> =>
     progress.end()
     const unexplained = unexplainedIn(measured.coverage)
     say(json ? JSON.stringify({ seed, ...measured, unexplained }, undefined, 2) : coverageText(measured).join("\n"))
-    return unexplained.length === 0 ? 0 : 1
+    for (const violation of measured.violations) console.error(violation)
+    return unexplained.length === 0 && measured.violations.length === 0 ? 0 : 1
   })

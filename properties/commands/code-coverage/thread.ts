@@ -64,14 +64,17 @@ export const functionsOf = (enterWorld: EnterWorld) => {
       const { play } = runs.functionsOf(enterWorld, (hasFaults) => begin(hasFaults ? "with faults" : "without faults"))
       return (await play({ ...run, signs: new Int32Array(1) })).wrong
     },
-    /** Crashes and damages the disk of a server in a random sequence of operations, and plays runs of the campaign `machine`. */
-    parts: async (seed: number): Promise<void> => {
+    /** Crashes and damages the disk of a server in a random sequence of operations, and plays runs of the campaign `machine`. Returns the violated properties. */
+    parts: async (seed: number): Promise<readonly string[]> => {
       const [, disk, { randomScript }, { runSeed }, { machineWalk }] = await load()
       begin("with faults")
       const { crashes, damage } = disk.functionsOf(enterWorld)
-      await crashes({ script: randomScript(seed), crashes: 1, seed })
-      await damage({ script: randomScript(seed), seed, stride: 97 })
-      for (let run = 0; run < 20; run += 1) await runSeed(machineWalk, { mutant: undefined, only: undefined, validate: 0 }, seed + run)
+      const crashed = await crashes({ script: randomScript(seed), crashes: 1, seed })
+      const damaged = await damage({ script: randomScript(seed), seed, stride: 97 })
+      const found: (string | undefined)[] = [crashed.failure?.property, damaged.failure?.property]
+      for (let run = 0; run < 20; run += 1)
+        found.push((await runSeed(machineWalk, { mutant: undefined, only: undefined, validate: 0 }, seed + run)).violated)
+      return found.filter((one) => one !== undefined)
     },
     counted: async (): Promise<readonly Counted[]> => {
       take()
