@@ -388,7 +388,7 @@ store/tree/apply.ts
 +  for (const row of owned) {`,
   LostServerChoosesEpoch: mutant("a follower under repair counts for the choice of the epoch", withShortages)`
 protocol/extensions/repair/repair.ts
--!step.awaitsEpoch(from)
+-!isRepairing(step, from)
 +true`,
   ShortIntervalIgnored: mutant("a leader removes no containers if their check interval is shorter than a tick", withRemovals)`
 server/parts/clients.ts

@@ -38,7 +38,8 @@ import {
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import type { LearnerInfo } from "../../zookeeper/zab/packet.ts"
 import { isEstablished, type State as Zab } from "../../zookeeper/zab/state.ts"
-import { nextLeader } from "../peers.ts"
+import { isWithoutVote } from "../messages.ts"
+import { nextLeader, peerOf } from "../peers.ts"
 import { clearLoss, finishRepair } from "./learner.ts"
 import { epochToContinue, heardFrom, polled, possiblyNew, shortageOf } from "./shortage.ts"
 import { isUnderRepair, type Step, underRepair } from "./state.ts"
@@ -74,6 +75,13 @@ export const heard = (step: Step, from: ServerId): void => {
   if (isUnderRepair(repair)) step.set({ repair: heardFrom(repair, from) })
 }
 
+/** Without heartbeats, only the last vote tells. An appointed leader has heard no recent one. */
+const isRepairing = (step: Step, id: ServerId): boolean => {
+  if (step.beats()) return step.awaitsEpoch(id)
+  const { last } = peerOf(step.state.peers, id)
+  return !step.state.isAppointed && last !== undefined && isWithoutVote(last) && step.originOf(id)?.files === "lost"
+}
+
 /**
  * Returns false, and closes the connection, if a follower under repair would count for the choice
  * of the epoch. It has forgotten its promises, and makes no new one. If it connects faster than the
@@ -81,7 +89,7 @@ export const heard = (step: Step, from: ServerId): void => {
  */
 export const admitsFollower = (step: Step, from: ServerId, { fills }: LearnerInfo): boolean => {
   const { role, epoch } = step.state.zab
-  if (role !== "LEADING" || epoch !== 0 || fills === true || !step.awaitsEpoch(from)) return true
+  if (role !== "LEADING" || epoch !== 0 || fills === true || !isRepairing(step, from)) return true
   const why = "the follower is under repair, and can join only an established epoch"
   addZabOutputs(step.peer, [{ _tag: "Close", learner: from, why }], false)
   return false

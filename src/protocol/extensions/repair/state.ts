@@ -90,7 +90,10 @@ export type Output =
   | SetTimer<"repair">
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "ensembleId" | "originOf" | "hasBackup" | "hearsReadyCandidate" | "awaitsEpoch">
+export type View = ViewOf<
+  Own,
+  "ensembleId" | "originOf" | "hasBackup" | "hearsReadyCandidate" | "awaitsEpoch" | "beats"
+>
 export type Step = View & SafetyStep<Own, Output>
 
 /** The decisions that a mutant can replace. */
