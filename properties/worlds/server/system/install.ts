@@ -112,6 +112,9 @@ export const install = (): EnterWorld => {
   // The signals and other events of this process are not meant for simulated processes, so their handlers are ignored.
   const ignore = (): unknown => process
   replaceIn("process", process, () => ({ on: ignore, once: ignore, off: ignore }), ["on", "once", "off", "constrainedMemory"])
+  // A server writes its process ID to its disk, where the number of digits would change the run.
+  const { pid } = process
+  Object.defineProperty(process, "pid", { get: () => (inside() === undefined ? pid : 10_000) })
   const getBuiltinModule = process.getBuiltinModule.bind(process)
   replace(process, "getBuiltinModule", (name: string) => {
     if (name !== "node:sqlite") return getBuiltinModule(name)
