@@ -1,4 +1,5 @@
 /** The program of the thread in guard.slow.test.ts. */
+import assert from "node:assert"
 import { fileTree } from "../../../properties/worlds/server/system/file-tree.ts"
 import type { EnterWorld } from "../../../properties/worlds/server/system/install.ts"
 import { networkOf } from "../../../properties/worlds/server/system/network.ts"
@@ -32,6 +33,15 @@ const noRoute = (): never => {
 
 export const functionsOf = (enterWorld: EnterWorld) => ({
   names: async () => Object.keys(uses) as readonly Use["name"][],
+  /** The process ID as a simulated process sees it, and as the code around the simulation does. */
+  pids: async () => {
+    const world = worldOf({ seed: 1, failed: (_, error) => assert.ifError(error) })
+    enterWorld(world, fileTree(), networkOf(world, noRoute))
+    let inside: number | undefined
+    world.spawn(world.machineAt("one"), () => void (inside = process.pid))
+    await world.run(() => inside !== undefined)
+    return { inside, outside: process.pid }
+  },
   /** Lets a process use a service. Returns the errors of the call and of the run. */
   use: async ({ name, isServer, services }: Use): Promise<readonly string[]> => {
     const errors: string[] = []

@@ -26,3 +26,7 @@ it.each([
 ] as const)("allows $services services if isServer is $isServer", async (use) => {
   expect((await errorsOf(use)).flatMap(({ errors }) => errors)).toEqual([])
 })
+
+it("gives a simulated process the same ID in every replay", async () => {
+  expect(await threads.call("pids", undefined)).toEqual({ inside: 10_000, outside: process.pid })
+})
