@@ -9,7 +9,7 @@ import { mutantNamesOf } from "../../worlds/mutants/sources.ts"
 import type { Outcome } from "../../worlds/server/outcome.ts"
 import type { Runs } from "../../worlds/server/runs.ts"
 import type { Scenario } from "../../worlds/server/scenario.ts"
-import { sometimes } from "../../worlds/server/service/sometimes.ts"
+import { sometimes, workloadPoints } from "../../worlds/server/service/sometimes.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { causesOf } from "./causes.ts"
 import { formerFieldsOf, planOf } from "./former-runs.ts"
@@ -67,6 +67,7 @@ ${about[name]}`,
     simulator,
     limits: { neededSeconds: 400, attempts: 60 },
     expected: name === "service" ? sometimes : {},
+    requiredWith: (options) => (name === "service" && options.with !== undefined ? workloadPoints : undefined),
     scenarios: (options) => scenariosOf(name, options.with, options["lying-disks"]),
     play: async (scenario, { call, only, without, isRecorded }) => {
       const played = await withSignsOfLife((signs) => call("play", { scenario, signs, without, isRecorded }))

@@ -133,7 +133,8 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
     neededSeconds,
     passed: "no violation",
     progressOf: () => [],
-    missingIn: ({ reached }) => Object.keys(campaign.expected ?? {}).filter((point) => (reached[point] ?? 0) === 0),
+    missingIn: ({ reached }, { own }) =>
+      (campaign.requiredWith?.(own) ?? Object.keys(campaign.expected ?? {})).filter((point) => (reached[point] ?? 0) === 0),
     instead: (options) => campaign.instead?.(options.own, options),
     replay: (options, tally) => options.replay && replay(options, options.replay, tally),
     keep: ({ scenario, result, property, mutant }) => {

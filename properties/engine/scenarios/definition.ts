@@ -85,6 +85,8 @@ export type ScenarioCampaign<
   readonly directed?: (options: Values<Own>, common: Common) => Readonly<Record<string, Scenario>>
   /** The coverage points that a long enough search must reach, with their meanings. */
   readonly expected?: Readonly<Record<string, string>>
+  /** The required ones of these points, if the options can exclude the others. */
+  readonly requiredWith?: (options: Values<Own>) => readonly string[] | undefined
   /** The names for `--property` and `--mutant`. */
   readonly properties?: readonly string[]
   readonly mutants?: readonly string[]

@@ -28,6 +28,9 @@ export type SometimesName = keyof typeof sometimes
 
 export const sometimesNames = Object.keys(sometimes) as readonly SometimesName[]
 
+/** The points that the clients reach under all conditions. Each other one needs a fault or a setting that a condition can exclude. */
+export const workloadPoints: readonly SometimesName[] = ["event in time", "multi done", "multi undone", "wrong version"]
+
 /** The number of times that each situation has occurred in a run. */
 export type Seen = { readonly [name in SometimesName]?: number }
 
