@@ -55,10 +55,18 @@ const pathOf = (named: string): string => {
 type Module = { readonly name: string; readonly line: number; readonly options: ReadonlyMap<string, string> }
 
 /** The file has a syntax error, or uses a Java property that is not set. */
-class Unreadable extends Error {}
+class Unreadable extends Error {
+  /** The advice, if an example of a valid section would not help. */
+  readonly remedy: string | undefined
+
+  constructor(message: string, remedy?: string) {
+    super(message)
+    this.remedy = remedy
+  }
+}
 
 /** Describes the error. A comment with `#` is read as words, and an open quote takes the rest of its line, so the error only shows later. */
-const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed<never> => {
+const problemOf = ({ message, remedy }: Unreadable, text: string, right: string): Parsed<never> => {
   let isValue = false
   for (const { groups: { quoted, closing, word, sign } = {}, index } of text.matchAll(token)) {
     const line = (): number => text.slice(0, index).split("\n").length
@@ -67,7 +75,7 @@ const problemOf = ({ message }: Unreadable, text: string, right: string): Parsed
       return wrong(`line ${line()} has #, which begins no comment in this file`, "write // instead")
     if ((quoted ?? word ?? sign) !== undefined) isValue = sign === "="
   }
-  return wrong(message, right)
+  return wrong(message, remedy ?? right)
 }
 
 const tokensOf = (text: string): readonly Token[] => {
@@ -87,7 +95,11 @@ const expanded = (text: string, line: number, properties: Properties): string =>
   text.replaceAll(/\$\{(\{[^}]*\}|[^{}]*)\}/g, (whole, name: string) => {
     if (name.startsWith("{")) return whole
     const found = name === "/" ? "/" : properties(name)
-    if (found === undefined) throw new Unreadable(`line ${line} has ${shown(whole)}, but this Java property is not set`)
+    if (found === undefined)
+      throw new Unreadable(
+        `line ${line} has ${shown(whole)}, but this Java property is not set`,
+        `add -D${name}=VALUE to JVMFLAGS, or write the value here`,
+      )
     return found
   })
 

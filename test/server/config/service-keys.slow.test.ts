@@ -381,6 +381,7 @@ describe("a JAAS login configuration", () => {
     const text = `Server { ${digest} required user_a="\\"\\101\\t\\\\" user_b="\${secret}-\${{kept}}" user_c="a\${/}b"; };`
     expect(users(text, (name) => (name === "secret" ? "s3" : undefined))).toEqual({ a: '"A\t\\', b: "s3-${{kept}}", c: "a/b" })
     expect(users(text)).toBe('line 1 has "${secret}", but this Java property is not set')
+    expect(JSON.stringify(readLogins(text, "Server"))).toContain("add -Dsecret=VALUE to JVMFLAGS")
   })
 
   it("can have no section for the server, and is rejected with the line of a syntax error", () => {
