@@ -37,13 +37,10 @@ const parameters = {
     Argument.withDescription("Client ports of the servers to compare, such as zk1:2181,zk2:2181,zk3:2181"),
   ),
   seconds: Flag.Finite("seconds").pipe(
-    Flag.withDescription("Duration of the observation; 0 for a single comparison (default: 60)"),
+    Flag.withDescription("Duration of the observation; 0 for a single comparison"),
     Flag.withDefault(60),
   ),
-  intervalSeconds: Flag.Finite("interval").pipe(
-    Flag.withDescription("Seconds between two comparisons (default: 10)"),
-    Flag.withDefault(10),
-  ),
+  intervalSeconds: Flag.Finite("interval").pipe(Flag.withDescription("Seconds between two comparisons"), Flag.withDefault(10)),
   json: Flag.Boolean("json").pipe(Flag.withDescription("Print the report as JSON"), Flag.withDefault(false)),
 }
 

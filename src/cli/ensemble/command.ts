@@ -14,15 +14,12 @@ import { runEnsemble } from "./run.ts"
 const sizeMax = 20
 
 const parameters = {
-  size: Argument.Int("servers").pipe(Argument.withDescription("Number of servers (default: 3)"), Argument.withDefault(3)),
+  size: Argument.Int("servers").pipe(Argument.withDescription("Number of servers"), Argument.withDefault(3)),
   data: Flag.String("data").pipe(
     Flag.withDescription("Keep configurations, data and logs in this folder, and continue with its existing data"),
     Flag.optional,
   ),
-  port: Flag.Int("port").pipe(
-    Flag.withDescription("First port for clients; ports in use are skipped (default: 2181)"),
-    Flag.withDefault(2181),
-  ),
+  port: Flag.Int("port").pipe(Flag.withDescription("First port for clients; ports in use are skipped"), Flag.withDefault(2181)),
   killLeaderEvery: Flag.Finite("kill-leader-every").pipe(
     Flag.withDescription("Kill the leader at this interval in seconds, and restart it two seconds later"),
     Flag.optional,

@@ -29,7 +29,7 @@ const command = Command.make(
   "setup:apache",
   {
     release: Argument.Literals("release", [...apacheReleases.keys()]).pipe(
-      Argument.withDescription(`The release (default: ${apacheRelease})`),
+      Argument.withDescription("The release"),
       Argument.withDefault(apacheRelease),
     ),
   },

@@ -73,7 +73,7 @@ const command = Command.make(
   "setup:tlc",
   {
     from: Flag.Literals("from", ["any", "release", "maven"]).pipe(
-      Flag.withDescription("Source of the jar (default: any, which tries the official release and then Maven)"),
+      Flag.withDescription("Source of the jar; 'any' tries the official release and then Maven"),
       Flag.withDefault("any" as const),
     ),
   },

@@ -79,7 +79,7 @@ const parameters = {
   once: Flag.Boolean("once").pipe(Flag.withDescription("Print one screen, and end"), Flag.withDefault(false)),
   json: Flag.Boolean("json").pipe(Flag.withDescription("Print each screen as one line of JSON"), Flag.withDefault(false)),
   sort: Flag.Literals("sort", orders).pipe(
-    Flag.withDescription("Order of sessions and paths (default: share, the sum of their shares of the other three)"),
+    Flag.withDescription("Order of sessions and paths; 'share' is the sum of their shares of the other three"),
     Flag.withDefault<Order>("share"),
   ),
   ca: Flag.String("ca").pipe(Flag.withDescription("PEM file with the trusted certificates. Ports for clients then use TLS"), Flag.optional),
