@@ -216,10 +216,14 @@ export const violationText = (
 
 type Missing = string | { readonly kind: string; readonly name: string }
 
+// Scripts compare the values of `--json`, so only the texts for people say "coverage point".
+const forPeople = (sentence: string): string => sentence.replace("situations", "coverage points")
+
+const nameOfMissing = (one: Missing): string =>
+  typeof one === "string" ? one : `${one.kind === "sometimes" ? "coverage point" : one.kind} ${one.name}`
+
 const missingText = (missing: readonly Missing[]): readonly string[] =>
-  missing.length === 0
-    ? []
-    : ["", "never happened:", ...missing.map((one) => `  ${typeof one === "string" ? one : `${one.kind} ${one.name}`}`)]
+  missing.length === 0 ? [] : ["", "never happened:", ...missing.map((one) => `  ${nameOfMissing(one)}`)]
 
 type Result<Tally, Finding> = {
   readonly tally: Tally
@@ -245,20 +249,20 @@ const page = (
   differing: readonly DifferingStep[],
   passing: Picture = { lanes: [], initial: [], steps: [], messages: [] },
 ): string => {
-  const never = missing.map((one) => [typeof one === "string" ? one : `${one.kind} ${one.name}`])
+  const never = missing.map((one) => [nameOfMissing(one)])
   const tables = [
     ...differing.map(({ action, again, lines }) => ({
       title: `Different, but no fault: ${action}`,
       rows: [again, ...lines].map((line) => [line]),
     })),
-    ...(missing.length === 0 ? [] : [{ title: "never happened", rows: [["situation"], ...never] }]),
+    ...(missing.length === 0 ? [] : [{ title: "never happened", rows: [["coverage point"], ...never] }]),
     ...Object.entries(summary.tables).map(([name, rows]) => ({
       title: name,
       rows: [["name", "number", ""], ...rows.map(([cell, value, description = ""]) => [cell, count(value), description])],
     })),
   ]
   if (first === undefined) {
-    const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
+    const run = { summary: [forPeople(sentence), ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
     return pageOf({ title, ...run, ...passing, tables }, pageParts())
   }
   const { property, violation } = first
@@ -351,7 +355,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   }
   const { passed = sentence } = campaign
   const verdict = passed !== sentence && exitCode !== 0 ? `${passed}, but ${sentence}` : passed
-  console.log([...statistics, ...differing, "", `${verdict} (seed ${options.seed})`, ...files].join("\n"))
+  console.log([...statistics, ...differing, "", `${forPeople(verdict)} (seed ${options.seed})`, ...files].join("\n"))
 }
 
 const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(

@@ -15,7 +15,7 @@ const breaksOf = (name: MutantName): string | undefined => mutantNamed(name).bre
 export const mutantsCommand = walkMutants(electionWalk, {
   command: {
     usage: "npm run campaign -- mutants [elections] [options]",
-    about: `Runs each mutant, a copy of the election with one seeded fault, until it violates its property. Controls are mutants that violate no
+    about: `Runs each mutant, a copy of the election with one injected bug, until it violates its property. Controls are mutants that violate no
 safety property. The mutants of other parts have their own options: mutants zab, server, service, members or recipes.`,
     notes:
       "Exit codes: 0 every mutant is found, except the controls, which must not violate a safety property; 1 otherwise; 2 invalid usage.",

@@ -15,7 +15,7 @@ const notForSubjects: readonly Tag[] = ["LosePeer", "LoseDisk", "Ping", "Request
 export const machine = walkCommand(machineWalk, {
   help: helpOf({
     usage: "npm run campaign -- machine [options]",
-    about: `Runs the state machine of complete servers (elections, Zab, disks) with random events and faults. Checks every state, and that all servers
+    about: `Runs the server state machine (elections, Zab, disks) with random events and faults. Checks every state, and that all servers
 serve again after the last fault. Compares the steps of Zab in some runs with the specification. npm run explore -- machine checks the same properties in all runs within a bound.`,
     options,
     notes: "Exit codes: 0 no violation; 1 a violation, or an expected event never occurred; 2 too few runs to decide, or invalid usage.",

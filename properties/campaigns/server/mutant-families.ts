@@ -79,7 +79,7 @@ export const mutantTable = (family: FamilyName): Listing => {
     ]
   }
   return {
-    about: `Changes of ${families[family].about}, with the campaigns of complete servers`,
+    about: `Changes of ${families[family].about}, with the full-server campaigns`,
     titles: ["source", "first problem", "shortest run"],
     rows: Object.entries<SourceMutant>(families[family].mutants).map(([name, { edits, description, refusedBy }]) => [
       name,

@@ -13,7 +13,7 @@ const options = {
   ...walkOptions<Event, Constants, string>("Zab", propertyNames, zabMutantNames, ({ constants }) =>
     Array.isArray(constants?.members) ? constants : undefined,
   ),
-  mutant: option("NAME", "adds a seeded fault, or several joined by +; npm run campaign -- faults lists them", (given, name) => {
+  mutant: option("NAME", "injects a bug, or several joined by +; npm run campaign -- faults lists them", (given, name) => {
     for (const one of given?.split("+") ?? []) known(`--${name}`, one, zabMutantNames)
     return given
   }),

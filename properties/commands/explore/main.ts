@@ -31,7 +31,7 @@ Visits every state that simulated servers can reach within a bound, and checks t
 
   elections  leader election (alias: election)
   zab        discovery, synchronization and broadcast
-  machine    the state machine of complete servers: elections, Zab and disks together (alias: server)
+  machine    the server state machine: elections, Zab and disks together (alias: server)
 
 npm run explore -- drift finds the first step in which code and specification differ.
 --subject FILE explores another implementation of the protocol (docs/implementations.md).

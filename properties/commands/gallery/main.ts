@@ -14,8 +14,7 @@ import { exhibitsOf } from "./mutants.ts"
 
 const gallery = {
   usage: "npm run gallery -- [--output FOLDER]",
-  about:
-    "Writes web pages that show how ZooKeeper's protocol works, and what goes wrong with each seeded fault. Most of these faults are historic bugs.",
+  about: "Writes web pages that show how ZooKeeper's protocol works, and what goes wrong with each mutant. Most mutants are historic bugs.",
   options: { output: text("FOLDER", "the folder for the pages (default: gallery)") },
   notes: "Exit codes: 0 the pages are written; 2 invalid usage.",
 }

@@ -10,7 +10,7 @@ import { zab } from "./zab.ts"
 
 const help = helpOf({
   usage: "npm run campaign -- faults [NAME ...]",
-  about: `Lists the seeded faults of the code, or those with these names. Many of them are historic bugs of ZooKeeper. Each one shows that a check works. The
+  about: `Lists the mutants of the code, or those with these names. Many of them are historic bugs of ZooKeeper. Each one shows that a check works. The
 exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations adds a fault.`,
   options: {},
   notes: "Exit codes: 0 listed; 2 invalid usage.",

@@ -62,7 +62,7 @@ const notes = "Exit codes: 0 each search succeeds; 1 one does not, or the server
 export const mutantsCommand = (family: FamilyName, args: readonly string[]): Promise<number> => {
   const command = {
     usage: `npm run campaign -- mutants ${family} [options]\nalias: npm run campaign -- ${family}-mutants`,
-    about: `Runs the simulated server with each seeded fault of ${families[family].about} until a check fails.`,
+    about: `Runs the simulated server with each mutant of ${families[family].about} until a check fails.`,
     options: {
       ...optionsFor(Object.keys(families[family].mutants), 60),
       record: flag("stores the runs, which the tests replay and npm run campaign -- faults lists"),
@@ -83,7 +83,7 @@ export const renewCommand = (campaigns: readonly AnyCampaign[], args: readonly s
   const command = {
     usage: "npm run campaign -- mutants renew [options]",
     about: `Replays the stored scenarios. If one misses its witness, searches for another timing or a similar scenario that has it, and stores that.
-Also stores a run for each mutant of complete servers that has none.`,
+Also stores a run for each mutant of the full-server simulation that has none.`,
     options: {
       ...optionsFor(familyNames.flatMap(searchedMutantsOf), 600),
       file: text("NAMES", "renews only the runs whose file names contain one of these words, separated by commas"),

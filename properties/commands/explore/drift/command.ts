@@ -50,7 +50,7 @@ const partNames = Object.keys(parts) as readonly (keyof typeof parts)[]
 
 const options = {
   bound: text("NAMES", "the bounds of one part, separated by commas, instead of its usual ones"),
-  mutant: text("NAME", "adds a seeded fault to the code of one part; npm run campaign -- faults lists them"),
+  mutant: text("NAME", "injects a bug into the code of one part; npm run campaign -- faults lists them"),
   "max-states": integer("limit of distinct states for each bound", 1, 300_000),
   verbose: flag("prints all steps before a difference"),
   json: { ...jsonFlag, help: "prints one JSON object for each bound instead of text" },
