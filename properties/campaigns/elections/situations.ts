@@ -58,10 +58,13 @@ const refusesFollower = ({ after }: Seen, taking: number): boolean =>
     )
   })
 
-/** All situations: the smallest ensemble in which the situation is possible, a description, and the condition for a step. */
+/** Most ensembles have three voters. Among smaller ones than this, a short campaign often draws no observer. */
+const serversWithObserver = 4
+
+/** All situations: the smallest ensemble in which the situation is required, a description, and the condition for a step. */
 export const sometimes = {
   "second election": [
-    1,
+    2,
     "a server becomes leader in the second round or a later one",
     (seen) => (takes(seen, "LEADING")?.election.clock ?? 0) > 1,
   ],
@@ -138,14 +141,15 @@ export const sometimes = {
     "a server repeats its vote, and for at least one receiver the previous copy is no longer on the way",
     ({ action, before, after }) => action === "Resend" && before.wires.some((wire, pair) => wire !== after.wires[pair]),
   ],
-  "observer finds its place": [2, "an observer joins a leader", (seen) => takes(seen, "OBSERVING") !== undefined],
+  "observer finds its place": [serversWithObserver, "an observer joins a leader", (seen) => takes(seen, "OBSERVING") !== undefined],
 } as const satisfies Readonly<Record<string, readonly [servers: number, description: string, happened: Condition]>>
 
 export const sometimesNames = Object.keys(sometimes) as readonly (keyof typeof sometimes)[]
 
-/** The smallest ensemble in which an event or an action is possible. */
+/** The smallest ensemble in which an event or an action is required. */
 const serversFor = (name: string): number => {
-  if (["Start", "TimerEnds", "Finalize", "Resend", "Establish", "Crash"].includes(name)) return 1
+  if (["Start", "TimerEnds", "Finalize", "Establish", "Crash"].includes(name)) return 1
+  if (name === "AnswerObserver") return serversWithObserver
   return name === "Discard" || name === "Reconsider" ? 3 : 2
 }
 

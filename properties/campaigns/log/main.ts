@@ -43,7 +43,9 @@ continues until it has them.`,
   },
   neededRuns,
   program: new URL("worker.ts", import.meta.url),
-  // The peer reports no value before it has a leader.
-  missingIn: ({ situations }) =>
-    Object.entries(situations).flatMap(([name, times]) => (times === 0 && name !== "Recoveries" ? [name] : [])),
+  missingIn: ({ situations }, { servers = 3 }) => {
+    // The peer reports no value before it has a leader, and a membership change leaves at least two voters.
+    const impossible = servers < 3 ? ["Recoveries", "VoterChanges"] : ["Recoveries"]
+    return Object.entries(situations).flatMap(([name, times]) => (times === 0 && !impossible.includes(name) ? [name] : []))
+  },
 })

@@ -48,6 +48,16 @@ describe("a campaign", () => {
     expect(missingIn(tally, { ...any, maxServers: 2 })).toEqual([])
     expect(missingIn(tally, { ...any, maxServers: 3 })).toHaveLength(2)
   })
+
+  it.each([
+    ["Resend", "second election", 2],
+    ["AnswerObserver", "observer finds its place", 4],
+  ] as const)("requires %s and '%s' from %i servers on", (action, point, maxServers) => {
+    const tally = everything(100)
+    tally.actions[action] = tally.sometimes[point] = 0
+    expect(missingIn(tally, { maxServers: maxServers - 1 })).toEqual([])
+    expect(missingIn(tally, { maxServers })).toHaveLength(2)
+  })
 })
 
 describe("the options", () => {
