@@ -103,7 +103,10 @@ describe("npm run campaign -- elections", () => {
       "--seconds",
       "1",
       "--servers",
-      "1",
+      "5",
+      // All runs then have the first ensemble of this seed, which has no observer.
+      "--courses",
+      "10000",
       "--threads",
       "1",
       "--seed",
