@@ -3,6 +3,8 @@
  * shows each field after its offset in bytes. Later versions can add flags, and fields at the end.
  *
  *     0 id | 4 files | 5 isEmpty | 6 number of voters | 8 peerEpoch of the restored history | 12 its zxid, or 0 | 20 voters
+ *
+ * The number of former voters follows in two bytes, and then their ids. It is omitted if it is 0, and no field follows.
  */
 import * as Zxid from "../base/zxid.ts"
 import { heartbeatVersion, type Origin, originVersion } from "../protocol/extensions/messages.ts"
@@ -12,11 +14,20 @@ import { headerBytes, messageBytesMax } from "./notification.ts"
 const states: readonly Origin["files"][] = ["intact", "unrecorded", "unproven", "lost"]
 
 const fixedBytes = 20
+const countBytes = 2
 const voterBytes = 8
 
+const writeVoters = (view: DataView, offset: number, voters: Origin["voters"]): void => {
+  for (const [at, voter] of voters.entries()) writeLong(view, offset + at * voterBytes, voter)
+}
+
+const readVoters = (view: DataView, offset: number, count: number): Origin["voters"] =>
+  Array.from({ length: count }, (_, at) => readLong(view, offset + at * voterBytes) ?? []).flat()
+
 /** Appends an origin to an encoded notification, unless the result would not fit into a frame. */
-export const withOrigin = (notification: Uint8Array, { id, files, isEmpty, restored, voters }: Origin): Uint8Array => {
-  const length = notification.length + fixedBytes + voters.length * voterBytes
+export const withOrigin = (notification: Uint8Array, { id, files, isEmpty, restored, voters, former }: Origin): Uint8Array => {
+  const votersEnd = fixedBytes + voters.length * voterBytes
+  const length = notification.length + votersEnd + (former === undefined ? 0 : countBytes + former.length * voterBytes)
   if (length > messageBytesMax) return notification
   const bytes = new Uint8Array(length)
   bytes.set(notification)
@@ -27,7 +38,10 @@ export const withOrigin = (notification: Uint8Array, { id, files, isEmpty, resto
   view.setUint16(6, voters.length)
   view.setInt32(8, restored?.peerEpoch ?? 0)
   writeZxid(view, 12, restored?.zxid ?? Zxid.zero)
-  for (const [at, voter] of voters.entries()) writeLong(view, fixedBytes + at * voterBytes, voter)
+  writeVoters(view, fixedBytes, voters)
+  if (former === undefined) return bytes
+  view.setUint16(votersEnd, former.length)
+  writeVoters(view, votersEnd + countBytes, former)
   return bytes
 }
 
@@ -38,12 +52,16 @@ export const originIn = (notification: Uint8Array, version: number): Origin | un
   if (bytes.length < fixedBytes) return undefined
   const view = viewOf(bytes)
   const [files, count, zxid] = [states[view.getUint8(4)], view.getUint16(6), readZxid(view, 12)]
-  if (files === undefined || bytes.length < fixedBytes + count * voterBytes) return undefined
+  const votersEnd = fixedBytes + count * voterBytes
+  if (files === undefined || bytes.length < votersEnd) return undefined
+  const formerCount = bytes.length < votersEnd + countBytes ? 0 : view.getUint16(votersEnd)
+  const hasFormer = formerCount > 0 && bytes.length >= votersEnd + countBytes + formerCount * voterBytes
   return {
     id: view.getUint32(0),
     files,
     isEmpty: (view.getUint8(5) & 1) === 1,
     restored: Zxid.equal(zxid, Zxid.zero) ? undefined : { peerEpoch: view.getInt32(8), zxid },
-    voters: Array.from({ length: count }, (_, at) => readLong(view, fixedBytes + at * voterBytes) ?? []).flat(),
+    voters: readVoters(view, fixedBytes, count),
+    ...(hasFormer && { former: readVoters(view, votersEnd + countBytes, formerCount) }),
   }
 }

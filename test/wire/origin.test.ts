@@ -13,13 +13,15 @@ const arbitraryOrigin: fc.Arbitrary<Origin> = fc.record({
   restored: fc.option(fc.record({ peerEpoch: epoch, zxid: fc.record({ epoch, counter: fc.integer({ min: 1 }) }) }), { nil: undefined }),
   voters: fc.array(fc.maxSafeNat()),
 })
+const withFormer = fc.tuple(arbitraryOrigin, fc.array(fc.maxSafeNat(), { minLength: 1 })).map(([one, former]) => ({ ...one, former }))
 const announcing = fc
   .tuple(arbitraryNotification, fc.constantFrom(heartbeatVersion, originVersion))
   .map(([one, version]) => ({ ...one, version }))
 
 it("an origin keeps its fields and its notification, also if a later version appends others", () => {
   fc.assert(
-    fc.property(announcing, arbitraryOrigin, fc.uint8Array(), (notification, origin, later) => {
+    fc.property(announcing, fc.oneof(arbitraryOrigin, withFormer), fc.uint8Array(), (notification, origin, fields) => {
+      const later = origin.former === undefined && fields.length > 0 ? [0, 0, ...fields] : fields
       const bytes = Uint8Array.of(...withOrigin(encodeNotification(notification), origin), ...later)
       expect(decodeNotification(bytes)).toEqual({ _tag: "Decoded", value: notification })
       expect(originIn(bytes, notification.version)).toEqual(origin)

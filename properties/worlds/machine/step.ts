@@ -66,7 +66,8 @@ const disk = (turn: Turn, stage: Stage): void => {
   const [task, ...todo] = turn.server.todo
   if (task === undefined) return
   if (task._tag === "StoreIdentity") {
-    turn.server = { ...turn.server, todo, identity: { id: task.id, voters: task.voters } }
+    const { _tag, ...identity } = task
+    turn.server = { ...turn.server, todo, identity }
     return turn.feed({ _tag: "IdentityStored", id: task.id })
   }
   if (task._tag === "ClearLoss") {

@@ -26,6 +26,7 @@ VARIABLES
     \* files[s]: the facts that the notifications of s report.
     \*   state       "intact", "lost" while s is under repair, or "unproven" after it has given up
     \*   id, voters  the records: the ensemble ID, and the voters of the last leader
+    \*   former      the record of the voters before a change, or {}
     \*   history     the readable writes
     \*   isBackup    the files may be a restored backup
     \*   isCertain   the files are damaged, or logs are missing
@@ -36,11 +37,13 @@ VARIABLES
     atLeast,
     \* configured[s]: the voters in the configuration of s.
     configured,
+    \* The servers that have missed a term of their former voters, or the history of their last leader.
+    behind,
     faults,
     \* True if a leader has lacked a write that was still on a disk.
     hasDropped
 
-vars == <<files, hidden, atLeast, configured, faults, hasDropped>>
+vars == <<files, hidden, atLeast, configured, behind, faults, hasDropped>>
 -----------------------------------------------------------------------------
 \* The rules, which the code must equal. A view v has the `files` of the voters that look for a leader.
 
@@ -54,7 +57,23 @@ InState(v, states) == {t \in DOMAIN v : v[t].state \in states}
 HasOneId(v) == Cardinality({v[t].id : t \in InState(v, {"intact", "unproven"})} \ {NoId}) <= 1
 
 \* A write can have been committed by the former voters of an intact server.
-Electorates(v, voters) == {voters} \cup {v[t].voters : t \in InState(v, {"intact"})}
+Electorates(v, voters) == {voters} \cup UNION {{v[t].voters, v[t].former} : t \in InState(v, {"intact"})}
+
+\* The possible records of former voters when a server records `voters`. `lists` are the configurations and records that it has
+\* seen. A server with the former list also follows a leader with the new one, and can lead afterwards.
+\* The lists matter only if all intact servers were repaired during the change, which needs more faults than the models have.
+FormerBeside(own, voters, lists) ==
+    IF own.voters = voters \/ own.former \notin {{}, voters} THEN {own.former}
+    ELSE IF own.voters # {} THEN {own.voters}
+    ELSE IF lists \subseteq {{}, voters} THEN {{}}
+    ELSE lists \ {{}, voters}
+
+\* A report has the voters in a server's configuration and the state of its files, and tells if its epoch is a later one.
+\* A lost server has forgotten its epoch. That matters only if a whole quorum is damaged, which no model has.
+HasChanged(report, voters) == report.listed = voters /\ report.state = "intact" /\ ~report.isAhead
+
+\* A quorum of changed servers is not enough: they also follow a leader with the former list, which counts by that list.
+MayForget(own, reports) == \A t \in own.former \cap own.voters : t \in DOMAIN reports /\ HasChanged(reports[t], own.voters)
 
 \* A leader ignores other ensembles anyway, so HasOneId only avoids an election in vain here.
 MayFill(v, voters) ==
@@ -81,10 +100,12 @@ MayGiveUp(v, voters) ==
 Newest(v) == Max({v[t].history : t \in DOMAIN v})
 -----------------------------------------------------------------------------
 Intact(id, history, voters) ==
-    [state |-> "intact", id |-> id, voters |-> voters, history |-> history, isBackup |-> FALSE, isCertain |-> FALSE]
+    [state |-> "intact", id |-> id, voters |-> voters, former |-> {},
+     history |-> history, isBackup |-> FALSE, isCertain |-> FALSE]
 
 Lost(history, isCertain) ==
-    [state |-> "lost", id |-> NoId, voters |-> {}, history |-> history, isBackup |-> history > 0, isCertain |-> isCertain]
+    [state |-> "lost", id |-> NoId, voters |-> {}, former |-> {},
+     history |-> history, isBackup |-> history > 0, isCertain |-> isCertain]
 
 ViewOf(servers) == [t \in servers |-> files[t]]
 
@@ -95,6 +116,7 @@ Init ==
     /\ hidden = [s \in Server |-> 0]
     /\ atLeast = [s \in Server |-> 0]
     /\ configured = [s \in Server |-> FirstVoters]
+    /\ behind = {}
     /\ faults = 0
     /\ hasDropped = FALSE
 
@@ -114,24 +136,24 @@ LoseFiles(s, fault) ==
     /\ \E new \in FilesAfter(fault, s) : files' = [files EXCEPT ![s] = new]
     /\ hidden' = [hidden EXCEPT ![s] = IF fault \in {"damaged", "unmounted"} THEN Kept(s) ELSE 0]
     /\ atLeast' = [atLeast EXCEPT ![s] = 0]
+    /\ behind' = behind \ {s}
     /\ Cardinality({t \in Server : files'[t].id = Foreign}) <= 1
     /\ \/ \E t \in Server : ~files'[t].isBackup \/ files'[t].history # files'[s].history
        \/ \A t \in Server : hidden'[t] <= files'[t].history
     /\ UNCHANGED <<configured, hasDropped>>
 
+\* Servers that stay voters are alike, so they restart in the order of their ids.
 Reconfigure(s) ==
+    /\ s \in FirstVoters \cap LastVoters => \A t \in FirstVoters \cap LastVoters : t < s => configured[t] = LastVoters
     /\ configured' = [configured EXCEPT ![s] = LastVoters]
-    /\ UNCHANGED <<files, hidden, atLeast, faults, hasDropped>>
+    /\ UNCHANGED <<files, hidden, atLeast, behind, faults, hasDropped>>
 
 \* Several servers can give up before they hear of each other.
 GiveUp(servers, present) ==
     /\ \A s \in servers : MayGiveUp(ViewOf(present \cap configured[s]), configured[s])
     /\ files' = [s \in Server |-> IF s \in servers THEN [files[s] EXCEPT !.state = "unproven", !.isCertain = FALSE] ELSE files[s]]
     /\ atLeast' = [s \in Server |-> IF s \in servers THEN Newest(ViewOf(present \cap configured[s])) ELSE atLeast[s]]
-    /\ UNCHANGED <<hidden, configured, faults, hasDropped>>
-
-\* Assumption: the former voters elect no leader once the new ones have had one. See the model `shortage-relapse`.
-IsInOrder(l) == configured[l] = LastVoters \/ \A s \in Server : files[s].voters # LastVoters
+    /\ UNCHANGED <<hidden, configured, behind, faults, hasDropped>>
 
 Elects(servers, l) ==
     LET voters  == configured[l]
@@ -139,26 +161,51 @@ Elects(servers, l) ==
         voting  == InState(ViewOf(present), {"intact", "unproven"})
     IN  /\ \A s \in voting : Max({files[s].history, atLeast[s]}) <= files[l].history
         /\ \A s \in servers : files[s].id \in {NoId, files[l].id}
-        /\ IsMajority(voting, voters) \/ MayFill(ViewOf(present), voters)
+        /\ \/ IsMajority(voting, voters)
+           \/ /\ MayFill(ViewOf(present), voters)
+              /\ \E s \in present \ voting : MayFill(ViewOf(servers \cap configured[s]), configured[s])
+
+\* The former voters that s records when it follows l.
+FormerOf(s, l) ==
+    LET lists == {configured[s], configured[l], files[l].voters, files[l].former}
+    IN  CHOOSE former \in FormerBeside(files[s], configured[l], lists) : TRUE
+
+\* A learner records the voters before it has the leader's history, and the leader can fail in between.
+Record(l, servers, s) ==
+    /\ Elects(servers, l)
+    /\ files[s].state = "intact"
+    /\ files[s].voters # configured[l]
+    /\ files' = [files EXCEPT ![s].voters = configured[l], ![s].former = FormerOf(s, l)]
+    /\ behind' = behind \cup {s}
+    /\ UNCHANGED <<hidden, atLeast, configured, faults, hasDropped>>
 
 \* The `servers` follow l, which repairs them, and can commit a write.
 Term(l, servers) ==
-    /\ IsInOrder(l)
     /\ Elects(servers, l)
     /\ \E history \in {files[l].history} \cup ({files[l].history + 1} \cap 1..MaxWrites) :
-          files' = [s \in Server |-> IF s \in servers THEN Intact(Own, history, configured[l]) ELSE files[s]]
+          files' = [s \in Server |-> IF s \in servers THEN [Intact(Own, history, configured[l]) EXCEPT !.former = FormerOf(s, l)] ELSE files[s]]
+    /\ behind' = (behind \cup {s \in Server : files[s].former = configured[l]}) \ servers
     /\ hidden' = [s \in Server |-> IF s \in servers THEN 0 ELSE hidden[s]]
     /\ atLeast' = [s \in Server |-> IF s \in servers THEN 0 ELSE atLeast[s]]
     /\ hasDropped' = \E s \in Server : Kept(s) > (IF files[l].id = Foreign THEN 0 ELSE files[l].history)
     /\ UNCHANGED <<configured, faults>>
 
+\* A server can still believe in a leader that the former voters have replaced.
+Forget(s) ==
+    /\ files[s].former # {}
+    /\ MayForget(files[s], [t \in Server |-> [listed |-> configured[t], state |-> files[t].state, isAhead |-> s \in behind]])
+    /\ files' = [files EXCEPT ![s].former = {}]
+    /\ behind' = behind \ {s}
+    /\ UNCHANGED <<hidden, atLeast, configured, faults, hasDropped>>
+
 \* Observers and servers under repair never lead.
 Next ==
     \/ \E s \in Server, fault \in Faults : LoseFiles(s, fault)
-    \/ \E s \in Server : Reconfigure(s)
+    \/ \E s \in Server : Reconfigure(s) \/ Forget(s)
     \/ \E present \in SUBSET Server :
           \/ \E servers \in (SUBSET InState(ViewOf(present), {"lost"})) \ {{}} : GiveUp(servers, present)
-          \/ \E l \in {s \in present : s \in configured[s] /\ files[s].state # "lost"} : Term(l, present)
+          \/ \E l \in {s \in present : s \in configured[s] /\ files[s].state # "lost"} :
+                Term(l, present) \/ \E s \in present \ {l} : Record(l, present, s)
 
 Spec == Init /\ [][Next]_vars
 

@@ -41,6 +41,8 @@ export type Origin = {
   readonly restored: Pick<Vote, "peerEpoch" | "zxid"> | undefined
   /** The voters of the sender's last leader. */
   readonly voters: readonly ServerId[]
+  /** The voters before a change by restarts, while they may still elect a leader. */
+  readonly former?: readonly ServerId[] | undefined
 }
 
 /**

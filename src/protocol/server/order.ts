@@ -386,10 +386,15 @@ const concernsHeartbeats = (before: State, after: State): boolean =>
     handsOver(after) !== handsOver(before) ||
     after.heartbeats !== before.heartbeats)
 
+/** True if a step can have ended a membership change by restarts. The steps of a write cannot. */
+const concernsRecords = (before: State, after: State): boolean =>
+  after.identity !== before.identity || after.repair !== before.repair || after.zab.phase !== before.zab.phase
+
 /** Completes a step that has begun in the state `before`. */
 export const complete = (step: Draft, before: State): void => {
   if (step.action === "HearNewLeaderAck" || step.action === "WriteCurrentEpoch") Identity.spreadId(step)
   if (step.state.members !== before.members || step.action === "HearUptodate") Identity.followVoters(step)
+  if (concernsRecords(before, step.state)) Identity.forgetFormer(step)
   if (step.state.zab.settings !== before.zab.settings) Leases.recount(step)
   HandOver.proceed(step)
   Peer.complete(step)

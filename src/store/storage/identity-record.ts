@@ -1,16 +1,22 @@
 /**
- * The records of a member's ensemble: two empty files in dataDir. The name `ensemble-ID` contains the id of the ensemble, and `voters-1-2-3` the
- * voters of the server's last leader. Apache ZooKeeper and earlier versions ignore both files, and backups do not contain them.
+ * The records of a member's ensemble: empty files in dataDir. The name `ensemble-ID` contains the id of the ensemble, `voters-1-2-3` the voters
+ * of the server's last leader, and `voters-before-1-2` the former voters during a membership change by restarts. Apache ZooKeeper and earlier
+ * versions ignore these files, and backups do not contain them.
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { durably, type FileStep, renewRecord } from "./file-step.ts"
 import { epochFiles } from "./number-file.ts"
 
 /** The id of an ensemble, which is 0 if it is unknown, and the voters. */
-export type IdentityRecord = { readonly id: number; readonly voters: readonly ServerId[] }
+export type IdentityRecord = {
+  readonly id: number
+  readonly voters: readonly ServerId[]
+  readonly former?: readonly ServerId[] | undefined
+}
 
 const idPattern = /^ensemble-([\da-f]{8})$/
 const votersPattern = /^voters((?:-\d{1,16})+)$/
+const formerPattern = /^voters-before((?:-\d{1,16})+)$/
 
 /** File systems allow 255 bytes. Voters with a longer name are not recorded. */
 const nameLengthMax = 255
@@ -32,22 +38,29 @@ export const identityIn = (names: readonly string[], loss?: { readonly epochDefe
   // Two ensembles often have the same voters, so only the ids reveal a folder that was copied over another one.
   const isMixed = names.filter((name) => idPattern.test(name)).length > 1
   const valid = !isMixed && loss?.epochDefect === undefined && epochFiles.some((file) => names.includes(file)) ? names : []
+  const votersIn = (pattern: RegExp) => onlyMatch(valid, pattern)?.slice(1).split("-").map(Number)
+  const former = votersIn(formerPattern)
   return {
     id: Number.parseInt(onlyMatch(valid, idPattern) ?? "0", 16),
-    voters: onlyMatch(valid, votersPattern)?.slice(1).split("-").map(Number) ?? [],
+    voters: votersIn(votersPattern) ?? [],
+    ...(former && { former }),
   }
 }
 
 /** The steps that durably replace the records. `names` are the files in dataDir. */
-export const recordIdentity = (names: readonly string[], { id, voters }: IdentityRecord): readonly FileStep[] => {
+export const recordIdentity = (names: readonly string[], { id, voters, former = [] }: IdentityRecord): readonly FileStep[] => {
   const renew = (pattern: RegExp, wanted: string | undefined): readonly FileStep[] =>
     renewRecord(
       names.filter((name) => pattern.test(name)),
       wanted,
     )
-  const votersName = ["voters", ...voters].join("-")
-  return durably([
-    ...renew(idPattern, id === 0 ? undefined : idRecordName(id)),
-    ...renew(votersPattern, voters.length === 0 || votersName.length > nameLengthMax ? undefined : votersName),
-  ])
+  const nameOf = (prefix: string, ids: readonly ServerId[]): string | undefined => {
+    const name = [prefix, ...ids].join("-")
+    return ids.length === 0 || name.length > nameLengthMax ? undefined : name
+  }
+  return [
+    // A power loss must not leave the new voters without the former ones.
+    ...durably(renew(formerPattern, nameOf("voters-before", former))),
+    ...durably([...renew(idPattern, id === 0 ? undefined : idRecordName(id)), ...renew(votersPattern, nameOf("voters", voters))]),
+  ]
 }

@@ -1,24 +1,23 @@
 import { it } from "vitest"
 import { setOf } from "../../../properties/worlds/elections/checks/specification.ts"
+import { shortageUnused } from "../../../properties/worlds/machine/default/judge.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
+import { formerBeside, mayForgetFormer } from "../../../src/protocol/extensions/identity/former-voters.ts"
 import { noId, type Origin } from "../../../src/protocol/extensions/messages.ts"
 import { fillersAmong, shortageOf } from "../../../src/protocol/extensions/repair/shortage.ts"
 import { isPossiblyNew, underRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import { certainEpoch } from "../../../src/protocol/extensions/repair/votes.ts"
 import { viewOf } from "../../../src/protocol/server/facts.ts"
-import type { Input } from "../../../src/protocol/server/state.ts"
+import type { Input, State } from "../../../src/protocol/server/state.ts"
 import { says } from "../../protocol/zookeeper/election/conversation.ts"
 import { upTo } from "../playing.ts"
 import { after, combinations, expectEqual, listsOf, started } from "./comparison.ts"
 
-const shortage = {
-  module: "Shortage",
-  unused: "FirstVoters LastVoters Faults MaxFaults MaxWrites files hidden atLeast configured faults hasDropped".split(" "),
-}
+const shortage = { module: "Shortage", unused: shortageUnused }
 
 /** The record `files[s]` of the module. */
-type Files = Pick<Origin, "id" | "voters"> & {
+type Files = Pick<Origin, "id" | "voters" | "former"> & {
   readonly state: Origin["files"]
   readonly history: number
   readonly isBackup: boolean
@@ -42,9 +41,11 @@ const otherKinds: readonly (Files | undefined)[] = [
   undefined,
 ]
 
+const recordsOf = ({ voters, former = [] }: Pick<Origin, "voters" | "former">) => ({ voters: setOf(voters), former: setOf(former) })
+
 const argumentsOf = (all: readonly (Files | undefined)[]) => ({
   members: setOf(upTo(all.length)),
-  view: { "#fn": all.flatMap((one, at) => (one === undefined ? [] : [[at + 1, { ...one, voters: setOf(one.voters) }]])) },
+  view: { "#fn": all.flatMap((one, at) => (one === undefined ? [] : [[at + 1, { ...one, ...recordsOf(one) }]])) },
 })
 
 const historyOf = ({ history }: Files) =>
@@ -100,7 +101,8 @@ it("it finds fillers by MayFill", () =>
   ))
 
 it("MayFill also decides if intact servers have recorded other voters", () => {
-  const kinds = [undefined, emptied, ...[[], [1, 2, 3], [2, 3, 4], upTo(4), upTo(5)].map((voters) => ({ ...intact, voters }))]
+  const recorded = [[], [1, 2, 3], [2, 3, 4], upTo(4), upTo(5)].map((voters) => ({ ...intact, voters }))
+  const kinds = [undefined, emptied, ...recorded, { ...intact, voters: upTo(4), former: [1, 2, 3] }]
   const cases = [2, 3, 4].flatMap((count) =>
     listsOf(kinds, count).flatMap((all) => {
       const records = new Map(all.flatMap((one, at) => (one?.state === "intact" ? [[at + 1, one] as const] : [])))
@@ -110,4 +112,51 @@ it("MayFill also decides if intact servers have recorded other voters", () => {
     }),
   )
   return expectEqual(shortage, "MayFill(view, members)", cases)
+})
+
+const [three, four, five] = [upTo(3), upTo(4), upTo(5)]
+
+/** Server 1 has the configuration `listed`, and has heard these reports of the servers from 2 on. */
+const informedBy = (listed: readonly number[], records: Pick<Origin, "voters" | "former">, reports: readonly Report[]): State => {
+  const identity = { ...records, id: 7, newId: 9, mayBeRestored: false }
+  const reader = { inText: (text: string) => ({ ensemble: majority(JSON.parse(text)), text, version: 0n }) } as State["reader"]
+  const inputs = reports.flatMap((one, at): readonly Input[] => {
+    if (one === undefined) return []
+    const vote = says("FOLLOWING", { leader: at + 2, peerEpoch: one.isAhead ? 2 : 1, zxid: zero }, 1)
+    const notification = { _tag: "Received", from: at + 2, notification: { ...vote, configuration: JSON.stringify(one.listed) } } as const
+    return [{ _tag: "Notified", notification, origin: { ...one, id: 7, files: one.state, isEmpty: false, restored: undefined } }]
+  })
+  return after({ ...started(listed, { currentEpoch: 1, acceptedEpoch: 1, identity }), reader }, inputs)
+}
+
+type Report =
+  | (Pick<Origin, "voters" | "former"> & { readonly listed: readonly number[]; readonly state: Origin["files"]; readonly isAhead: boolean })
+  | undefined
+
+it("a server records former voters by FormerBeside", () => {
+  const records = [{ voters: [] }, { voters: three }, { voters: four }, { voters: four, former: three }, { voters: five, former: four }]
+  const cases = combinations({ own: records, listed: [three, four], leaders: records, ofLeader: [three, four] }).map(
+    ({ own, listed, leaders, ofLeader }) => {
+      const state = informedBy(listed, own, [{ ...leaders, listed: ofLeader, state: "intact", isAhead: false }])
+      const former = formerBeside(state, state.identity!, ofLeader) ?? []
+      const lists = setOf([setOf(listed), setOf(ofLeader), ...Object.values(recordsOf(leaders))])
+      return { own: recordsOf(own), members: setOf(ofLeader), lists, result: setOf(former), answer: former.length > 0 }
+    },
+  )
+  return expectEqual(shortage, "IF result \\in FormerBeside(own, members, lists) THEN result # {} ELSE ~answer", cases)
+})
+
+it("it forgets them by MayForget", () => {
+  const reports = [undefined, ...combinations({ listed: [three, four], state: ["intact", "lost"], isAhead: [false, true], voters: [four] })]
+  const cases = combinations({ listed: [three, four], former: [three, [2, 3, 5]], others: listsOf(reports, 2) }).map(
+    ({ listed, former, others }) => {
+      const own = { voters: four, former }
+      const state = informedBy(listed, own, others)
+      const heard = [{ listed, state: "intact", isAhead: false }, ...others].flatMap((one, at) =>
+        one === undefined ? [] : [[at + 1, { listed: setOf(one.listed), state: one.state, isAhead: one.isAhead }]],
+      )
+      return { own: recordsOf(own), reports: { "#fn": heard }, answer: mayForgetFormer(viewOf(state), state.identity!) }
+    },
+  )
+  return expectEqual(shortage, "MayForget(own, reports)", cases)
 })

@@ -2,6 +2,10 @@
 import { loadRules, type Rules } from "../formulas.ts"
 import type { Judge } from "./world.ts"
 
+/** The constants and variables of module Shortage, which its rules do not read. */
+export const shortageUnused =
+  "FirstVoters LastVoters Faults MaxFaults MaxWrites files hidden atLeast configured behind faults hasDropped".split(" ")
+
 const modules: readonly Rules<string>[] = [
   {
     module: "Identity",
@@ -18,19 +22,7 @@ const modules: readonly Rules<string>[] = [
   {
     module: "Shortage",
     variables: ["view", "voters"],
-    unused: [
-      "FirstVoters",
-      "LastVoters",
-      "Faults",
-      "MaxFaults",
-      "MaxWrites",
-      "files",
-      "hidden",
-      "atLeast",
-      "configured",
-      "faults",
-      "hasDropped",
-    ],
+    unused: shortageUnused,
     formulas: { MayGiveUp: "NobodyIsMissing(view, voters) /\\ NothingIsHidden(view)" },
   },
   {

@@ -32,6 +32,7 @@ import type { Packet } from "../../zookeeper/zab/packet.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { extendedPing, type Heartbeat, noId, type Origin } from "../messages.ts"
 import { isRemembered } from "../peers.ts"
+import { formerBeside, mayForgetFormer } from "./former-voters.ts"
 import {
   asRecorded,
   filesOf,
@@ -61,15 +62,17 @@ const store = (step: Step, changed: Partial<StoredIdentity>): void => {
   const { identity } = step.state
   if (identity === undefined) return
   const { id = identity.id, voters = identity.voters } = changed
-  if (id === identity.id && voters.join() === identity.voters.join()) return
+  const former = "former" in changed ? changed.former : formerBeside(step.state, identity, voters)
+  if (id === identity.id && voters.join() === identity.voters.join() && former === identity.former) return
   change(step, { id, voters, isUnrecorded: false, isStored: identity.isStored && id === identity.id })
+  if (former !== identity.former) change(step, { former })
   // All voters have their records by now, whatever their last notifications said.
   if (id !== identity.id) change(step, { origins: asRecorded(identity.origins) })
   // A learner takes its leader's id, and so joins the ensemble whose servers it may have refused.
   for (const [server, refusal] of Object.entries(identity.refused))
     if (refusal?._tag === "OtherEnsemble" && refusal.id === id) readmit(step, Number(server))
   taskGiven(step.peer)
-  step.emit({ _tag: "Repair", task: { _tag: "StoreIdentity", id, voters } })
+  step.emit({ _tag: "Repair", task: { _tag: "StoreIdentity", id, voters, ...(former && { former }) } })
 }
 
 /**
@@ -199,6 +202,13 @@ export const followVoters = (step: Step): void => {
   const { members, zab } = step.state
   if (members === undefined || isInitial(members.last) || !servesInRole(step.state)) return
   store(step, { voters: votersOf((zab.role === "LEADING" ? zab.settings : members.last).ensemble) })
+}
+
+/** Removes the record of the former voters as soon as it is safe. (Spec: Forget in module Shortage.) */
+export const forgetFormer = (step: Step): void => {
+  const { identity } = step.state
+  if (identity?.former !== undefined && servesInRole(step.state) && mayForgetFormer(step, identity))
+    store(step, { former: undefined })
 }
 
 /** Handles the end of the task `StoreIdentity`. (Spec: Store.) */

@@ -34,8 +34,8 @@ export const isCopy = (
  * elects with it: the server can have missed it, or have crashed before the record of its voters.
  */
 const knownIdentity = ({ identity, members }: State): StoredIdentity => {
-  const { id = noId, voters = [] } = identity ?? {}
-  if (id === noId || members === undefined) return { id, voters }
+  const { id = noId, voters = [], former } = identity ?? {}
+  if (id === noId || members === undefined) return { id, voters, ...(former && { former }) }
   const added = [members.last, members.borrowed].flatMap((one) =>
     one === undefined || isInitial(one) ? [] : votersOf(one.ensemble),
   )

@@ -12,6 +12,8 @@ export type StoredIdentity = {
    * after a change of the members by restarts.
    */
   readonly voters: readonly ServerId[]
+  /** The voters before such a change, while they may still elect a leader; see former-voters.ts. */
+  readonly former?: readonly ServerId[] | undefined
 }
 
 /** The identity at a start. */

@@ -62,14 +62,14 @@ const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId
  */
 export const fillersAmong = (
   ensemble: Ensemble,
-  intact: ReadonlyMap<ServerId, Pick<Origin, "voters">>,
+  intact: ReadonlyMap<ServerId, Pick<Origin, "voters" | "former">>,
   lost: readonly ServerId[],
 ): readonly ServerId[] => {
   const present = votersOf(ensemble).join()
-  const former = [...intact.values()].flatMap(({ voters }) =>
-    voters.length === 0 || voters.join() === present ? [] : majority(voters),
-  )
-  if (![ensemble, ...former].every((one) => meetsEveryQuorum(one, (id) => intact.has(id)))) return []
+  const others = [...intact.values()]
+    .flatMap(({ voters, former = [] }) => [voters, former])
+    .flatMap((voters) => (voters.length === 0 || voters.join() === present ? [] : majority(voters)))
+  if (![ensemble, ...others].every((one) => meetsEveryQuorum(one, (id) => intact.has(id)))) return []
   const last = lost.findIndex((_, at) =>
     isQuorumOf(ensemble, (id) => intact.has(id) || lost.slice(0, at + 1).includes(id)),
   )

@@ -1,0 +1,54 @@
+/**
+ * The voters before a membership change by restarts. A server with the former list also follows a
+ * leader with the new one, and can lead afterwards, with the former quorums. So each server records
+ * the former voters until that is impossible, and no filler bypasses their quorums meanwhile.
+ */
+import { type ServerId, votersOf } from "../../../base/ensemble.ts"
+import { peerOf } from "../peers.ts"
+import { filesOf } from "./origins.ts"
+import type { Identity, State, View } from "./state.ts"
+
+type Voters = readonly ServerId[]
+
+const areSame = (one: Voters, other: Voters): boolean => one.join() === other.join()
+
+/** The voters in the configuration of a server; empty if they are unknown. */
+const listedBy = ({ identity, election, reader }: State, id: ServerId): Voters => {
+  if (id === election.settings.self) return votersOf(election.settings.ensemble)
+  const text = identity?.configurations[id]
+  const configuration = text === undefined ? undefined : reader?.inText(text)
+  return configuration === undefined ? [] : votersOf(configuration.ensemble)
+}
+
+/**
+ * The former voters that a server records beside those of its leader. A server without records
+ * takes them from the notifications of the others. (Spec: FormerBeside in module Shortage.)
+ */
+export const formerBeside = (state: State, identity: Identity, voters: Voters): Voters | undefined => {
+  // A reconfiguration ends the former quorums by itself.
+  if (state.members !== undefined) return undefined
+  if (areSame(voters, identity.voters)) return identity.former
+  const seen = [state.election.settings.self, ...voters].flatMap((id) => {
+    const origin = identity.origins[id]
+    return [origin?.former ?? [], origin?.voters ?? [], listedBy(state, id)]
+  })
+  return [identity.former ?? [], identity.voters, ...seen].find((one) => one.length > 0 && !areSame(one, voters))
+}
+
+/**
+ * True if the former voters can commit nothing that this server lacks: those that remain have
+ * restarted with the new list, and have not been in a later epoch. The server must be in an
+ * established epoch. (Spec: MayForget in module Shortage.)
+ */
+export const mayForgetFormer = (view: View, { voters, former = [], origins }: Identity): boolean => {
+  const { state } = view
+  const hasChanged = (id: ServerId): boolean => {
+    if (!areSame(listedBy(state, id), voters)) return false
+    if (id === state.election.settings.self) return filesOf(view) === "intact"
+    const { last } = peerOf(state.peers, id)
+    return (
+      (origins[id]?.files ?? "intact") === "intact" && last !== undefined && last.peerEpoch <= state.zab.currentEpoch
+    )
+  }
+  return former.filter((id) => voters.includes(id)).every(hasChanged)
+}
