@@ -60,10 +60,12 @@ IsUnchecked(self, n) == n.isOfApache /\ n.isDecision /\ n.epoch = 0 /\ n.leader 
 
 ChecksPass(v, n) == KnowsAll(v) /\ HasFoundData(v, v.vote) /\ v.vote.history <= n.history
 
+NeedsThisServer(v, n) == n.leader = v.self \/ ~IsQuorum(v.followers)
+
 HoldsDecision(v, n) ==
     /\ IsUnchecked(v.self, n) /\ n.isOfRound /\ ~v.isInFinalizeWait
     /\ ~ChecksPass(v, n)
-    /\ n.leader = v.self \/ ~IsQuorum(v.followers)
+    /\ NeedsThisServer(v, n)
 -----------------------------------------------------------------------------
 AtStart(s) == [known |-> {s}, found |-> {}]
 
@@ -110,16 +112,20 @@ TakeRole(s, l) ==
     /\ leader' = [leader EXCEPT ![s] = l]
     /\ UNCHANGED <<mode, history, view, first>>
 
-\* Server s votes for c, and hears the decision of Apache's server t. Outdated votes complete the quorum.
-HearDecision(s, t, c) ==
+\* Server s votes for c, and holds the decision of Apache's server t.
+Holds(s, t, c) ==
     LET v == [self |-> s, known |-> view[s].known, found |-> view[s].found, vote |-> [history |-> history[c]],
               isInFinalizeWait |-> FALSE, followers |-> {u \in Voter \ {s} : leader[u] = t}]
         n == [from |-> t, leader |-> leader[t], history |-> history[leader[t]], epoch |-> 0,
               isOfApache |-> TRUE, isDecision |-> TRUE, isOfRound |-> TRUE]
-    IN  /\ leader[t] \in {s, t} /\ history[s] <= history[c]
-        /\ ~HoldsDecision(v, n)
-        /\ leader' = [leader EXCEPT ![s] = leader[t]]
-        /\ UNCHANGED <<mode, history, view, first>>
+    IN  HoldsDecision(v, n)
+
+\* Outdated votes complete the quorum.
+HearDecision(s, t, c) ==
+    /\ leader[t] \in {s, t} /\ history[s] <= history[c]
+    /\ ~Holds(s, t, c)
+    /\ leader' = [leader EXCEPT ![s] = leader[t]]
+    /\ UNCHANGED <<mode, history, view, first>>
 
 \* The last two steps stand for Zab. Their conditions describe its roles, and are no rules of this module.
 Synchronize(s, l) ==
@@ -143,4 +149,15 @@ Spec == Init /\ [][Next]_vars
 
 \* The first epoch has all writes of the standalone server.
 StandaloneWritesStay == first # Nobody => mode # "standalone" /\ history[first] = history[Old]
+
+\* Apache's server waits for its quorum until initLimit, so a needless hold costs that time. None
+\* remains once a server knows all voters, and votes for the same leader, which has all writes.
+CheckedDecisionPasses ==
+    \A s \in Members \ Apache, t \in Apache :
+        (leader[t] \in {s, t} /\ view[s].known = Voter /\ history[leader[t]] = history[Old]) => ~Holds(s, t, leader[t])
+
+\* A leader with a quorum begins no further round, so a hold on its decision would not end.
+LeaderWithQuorumPasses ==
+    \A s \in Members \ Apache, t \in Apache :
+        (leader[t] = t /\ IsQuorum({u \in Voter \ {s} : leader[u] = t})) => \A c \in Members : ~Holds(s, t, c)
 =============================================================================
