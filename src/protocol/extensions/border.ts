@@ -78,6 +78,8 @@ export type Facts = {
   beats(): boolean
   /** True if another server is known to do so. */
   sendsHeartbeats(server: ServerId): boolean
+  /** True if this server does, and no voter is known to send none. */
+  allBeat(): boolean
   /** True if the link to a server has failed for longer than its limit. */
   isBroken(server: ServerId): boolean
   /** True if the links to a quorum are known to work. */
@@ -86,6 +88,8 @@ export type Facts = {
   hearsReadyCandidate(): boolean
   /** True if the last heartbeat of a server says that it is not under repair, hung or stopping. */
   reportsIntact(server: ServerId): boolean
+  /** True if a server says that its disk keeps it in a role that has ended. */
+  reportsHung(server: ServerId): boolean
   /** True for a server under repair that fills no quorum. It joins only an established epoch. */
   awaitsEpoch(server: ServerId): boolean
   // hand-over

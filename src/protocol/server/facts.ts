@@ -63,6 +63,9 @@ export class View implements Facts {
   sendsHeartbeats(server: ServerId): boolean {
     return Links.hasAnnounced(this.state, server) === true
   }
+  allBeat(): boolean {
+    return Links.haveAllHeartbeats(this.state)
+  }
   isBroken(server: ServerId): boolean {
     return Links.isBroken(this.state, server)
   }
@@ -74,6 +77,9 @@ export class View implements Facts {
   }
   reportsIntact(server: ServerId): boolean {
     return Links.linkOf(this.state.heartbeats, server).last?.isIntact === true
+  }
+  reportsHung(server: ServerId): boolean {
+    return Links.statusOf(this.state, server)?.availability === "hung"
   }
   awaitsEpoch(server: ServerId): boolean {
     return Reach.awaitsEpoch(this.state, server)

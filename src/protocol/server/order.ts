@@ -14,6 +14,7 @@ import * as Trial from "../extensions/hand-over/trial.ts"
 import * as Candidates from "../extensions/heartbeats/candidates.ts"
 import * as Heartbeats from "../extensions/heartbeats/heartbeats.ts"
 import * as Overtime from "../extensions/heartbeats/overtime.ts"
+import * as Promises from "../extensions/heartbeats/promises.ts"
 import * as SteppingAside from "../extensions/heartbeats/stepping-aside.ts"
 import * as Holds from "../extensions/holds/holds.ts"
 import * as Identity from "../extensions/identity/identity.ts"
@@ -315,6 +316,7 @@ export const hooks: Hooks<Draft> = {
       return RepairLearner.admitsPacket(step, from, packet) && EarlyCommit.admitsPacket(step, from, packet)
     if (packet._tag === "FOLLOWERINFO" && !Repair.admitsFollower(step, from, packet)) return false
     EarlyCommit.introduced(step, from, packet)
+    Promises.followerIntroduced(step, from, packet.acceptedEpoch)
     if (!LaterEpoch.isLater(step, from, packet.acceptedEpoch)) return true
     const resigns = LaterEpoch.resignsFor(step, from, packet.acceptedEpoch)
     // Each report of a history counts only once, because the files of the server can be replaced
@@ -336,6 +338,7 @@ export const hooks: Hooks<Draft> = {
     step.set({ peers: withoutLearners(peers) })
     Heartbeats.roleTaken(step)
     Overtime.roleTaken(step)
+    Promises.roleTaken(step)
   },
   zabStepped: (step, before, action) => {
     Successor.zabStepped(step, before, action)

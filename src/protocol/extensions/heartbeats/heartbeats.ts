@@ -21,6 +21,7 @@ import { appointedLeader, isForUnelectable, isVoterMisled } from "./candidates.t
 import * as Links from "./links.ts"
 import * as Overtime from "./overtime.ts"
 import { burstMax, mayNotify, noMessages, type Pacing, uninformed, withNotification } from "./pacing.ts"
+import { lacksPromises } from "./promises.ts"
 import * as Reach from "./reach.ts"
 import { failuresOf, noFailures, noHeartbeats, noteFailures, type State, type Step } from "./state.ts"
 import { asSent, type PeerStatus } from "./status.ts"
@@ -85,13 +86,18 @@ export const maySendVote = (step: Step, to: ServerId, notification: Notification
   return mayNotify(pacing, to)
 }
 
+/** The reason why a new leader would wait in vain for initLimit; undefined if there is none. */
+const reasonToGiveUp = (state: State): string | undefined => {
+  if (!hasEnded(state) && Reach.lacksIntactVoters(state)) return "lost its quorum: too few voters are intact"
+  return lacksPromises(state) ? `lost its quorum: too few voters can still promise epoch ${state.zab.epoch}` : undefined
+}
+
 /**
  * Draws the conclusions from a change of the links or the role: ends a role, takes back a vote for
  * an unelectable candidate, and takes a leader without votes.
  */
 export const conclude = (step: Step): void => {
-  const lacksVoters = !hasEnded(step.state) && Reach.lacksIntactVoters(step.state)
-  const why = lacksVoters ? "lost its quorum: too few voters are intact" : Reach.reasonToLeave(step)
+  const why = reasonToGiveUp(step.state) ?? Reach.reasonToLeave(step)
   if (why !== undefined) {
     step.record("LeaveRole")
     const { zab, heartbeats } = step.state

@@ -198,7 +198,7 @@ export const ownStatus = (view: View): PeerStatus => {
  * True for a leader that waits in vain. Servers under repair join only an established epoch, or
  * fill the quorum of an election. So none of them comes to an appointed leader. Any leader can have
  * counted a filler that has withdrawn since, or a learner that has lost its files. A hung server
- * does not come either.
+ * does not come either, nor does one that has failed since its vote.
  */
 export const lacksIntactVoters = (state: State): boolean => {
   const awaitsFirstLearners = state.isAppointed && state.zab.epoch === 0
@@ -210,7 +210,12 @@ export const lacksIntactVoters = (state: State): boolean => {
       (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
     )
   }
-  return state.zab.role === "LEADING" && !isEstablished(state.zab) && !isQuorumWith(state, (id) => !staysAway(id))
+  return (
+    state.zab.role === "LEADING" &&
+    !isEstablished(state.zab) &&
+    otherVoters(state.election).some(staysAway) &&
+    !isQuorumWith(state, (id) => !staysAway(id) && !isBroken(state, id))
+  )
 }
 
 /**

@@ -50,6 +50,8 @@ export const review = (step: Step, before: Election, input: ElectionInput): void
   // A server under repair begins a round to fill the quorum. Without this server's vote, it would
   // elect a worse one, whose epoch cannot be established.
   if (input._tag !== "Received" || step.originOf(input.from)?.files === "lost") return
+  // Intact servers with heartbeats support no such candidate, and may need this one as their leader.
+  if (step.allBeat() && step.files() === "intact") return
   if (wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum())
     step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
 }

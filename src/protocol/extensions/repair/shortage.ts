@@ -16,13 +16,13 @@ import { mayLead } from "../../zookeeper/election/vote.ts"
 import type { State as Zab } from "../../zookeeper/zab/state.ts"
 import { isWithoutVote, noId, type Origin } from "../messages.ts"
 import { otherVoters, peerOf } from "../peers.ts"
-import { isUnderRepair, type PossiblyNew, type State, type UnderRepair, type View } from "./state.ts"
+import { isUnderRepair, type PossiblyNew, type UnderRepair, type View } from "./state.ts"
 import { certainEpoch } from "./votes.ts"
 
 /** The reason why the servers that look for a leader cannot elect one. */
 export type Shortage = {
   /**
-   * The voters that take no part: they are down, out of reach, with a former leader, or of another
+   * The voters that take no part: they are down, hung, out of reach, with a former leader, or of another
    * ensemble.
    */
   readonly missing: readonly ServerId[]
@@ -41,15 +41,20 @@ export type Shortage = {
   readonly fillers: readonly ServerId[]
 }
 
-/** The last notifications of the other voters that are connected. */
-const presentVoters = ({ repair, election, peers }: State): ReadonlyMap<ServerId, Notification> => {
+/**
+ * The last notifications of the other voters that are connected. A server whose disk hangs cannot
+ * take its last one back, so it counts as missing.
+ */
+const presentVoters = (view: View): ReadonlyMap<ServerId, Notification> => {
+  const { repair, election, peers } = view.state
   const present = new Map<ServerId, Notification>()
   for (const id of otherVoters(election)) {
     const { last, connection } = peerOf(peers, id)
     // A server under repair polls all the time. After its return, its last notification can stay
     // one without a vote. So such a notification counts only while it is repeated.
     const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
-    if (last !== undefined && connection === "open" && !(isWithoutVote(last) && isOutdated)) present.set(id, last)
+    if (last === undefined || connection !== "open" || view.reportsHung(id)) continue
+    if (!(isWithoutVote(last) && isOutdated)) present.set(id, last)
   }
   return present
 }
@@ -112,7 +117,7 @@ export const shortageOf = (view: View): Shortage | undefined => {
   const { repair, election } = state
   if (election.state !== "LOOKING") return undefined
   const { ensemble, self } = election.settings
-  const present = presentVoters(state)
+  const present = presentVoters(view)
   if ([...present.values()].some((last) => last.state === "LEADING")) return undefined
   const looking = [...present].filter(([, last]) => last.state === "LOOKING")
   const votes = new Map<ServerId, Vote>(

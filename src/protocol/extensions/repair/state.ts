@@ -92,7 +92,7 @@ export type Output =
 export type State = PeerView & Own
 export type View = ViewOf<
   Own,
-  "ensembleId" | "originOf" | "hasBackup" | "hearsReadyCandidate" | "awaitsEpoch" | "beats"
+  "ensembleId" | "originOf" | "hasBackup" | "hearsReadyCandidate" | "awaitsEpoch" | "reportsHung" | "beats"
 >
 export type Step = View & SafetyStep<Own, Output>
 
