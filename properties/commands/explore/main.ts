@@ -3,6 +3,7 @@
  * property is violated, 2 the result is not decided or the usage is invalid.
  */
 import { exploreDefaultServer } from "./default-server.ts"
+import { exploreFailover, failoverCommand } from "./failover.ts"
 import { driftCommand } from "./drift/command.ts"
 import { withWorld } from "../subject-worlds.ts"
 import { known, runWithHelp, UsageError } from "../../engine/options.ts"
@@ -39,13 +40,15 @@ Without arguments, explores the quick bounds of the default server, and lists ea
   machine    the server state machine: elections, Zab and disks together (alias: server)
   service    the client service: leases, holds and early commits
 
+npm run explore -- failover goes through the situations in which an ensemble must elect a leader. It also runs without arguments.
 npm run explore -- drift finds the first step in which code and specification differ.
 --subject FILE explores another implementation of the protocol (docs/implementations.md).
 npm run explore -- NAME --help lists the options.
 `
 
 const run = async (given: readonly string[]): Promise<number> => {
-  if (given.length === 0) return exploreDefaultServer()
+  if (given.length === 0) return (await exploreDefaultServer()) || (console.log(), exploreFailover())
+  if (given[0] === "failover") return failoverCommand(given.slice(1))
   if (given[0] === "drift") return driftCommand(given.slice(1))
   let args = given
   if ((await runWithHelp([], help, async () => ((args = await withWorld("explore", given)), 0))) !== 0) return 2

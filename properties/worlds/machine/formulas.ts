@@ -21,6 +21,8 @@ export type Rules<Name extends string> = {
   /** The constants and variables of the module that the formulas do not read. */
   readonly unused?: readonly string[]
   readonly formulas: Readonly<Record<Name, string>>
+  /** True if formulas are often false, and nobody reads the reason. It is then empty. */
+  readonly omitsCause?: boolean
 }
 
 /** Returns the false part of a formula, as text; undefined if the module allows the decision. */
@@ -34,6 +36,7 @@ export const loadRules = async <Name extends string>({
   variables: given,
   unused = [],
   formulas,
+  omitsCause = false,
 }: Rules<Name>): Promise<Objection<Name>> => {
   const text = [
     "---- MODULE Stage ----",
@@ -52,6 +55,7 @@ export const loadRules = async <Name extends string>({
     const { inspector, variables } = spec
     const fetch = (variable: number): PlainData => valueOf(variables[variable]!)
     if (inspector.inspections.every((part) => part.check !== name || inspector.inspect(part, fetch).holds)) return undefined
+    if (omitsCause) return ""
     const cause = causeText(causeIn(spec, name, [Object.fromEntries(variables.map((variable) => [variable, valueOf(variable)]))]))
     return [`server ${server} violates ${formulas[name]} of module ${module}`, ...cause].join("\n")
   }

@@ -54,12 +54,12 @@ const eventText = (event: Event): string => {
   }
 }
 
-const timeOf = (world: World): string => `${(surroundingsOf(world).nowMs / 1000).toFixed(3)} s`.padStart(10)
+export const timeOf = (world: World): string => `${(surroundingsOf(world).nowMs / 1000).toFixed(3)} s`.padStart(10)
 
 export const momentsOf = (steps: readonly Step<World, Event>[]): readonly Moment[] => steps.flatMap(({ after }) => after.through ?? [])
 
 /** Returns a function that gets all steps of the servers in order, and returns their log lines. */
-const startLog = () => {
+export const startLog = () => {
   const reasons = new Map<number, string | undefined>()
   return (step: Moment["taken"][number]): readonly string[] => {
     const { self } = step.state.zab.settings

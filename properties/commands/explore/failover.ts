@@ -1,0 +1,114 @@
+/** `npm run explore -- failover`: runs the servers from every situation of a bound, and reports the first one from which they do not serve. */
+import { counted } from "../../../src/base/plural.ts"
+import { startLog, timeOf } from "../../campaigns/invariants/timed/report.ts"
+import { exclude, mutantOption, oneOf, optionLines, readOptions, runWithHelp, shellWord, text } from "../../engine/options.ts"
+import { count } from "../../engine/report/table.ts"
+import { bounds, quickBounds } from "../../worlds/failover/bounds.ts"
+import { situationsOf } from "../../worlds/failover/enumeration.ts"
+import { loadOracle } from "../../worlds/failover/oracle.ts"
+import { type Outage, outages } from "../../worlds/failover/outages.ts"
+import type { Recovery } from "../../worlds/failover/recovery.ts"
+import { disturbances, type Situation, situationOf, starts, states, textOf } from "../../worlds/failover/situation.ts"
+import { disturbedVerdicts, type Judge, type Verdict, verdictOf } from "../../worlds/failover/verdict.ts"
+import { machineExploration } from "./machine.ts"
+
+type Print = (line: string) => void
+
+const options = {
+  bound: oneOf("the set of situations (default: the quick ones)", Object.keys(bounds)),
+  situation: text("TEXT", 'runs one situation and prints its log, as in --situation "failure current,behind,down/leader 1-2"'),
+  mutant: mutantOption("injects a bug", machineExploration.mutants),
+}
+
+const help = `npm run explore -- failover [options]
+
+Goes through the combinations of disks, running servers and broken links, and runs the state machines with their clocks from each.
+The ensemble must serve whenever the specification allows it, and whenever ZooKeeper's peer without extensions does so at no risk.
+
+${optionLines(options)}
+Exit code 0: all properties hold; 1: a property is violated; 2: the usage is invalid.
+`
+
+const situationLines = ({ start, servers, cuts, disturbance }: Situation): readonly string[] => [
+  `${starts[start]}:`,
+  ...servers.map(({ state, mark }, at) => `  server ${at + 1}${mark === undefined ? "" : ` (${mark})`} ${states[state]}`),
+  ...(cuts.length === 0 ? [] : [`  no packets pass between ${cuts.map((cut) => cut.join(" and ")).join(", ")}`]),
+  ...(disturbance === undefined ? [] : [`  server ${disturbance.server} ${disturbances[disturbance.kind]} during the recovery`]),
+]
+
+/** The log of the servers. A stall repeats its lines, so each one is shown once, with the number of its repetitions. */
+const logLines = ({ moments }: Recovery): readonly string[] => {
+  const log = startLog()
+  const lines = new Map<string, { readonly text: string; times: number }>()
+  for (const { after, taken } of moments)
+    for (const step of taken)
+      for (const said of log(step)) {
+        const line = `${step.state.zab.settings.self}: ${said}`
+        const key = line.replace(/round=\d+/, "")
+        const known = lines.get(key)
+        if (known === undefined) lines.set(key, { text: `${timeOf(after)}  ${line}`, times: 1 })
+        else known.times += 1
+      }
+  return [...lines.values()].map((line) => (line.times === 1 ? line.text : `${line.text}  (${line.times} times)`))
+}
+
+const headlineOf = (verdict: Verdict): string => {
+  if (verdict._tag === "Violated") return `VIOLATED: ${verdict.property}\n${verdict.why}`
+  return verdict._tag === "Serves" ? "The ensemble serves." : `The ensemble waits: ${outages[verdict.outage].text}.`
+}
+
+const reportOf = (verdict: Verdict, { mutant }: Judge): string =>
+  [
+    headlineOf(verdict),
+    "",
+    ...situationLines(verdict.situation),
+    ...(verdict.recovery === undefined ? [] : ["", ...logLines(verdict.recovery)]),
+    "",
+    `Repeat with: npm run explore -- failover --situation ${shellWord(textOf(verdict.situation))}${mutant === undefined ? "" : ` --mutant ${mutant}`}`,
+  ].join("\n")
+
+function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
+  const bound = bounds[name]!
+  for (const situation of situationsOf(bound)) {
+    const verdict = verdictOf(judge, situation)
+    yield verdict
+    if (bound.isDisturbed === true && verdict._tag === "Serves") yield* disturbedVerdicts(judge, situation, verdict.recovery)
+  }
+}
+
+/** Returns the exit code. */
+export const exploreFailover = async (
+  names: readonly string[] = Object.keys(quickBounds),
+  mutant?: string,
+  print: Print = console.log,
+): Promise<number> => {
+  const judge = { oracle: await loadOracle(), mutant }
+  const waits = new Map<Outage, number>()
+  let served = 0
+  for (const name of names) {
+    const begunMs = performance.now()
+    let situations = 0
+    for (const verdict of verdictsOf(judge, name)) {
+      situations += 1
+      if (verdict._tag === "Violated") return (print(reportOf(verdict, judge)), 1)
+      if (verdict._tag === "Serves") served += 1
+      else waits.set(verdict.outage, (waits.get(verdict.outage) ?? 0) + 1)
+    }
+    const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
+    print(`${`failover --bound ${name}`.padEnd(38)}${count(situations).padStart(9)} situations${seconds.padStart(7)} s`)
+  }
+  print(`\nThe ensemble serves from ${counted(served, "situation")}. In the others, it waits (docs/limits.md):`)
+  for (const [outage, times] of waits) print(`${count(times).padStart(9)}  ${outages[outage].text}`)
+  return 0
+}
+
+export const failoverCommand = (args: readonly string[]): Promise<number> =>
+  runWithHelp(args, help, async () => {
+    const values = readOptions(args, options)
+    exclude(values, "bound", "situation")
+    if (values.situation === undefined) return exploreFailover(values.bound === undefined ? undefined : [values.bound], values.mutant)
+    const judge = { oracle: await loadOracle(), mutant: values.mutant }
+    const verdict = verdictOf(judge, situationOf(values.situation))
+    console.log(reportOf(verdict, judge))
+    return verdict._tag === "Violated" ? 1 : 0
+  })

@@ -1,0 +1,36 @@
+import { readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { loadOracle } from "../../../../properties/worlds/failover/oracle.ts"
+import { outages } from "../../../../properties/worlds/failover/outages.ts"
+import { situationOf } from "../../../../properties/worlds/failover/situation.ts"
+import { verdictOf } from "../../../../properties/worlds/failover/verdict.ts"
+
+const verdictFor = async (text: string, mutant?: string) => verdictOf({ oracle: await loadOracle(), mutant }, situationOf(text))
+
+it.each([
+  ["a follower reconnects after its promise", "restart current,promised,current reconnect:1@19"],
+  ["the only other voter does not come", "failure restarted/leader,current,current 1-3 reconnect:1@40"],
+  ["the only electable server was elected in vain", "failure current,current,restarted,restarted/leader 1-3,1-4,2-3"],
+  ["a follower fails, and the leader needs a filler", "restart emptied,current,current,current 3-4 crash:3@144"],
+])("the ensemble serves if %s", async (_, text) => {
+  expect(await verdictFor(text)).toMatchObject({ _tag: "Serves" })
+})
+
+it.each([
+  ["NoQuorum", "restart current,current,down 1-2"],
+  ["TooFewIntact", "restart current,emptied,down"],
+  ["PartialPartition", "restart behind,current,current,current 2-3,2-4,3-4"],
+  ["ChangeInProgress", "restart changed,changed,current,down/added 2-3"],
+  ["BesideApache", "restart current,current,current,current/apache 1-2,1-3,2-3"],
+  ["HungInElection", "restart behind,behind,emptied,hung"],
+] as const)("%s is an outage that the known limits list", async (outage, text) => {
+  expect(await verdictFor(text)).toMatchObject({ _tag: "Waits", outage })
+  expect(readFileSync("docs/limits.md", "utf8")).toContain(outages[outage].limit)
+})
+
+it("a mutant that stalls violates ServesIfPossible", async () => {
+  expect(await verdictFor("restart current,current,down", "NoElectionTimer")).toMatchObject({
+    _tag: "Violated",
+    property: "ServesIfPossible",
+  })
+})
