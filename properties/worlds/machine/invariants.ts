@@ -6,15 +6,16 @@ import * as Zxid from "../../../src/base/zxid.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
-import { Cached, type Reader } from "../../engine/explorer/cached.ts"
+import { Cached, type Reader, whole } from "../../engine/explorer/cached.ts"
 import type { RowChecks } from "../../engine/explorer/state-space.ts"
 import { durableOf } from "../zab/world/world.ts"
 import { isDefault, type Server as DefaultServer } from "./default/world.ts"
-import { clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } from "./events.ts"
+import { anyRound, clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } from "./events.ts"
 import { isLost } from "./loss.ts"
 import type { Packing } from "./packing.ts"
 import { foreignId } from "./replacements.ts"
-import type { Position, Server, Stage } from "./world.ts"
+import { reachesFairly, readerOf } from "./running.ts"
+import type { Position, Server, Stage, World } from "./world.ts"
 
 /**
  * An intact server that looks for a leader votes with exactly the history and the epoch that remain on its disk after a power loss. (I11)
@@ -132,7 +133,14 @@ export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly
         ...reader.read(layout.server(at), objectionsOf).filter((name) => only?.includes(name) ?? true),
       ]),
   )
-  const rest = new Cached(store, (reader) => (servesAsItShould(reader, stage) ? none : ["ServesAtRest"]))
+  // A state can be at rest only because the bound forbids the next round or epoch. A livelock would look the same, so the run goes on.
+  const unlimited: Stage = { ...stage, maxRound: anyRound, maxEpoch: anyRound }
+  const rest = new Cached(store, (reader) => {
+    if (servesAsItShould(reader, unlimited)) return none
+    const parts = Array.from({ length: layout.width }, (_, place) => reader.read(place, whole))
+    const serves = (world: World): boolean => servesAsItShould(readerOf(world.parts), unlimited)
+    return servesAsItShould(reader, stage) && reachesFairly({ stage: unlimited, parts }, serves) ? none : ["ServesAtRest"]
+  })
   const serverOf = (at: Position, rows: Int32Array, offset: number): Server => servers.part(rows[offset + layout.server(at)] as number)
   /** The properties that servers violate. `changed` has the places of the servers that are checked, as bits. */
   const violated = (changed: number, rows: Int32Array, offset: number): readonly string[] => {

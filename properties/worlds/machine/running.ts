@@ -1,4 +1,5 @@
 /** Runs simulated servers without the caches of the search, for the beginning of explorations and for counterexamples. */
+import { Random } from "../../../src/base/random.ts"
 import type { Lens, Place, Reader } from "../../engine/explorer/cached.ts"
 import type { Draft } from "../../engine/explorer/drafts.ts"
 import * as Default from "./default/events.ts"
@@ -121,4 +122,19 @@ export const comingToRest = (
     worlds.push(settled(after(before, next).world))
   }
   throw new Error(`the servers still change their state after ${notificationsMax} steps`)
+}
+
+/** Limit of the steps of a fair run. An election and its synchronization need fewer than a hundred. */
+const fairStepsMax = 2000
+
+/** True if a run without faults reaches the goal. It takes the possible events in a pseudo-random order, and notifications take no time. */
+export const reachesFairly = (first: World, isGoal: (world: World) => boolean): boolean => {
+  const random = new Random(1)
+  let world = settled(first)
+  for (let steps = 0; steps < fairStepsMax && !isGoal(world); steps++) {
+    const events = possible(world).filter((event) => !isFault(event))
+    if (events.length === 0) break
+    world = settled(after(world, events[random.between(0, events.length - 1)]!).world)
+  }
+  return isGoal(world)
 }

@@ -86,6 +86,7 @@ const isRepairing = (step: Step, id: ServerId): boolean => {
  * Returns false, and closes the connection, if a follower under repair would count for the choice
  * of the epoch. It has forgotten its promises, and makes no new one. If it connects faster than the
  * server that the quorum needs, each leader would choose an epoch below that server's promise.
+ * (Spec: Refuses in module Admission.)
  */
 export const admitsFollower = (step: Step, from: ServerId, { fills }: LearnerInfo): boolean => {
   const { role, epoch } = step.state.zab

@@ -281,7 +281,7 @@ const mayNeedVote = (
   return orderOf(configuration) < orderOf(last) && hasLaterEpoch && !isVoter(last.ensemble, from)
 }
 
-/** Applies an event. */
+/** Applies an event. (Spec: AfterNotification and AfterTimer in module Borrowing.) */
 export const membersStep = (members: Members, input: MembersInput): Members => {
   const { last, borrowed, postponed } = members
   switch (input._tag) {
