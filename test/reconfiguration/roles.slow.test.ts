@@ -23,7 +23,6 @@ const ensembleWith = async (listed: "participant" | "observer" | undefined, own:
   return { servers, leader, follower: (leader % 3) + 1, word, learners }
 }
 
-// With reconfigEnabled, server 4 borrows the others' list if they have a leader before it starts, and then really votes.
 it("names an observer that the others count as a voter", async () => {
   const { servers, leader, follower, word } = await ensembleWith("participant", "observer", false)
   const conflict =
@@ -41,6 +40,13 @@ it("names an observer that the others count as a voter", async () => {
   const before = servers.log(leader).length
   await servers.kill(follower)
   await eventually(() => servers.log(leader).slice(before)).toMatch(/fails again as leader[^:]*: server 4 lists itself as an observer/)
+})
+
+// Server 4 borrows the others' list if they have a leader before it starts, and then really votes.
+it("with reconfigEnabled, ok-to-stop answers by the role in which such a server serves", async () => {
+  const { leader, word } = await ensembleWith("participant", "observer", true)
+  const answers = async () => `${/^Mode: (\w+)/m.exec(await word(4, "srvr"))?.[1]} ${await word(leader, "okts")}`
+  await eventually(answers).toMatch(/^follower yes: |^observer no: .*, because server 4 is an observer, but the leader lists it/)
 })
 
 it("names a participant that the others take for an observer", async () => {
