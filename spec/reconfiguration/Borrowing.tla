@@ -60,12 +60,15 @@ HasLaterEpoch(v, n) == n.epoch > Max({v.epoch, EpochOf(v.last.version)})
 IsRemoved(v, n)     == n.from \notin v.last.voters
 LacksChange(v, n)   == n.configuration.version < v.last.version /\ HasLaterEpoch(v, n) /\ IsRemoved(v, n)
 
+\* That candidate does not borrow in return, or both would be guests in each attempt.
+MayConcern(v, n) == v.self \in n.configuration.voters \/ n.epoch >= v.epoch
+
 Replaces(offered, kept) == kept = None \/ offered.version > kept.version
 
 AfterNotification(v, n) ==
     LET field == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
     IN  IF /\ HasOtherVoters(v, n)
-           /\ HasRole(v, n) \/ IsNewer(v, n) \/ LacksChange(v, n)
+           /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
            /\ Replaces(n.configuration, v.loan[field])
         THEN [v.loan EXCEPT ![field] = n.configuration]
         ELSE v.loan

@@ -1,6 +1,7 @@
 /** The states in which the specification lets an ensemble serve. This file translates a state into values, and selects the module that covers it. */
 import type { PlainData } from "../../../packages/tla/src/index.ts"
 import { setOf } from "../elections/checks/specification.ts"
+import { changesMembers } from "../machine/configurations.ts"
 import { shortageUnused } from "../machine/default/judge.ts"
 import { loadRules, type Objection } from "../machine/formulas.ts"
 import { serverAt, type World } from "../timed/world.ts"
@@ -77,8 +78,9 @@ const oracleWith =
     if (!reaches(running)) return "NoQuorum"
     if (!reaches(intact))
       return groups.some((group) => (!isMixed && !changes && allows("Fills", group)) || allows("GivesUp", group)) ? "due" : "TooFewIntact"
-    const leadsAmong = (among: readonly number[]): boolean =>
-      among.some((s) => [before, after].every((one) => holds("MayLead", s, among, one)))
+    // A candidate counts by the last configuration in its own log. (Spec: CanLead in module Borrowing.)
+    const votersFor = (id: number): readonly number[] => (historyOf(serverAt(world, id - 1).disk).some(changesMembers) ? after : before)
+    const leadsAmong = (among: readonly number[]): boolean => among.some((s) => holds("MayLead", s, among, votersFor(s)))
     const isInGroup = groups.some((group) => leadsAmong(group.filter((id) => intact.includes(id))))
     if (isMixed) return isInGroup ? "due" : "BesideApache"
     if (situation.start === "first") return isInGroup ? "due" : "PartialPartition"

@@ -270,13 +270,15 @@ const omits = (configuration: VersionedConfiguration, { own }: Members): boolean
 /**
  * True if the election of a LOOKING sender may need this server. Usually, such a sender has the
  * newer configuration. But if a candidate of a later epoch lacks the change that removed it, this
- * change was probably lost, and the candidate may be the only server that can lead.
+ * change was probably lost, and the candidate may be the only server that can lead. That
+ * candidate must not borrow in return, or both would be guests in each attempt.
  */
 const mayNeedVote = (
-  last: VersionedConfiguration,
+  { last, own }: Members,
   { from, configuration, ownEpoch, candidateEpoch = 0 }: Extract<MembersInput, { _tag: "NotificationReceived" }>,
 ): boolean => {
-  if (orderOf(configuration) > orderOf(last)) return true
+  if (orderOf(configuration) > orderOf(last))
+    return configuration.ensemble.positions.has(own.id) || candidateEpoch >= ownEpoch
   const hasLaterEpoch = candidateEpoch > Math.max(ownEpoch, Number(last.version >> 32n))
   return orderOf(configuration) < orderOf(last) && hasLaterEpoch && !isVoter(last.ensemble, from)
 }
@@ -308,7 +310,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       if (!members.isUnlisted && isVoter(last.ensemble, from) && omits(configuration, members))
         return membersStep({ ...members, isUnlisted: true }, input)
       if (membersText(configuration.ensemble) === membersText(last.ensemble)) return members
-      if (state === "LOOKING" && !mayNeedVote(last, input)) return members
+      if (state === "LOOKING" && !mayNeedVote(members, input)) return members
       // Only a newer configuration replaces the borrowed one. Otherwise, two senders with different
       // configurations would make this server switch between them and start a new election with
       // each notification.

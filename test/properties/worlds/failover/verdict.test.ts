@@ -12,6 +12,7 @@ it.each([
   ["the only other voter does not come", "failure restarted/leader,current,current 1-3 reconnect:1@40"],
   ["the only electable server was elected in vain", "failure current,current,restarted,restarted/leader 1-3,1-4,2-3"],
   ["a follower fails, and the leader needs a filler", "restart emptied,current,current,current 3-4 crash:3@144"],
+  ["a lost change removes the only candidate", "restart current,misled,current/removed 1-2,1-3"],
 ])("the ensemble serves if %s", async (_, text) => {
   expect(await verdictFor(text)).toMatchObject({ _tag: "Serves" })
 })
