@@ -134,7 +134,8 @@ export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly
       ]),
   )
   // A state can be at rest only because the bound forbids the next round or epoch. A livelock would look the same, so the run goes on.
-  const unlimited: Stage = { ...stage, maxRound: anyRound, maxEpoch: anyRound }
+  // ZooKeeper's own peer has one, with a server that has promised a later epoch, so other implementations may have it, too.
+  const unlimited: Stage = stage.isPlain || stage.hasShortCuts ? stage : { ...stage, maxRound: anyRound, maxEpoch: anyRound }
   const rest = new Cached(store, (reader) => {
     if (servesAsItShould(reader, unlimited)) return none
     const parts = Array.from({ length: layout.width }, (_, place) => reader.read(place, whole))
