@@ -55,6 +55,9 @@ const judged = ({ oracle }: Judge, situation: Situation, world: World, plainMs: 
     // Only initLimit reveals a disk that hangs in a new epoch. Whether an election needs that disk is a matter of luck.
     if (servers.some(({ state }) => state === "hung"))
       return isLate ? { situation, recovery, _tag: "Waits", outage: "HungInElection" } : { situation, recovery, _tag: "Serves" }
+    // Servers with different configurations can elect two leaders, and each waits for initLimit.
+    if (isLate && situation.disturbance !== undefined && world.stage.constants.spares !== undefined)
+      return { situation, recovery, _tag: "Waits", outage: "ChangeInProgress" }
     const isWhole = situation.cuts.length === 0 && servers.every(({ mark }) => mark !== "apache")
     if (isLate && prospect === "due" && (isWhole || haveHeartbeatRules(situation)))
       return violated("ServesBeforeInitLimit", `all disks work, but the ensemble serves only after ${secondsOf(servedMs)}`)
@@ -115,7 +118,7 @@ const disturbed = (judge: Judge, situation: Situation, disturbance: Disturbance,
   const [events, state] = effectOf(disturbance, situation)
   const world = play(earlier.at(-1)?.after ?? moments[0]!.before, events)
   const servers = situation.servers.with(disturbance.server - 1, { ...situation.servers[disturbance.server - 1], state })
-  const verdict = judged(judge, { ...situation, servers }, world, () => undefined)
+  const verdict = judged(judge, { ...situation, servers, disturbance }, world, () => undefined)
   const recovery = verdict.recovery && { ...verdict.recovery, moments: [...earlier, ...verdict.recovery.moments] }
   return { ...verdict, situation: { ...situation, disturbance }, recovery }
 }
