@@ -78,8 +78,6 @@ export type Facts = {
   beats(): boolean
   /** True if another server is known to do so. */
   sendsHeartbeats(server: ServerId): boolean
-  /** True if this server does, and no voter is known to send none. */
-  allBeat(): boolean
   /** True if the link to a server has failed for longer than its limit. */
   isBroken(server: ServerId): boolean
   /** True if the links to a quorum are known to work. */

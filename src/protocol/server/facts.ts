@@ -63,9 +63,6 @@ export class View implements Facts {
   sendsHeartbeats(server: ServerId): boolean {
     return Links.hasAnnounced(this.state, server) === true
   }
-  allBeat(): boolean {
-    return Links.haveAllHeartbeats(this.state)
-  }
   isBroken(server: ServerId): boolean {
     return Links.isBroken(this.state, server)
   }

@@ -120,7 +120,8 @@ export const take = (step: Draft, input: Input): void => {
     case "IdentityStored":
       return Identity.identityStored(step, input.id)
     case "LossCleared":
-      return Repair.lossCleared(step)
+      Repair.lossCleared(step)
+      return isUnderRepair(state.repair) && step.state.repair === undefined ? Identity.repaired(step) : undefined
     case "ContinueRequested":
       return Repair.continueRequested(step)
     case "ConfirmationRequested":

@@ -10,7 +10,7 @@
  * - It is *electable* if it reaches a quorum whose histories are not newer than its own. Only the
  *   votes for such servers count, so a server that is merely heard cannot win.
  */
-import { isQuorumOf, type ServerId } from "../../../base/ensemble.ts"
+import { isQuorumOf, meetsEveryQuorum, type ServerId } from "../../../base/ensemble.ts"
 import { compareHistories, type History } from "../../../base/history.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
@@ -210,11 +210,13 @@ export const lacksIntactVoters = (state: State): boolean => {
       (awaitsFirstLearners || (other.state === "LOOKING" && beatsInState(state) >= lookingBeatsMax))
     )
   }
+  if (state.zab.role !== "LEADING" || isEstablished(state.zab)) return false
+  if (!isQuorumWith(state, (id) => !staysAway(id))) return true
+  // A silent follower may only pause, so the term ends for it only if a filler can take its place.
+  const { ensemble, self } = state.election.settings
+  const remains = (id: ServerId): boolean => id === self || (!staysAway(id) && !isBroken(state, id))
   return (
-    state.zab.role === "LEADING" &&
-    !isEstablished(state.zab) &&
-    otherVoters(state.election).some(staysAway) &&
-    !isQuorumWith(state, (id) => !staysAway(id) && !isBroken(state, id))
+    otherVoters(state.election).some(staysAway) && !isQuorumOf(ensemble, remains) && meetsEveryQuorum(ensemble, remains)
   )
 }
 

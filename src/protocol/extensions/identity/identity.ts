@@ -31,7 +31,7 @@ import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import type { Packet } from "../../zookeeper/zab/packet.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { extendedPing, type Heartbeat, noId, type Origin } from "../messages.ts"
-import { isRemembered } from "../peers.ts"
+import { isRemembered, otherVoters } from "../peers.ts"
 import { formerBeside, mayForgetFormer } from "./former-voters.ts"
 import {
   asRecorded,
@@ -202,6 +202,11 @@ export const followVoters = (step: Step): void => {
   const { members, zab } = step.state
   if (members === undefined || isInitial(members.last) || !servesInRole(step.state)) return
   store(step, { voters: votersOf((zab.role === "LEADING" ? zab.settings : members.last).ensemble) })
+}
+
+/** Tells the voters about the end of a repair, because they keep the former voters while one of these reports a loss. */
+export const repaired = (step: Step): void => {
+  if (step.state.identity?.former !== undefined) for (const id of otherVoters(step.state.election)) step.greet(id)
 }
 
 /** Removes the record of the former voters as soon as it is safe. (Spec: Forget in module Shortage.) */

@@ -50,14 +50,16 @@ export const review = (step: Step, before: Election, input: ElectionInput): void
   // A server under repair begins a round to fill the quorum. Without this server's vote, it would
   // elect a worse one, whose epoch cannot be established.
   if (input._tag !== "Received" || step.originOf(input.from)?.files === "lost") return
-  // Intact servers with heartbeats support no such candidate, and may need this one as their leader.
-  if (step.allBeat() && step.files() === "intact") return
   if (wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum())
     step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
 }
 
-/** Counts half a tick of an abstention. At its end, the server sends its vote at once. */
+/**
+ * Counts half a tick of an abstention. It can have begun before the first heartbeats, so it ends
+ * when these come from a quorum. The server then sends its vote at once.
+ */
 export const halfTick = (step: Step): void => {
-  step.set({ abstainsMs: Math.max(0, step.state.abstainsMs - limitsOf(step.state.end.settings).tickMs / 2) })
+  const leftMs = step.state.abstainsMs - limitsOf(step.state.end.settings).tickMs / 2
+  step.set({ abstainsMs: step.reachesQuorum() ? 0 : Math.max(0, leftMs) })
   if (step.state.abstainsMs === 0) step.setElectionTimer(0)
 }

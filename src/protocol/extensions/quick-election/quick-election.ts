@@ -38,8 +38,7 @@ export type Own = {
 /** The timer ends the pause before the next attempts to reach other servers. */
 export type Output = Call | SetTimer<"calls">
 
-export type Step = ViewOf<Own, "files" | "allBeat" | "isBroken" | "reachesQuorum" | "awaitsEpoch" | "originOf"> &
-  TimingStep<Own, Output>
+export type Step = ViewOf<Own, "isBroken" | "reachesQuorum" | "awaitsEpoch" | "originOf"> & TimingStep<Own, Output>
 
 /** Time for a voter to accept a better vote before this server sends it again. */
 export const answerWithinMs = 20

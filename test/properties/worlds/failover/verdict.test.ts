@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
+import { opening, play } from "../../../../properties/worlds/failover/opening.ts"
 import { loadOracle } from "../../../../properties/worlds/failover/oracle.ts"
 import { outages } from "../../../../properties/worlds/failover/outages.ts"
 import { situationOf } from "../../../../properties/worlds/failover/situation.ts"
 import { verdictOf } from "../../../../properties/worlds/failover/verdict.ts"
+import { serverAt } from "../../../../properties/worlds/timed/world.ts"
 
 const verdictFor = async (text: string, mutant?: string) => verdictOf({ oracle: await loadOracle(), mutant }, situationOf(text))
 
@@ -34,4 +36,15 @@ it("a mutant that stalls violates ServesIfPossible", async () => {
     _tag: "Violated",
     property: "ServesIfPossible",
   })
+})
+
+it("a leader waits for a synchronizing follower that pauses, if no filler can take its place", () => {
+  const first = opening(situationOf("restart emptied,current,current"), { isPlain: false })
+  const synchronizing = play(first, [{ _tag: "Run", ms: 1000, seed: 0, until: "NEWLEADER" }])
+  const leader = [1, 2].find((at) => serverAt(synchronizing, at).peer?.zab.role === "LEADING")!
+  const paused = play(synchronizing, [
+    { _tag: "Pause", server: 3 - leader, other: 0 },
+    { _tag: "Run", ms: 5000, seed: 0 },
+  ])
+  expect(serverAt(paused, leader).peer?.zab).toMatchObject({ role: "LEADING", phase: "SYNCHRONIZATION" })
 })

@@ -80,3 +80,13 @@ it("fillers return when all former voters have restarted with the new list", () 
   wait()
   expect(leaders()).toHaveLength(1)
 })
+
+it("the record also ends if the last former voter is repaired with the new list", () => {
+  const { at, wait, restart, server } = ensemble()
+  restart(2, all)
+  wait()
+  at("LoseDisk", 3)
+  restart(3, all)
+  wait()
+  for (const id of all) expect(server(id).identity).toEqual({ id: server(4).identity?.id, voters: all })
+})
