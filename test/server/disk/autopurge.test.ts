@@ -9,7 +9,7 @@ import { purgeFolders } from "../../../src/server/disk/purging.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { journal } from "../election-port/journal.ts"
-import { newFolder, type Opened, openIn, txn } from "./folder.ts"
+import { newFolder, type Opened, openIn, txn, write } from "./folder.ts"
 
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(join(folder, "version-2"))
@@ -56,6 +56,17 @@ describe("a purge", () => {
     await database.close()
     truncateSync(join(folder, "version-2", "snapshot.10000001e"), 100)
     expect(await purgeFolders(foldersOf(folder, folder), 3, nodeSystem)).toEqual([])
+    expect(await purgeFolders(foldersOf(folder, folder), 2, nodeSystem)).toEqual(["snapshot.0"])
+  })
+
+  it.each(["gz", "snappy"])("counts a snapshot that is compressed with %s, unless it is empty", async (compression) => {
+    const folder = newFolder()
+    const database = await withSnapshots(folder, 1)
+    await database.close()
+    const name = `snapshot.10000000b.${compression}`
+    write(folder, { [name]: "" })
+    expect(await purgeFolders(foldersOf(folder, folder), 2, nodeSystem)).toEqual([])
+    write(folder, { [name]: "compressed data" })
     expect(await purgeFolders(foldersOf(folder, folder), 2, nodeSystem)).toEqual(["snapshot.0"])
   })
 })
