@@ -10,6 +10,7 @@ import type { Scenario } from "../../engine/walk/scenarios.ts"
 import { type Run, type RunOptions, runScenario, type Step, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
 import { machineWalk, untimedScenarios } from "../machine/walk.ts"
+import type { Event as UntimedEvent } from "../../worlds/machine/events.ts"
 import type { World } from "../../worlds/machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import {
@@ -24,20 +25,20 @@ import {
 } from "./timed/scenarios.ts"
 import { isGivenUp } from "../../worlds/timed/situation.ts"
 import { timedWalk, walkWithoutProbes } from "./timed/walk.ts"
-import { type Moment, type World as TimedWorld } from "../../worlds/timed/world.ts"
+import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
+import { type Constants, type Moment, type World as TimedWorld } from "../../worlds/timed/world.ts"
 import { specificationFor } from "../../worlds/zab/checks/specification.ts"
 import { abstractionFor } from "../../worlds/zab/world/abstraction.ts"
 
-/** An event of a run with or without a clock. */
-export type Event = { readonly _tag: string }
+export type AnyScenario = Scenario<TimedWorld, TimedEvent, Constants> | Scenario<World, UntimedEvent, Bound>
 
-export type AnyScenario = Scenario<World, Event, Bound>
+/** True for the scenarios, runs and findings of `timedWalk`. The others belong to `machineWalk`. */
+export const hasClock = <Played extends { readonly constants: Bound }>(
+  played: Played,
+): played is Extract<Played, { readonly constants: Constants }> => "tickMs" in played.constants
 
-export const hasClock = (constants: Bound): boolean => "tickMs" in constants
-
-/** The walk that plays runs with these constants. */
-export const walkOf = (constants: Bound, timed = timedWalk) =>
-  (hasClock(constants) ? timed : machineWalk) as unknown as Walk<World, Event, Bound, RunOptions, WalkTally>
+/** The steps of the last event; undefined without a clock, where each event is one step. */
+export const momentsTo = ({ through }: World & Pick<TimedWorld, "through">): readonly Moment[] | undefined => through
 
 const { usual, losses, identities, adapted, early } = untimedScenarios
 
@@ -68,16 +69,21 @@ export const scenarios = {
   intact: mixed([6, briefScenarios], [2, usual], [1, extremeScenarios]),
 }
 
-export type EnsembleRun = Run<Event, Bound> & {
-  readonly first: World
+export type RunOf<State, Event, Given> = Run<Event, Given> & {
+  readonly first: State
   /** The steps of the servers, except those between a loss of data and the next history. Each has the number of the events until then. */
-  readonly steps: readonly (Pick<Step<World, Event>, "before" | "after"> & { readonly events: number })[]
+  readonly steps: readonly (Pick<Step<World, unknown>, "before" | "after"> & { readonly events: number })[]
   /** The number of steps in which a server takes an action of the specification. */
   readonly actions: number
   /** All steps of a run with a clock, for each of its events. */
   readonly moments: readonly (readonly Moment[])[]
   readonly features: ReadonlySet<Feature>
 }
+
+export type EnsembleRun = RunOf<TimedWorld, TimedEvent, Constants> | RunOf<World, UntimedEvent, Bound>
+
+/** A run of either kind, for code that does not repeat it. */
+export type AnyRun = RunOf<World, TimedEvent | UntimedEvent, Bound>
 
 export type Ensemble = {
   /** The formulas that judge the runs of all properties. */
@@ -91,9 +97,9 @@ export type Ensemble = {
 }
 
 /** One of this number of runs is compared with Next. A run with a clock has the trace of only one server, and three servers are cheapest. */
-const validateShare = ({ stage }: World, constants: Bound): number => {
-  const [ofThree, ofOthers] = hasClock(constants) ? [3, 8] : [20, 96]
-  return stage.count === 3 ? ofThree : ofOthers
+const validateShare = (run: { readonly first: World; readonly constants: Bound }): number => {
+  const [ofThree, ofOthers] = hasClock(run) ? [3, 8] : [20, 96]
+  return run.first.stage.count === 3 ? ofThree : ofOthers
 }
 
 /** One of this number of runs has probes. Most runs pass the same stages, in which the probes only repeat themselves. */
@@ -101,10 +107,10 @@ const probeShare = 4
 
 const actionNames: ReadonlySet<string> = new Set(actions.filter((name) => name !== "Ignore"))
 
-const actionsIn = (taken: readonly Step<World, Event>[]): number => {
+const actionsIn = (taken: readonly Step<World, unknown>[]): number => {
   let count = 0
   for (const { after, action } of taken) {
-    const { through } = after as TimedWorld
+    const through = momentsTo(after)
     if (through === undefined) count += Number(actionNames.has(action))
     else
       for (const moment of through) for (const step of moment.taken) count += Number(step.action !== "Ignore" || step.moves !== undefined)
@@ -112,10 +118,10 @@ const actionsIn = (taken: readonly Step<World, Event>[]): number => {
   return count
 }
 
-const judgedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"] => {
+const judgedSteps = (taken: readonly Step<World, unknown>[]): EnsembleRun["steps"] => {
   const steps: EnsembleRun["steps"][number][] = []
   for (const [at, step] of taken.entries()) {
-    const { through } = step.after as TimedWorld
+    const through = momentsTo(step.after)
     for (const one of through ?? [step]) {
       if (through !== undefined && isGivenUp((one as Moment).after)) continue
       steps.push({ before: one.before, after: one.after, events: at + 1 })
@@ -125,7 +131,7 @@ const judgedSteps = (taken: readonly Step<World, Event>[]): EnsembleRun["steps"]
 }
 
 /** The error for a property that is false after a step. */
-export const violatedAt = (property: string, run: EnsembleRun, { events }: EnsembleRun["steps"][number]): Violated<EnsembleRun> =>
+export const violatedAt = <Played extends AnyRun>(property: string, run: Played, { events }: AnyRun["steps"][number]): Violated<Played> =>
   new Violated(property, { ...run, events: run.events.slice(0, events) }, events)
 
 /**
@@ -134,32 +140,35 @@ export const violatedAt = (property: string, run: EnsembleRun, { events }: Ensem
  */
 export const ensembleWith = (
   { mutant, only }: Pick<RunOptions, "mutant" | "only">,
-  onRun: (run: EnsembleRun, validated: number) => void,
-): Ensemble => ({
-  sharedFormulas: only === undefined ? ["OneLeaderPerEpoch", "PrefixAgreement"] : [],
-  run: async (scenario) => {
-    const walk = walkOf(scenario.constants, scenario.seed % probeShare === 0 ? timedWalk : walkWithoutProbes)
+  onRun: (run: AnyRun, validated: number) => void,
+): Ensemble => {
+  const play = async <State extends World, Event extends TimedEvent | UntimedEvent, Given extends Bound, Tally extends WalkTally>(
+    walk: Walk<State, Event, Given, RunOptions, Tally>,
+    scenario: Scenario<State, Event, Given>,
+  ): Promise<RunOf<State, Event, Given>> => {
     const options = { mutant, only, validate: 0 }
-    const taken: Step<World, Event>[] = []
+    const taken: Step<State, Event>[] = []
     const played = await runScenario(walk, options, scenario, (step) => taken.push(step))
     const first = taken[0]?.before ?? walk.beginning(played.constants, options)
-    const moments = taken.map(({ after }) => (after as TimedWorld).through ?? [])
+    const moments = taken.map(({ after }) => momentsTo(after) ?? [])
     const features = new RunFeatures()
     for (const step of taken) walk.observe(features, step)
     const run = { ...played, first, steps: judgedSteps(taken), actions: actionsIn(taken), moments, features: features.reached }
     const isCompared =
-      played.violated === undefined &&
-      only === undefined &&
-      mutant === undefined &&
-      isChosen(scenario.seed, validateShare(first, played.constants))
+      played.violated === undefined && only === undefined && mutant === undefined && isChosen(scenario.seed, validateShare(run))
     const comparison = isCompared ? await walk.compare(first, played.events, options) : undefined
     countComparison(run.steps.length, comparison)
     onRun(run, comparison?.steps ?? 0)
     const violated = played.violated ?? (comparison?.rejected && notNext)
     if (violated !== undefined) throw new Violated(violated, run, walk.liveness.includes(violated) ? run.faulty : run.events.length)
     return run
-  },
-})
+  }
+  return {
+    sharedFormulas: only === undefined ? ["OneLeaderPerEpoch", "PrefixAgreement"] : [],
+    run: (scenario) =>
+      hasClock(scenario) ? play(scenario.seed % probeShare === 0 ? timedWalk : walkWithoutProbes, scenario) : play(machineWalk, scenario),
+  }
+}
 
 /** An invariant of module SyncProperties, as a function of the states of the runs that begin with `first`. */
 export const formulaIn = async (first: World, name: string): Promise<(world: World) => boolean> => {

@@ -2,24 +2,26 @@
 import { campaignCommand, type RunReport } from "../../engine/campaign.ts"
 import { replayCommandOf } from "../../engine/replay.ts"
 import { violationIn } from "../../engine/walk/command.ts"
-import { findingsOf } from "../../engine/walk/finding.ts"
+import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
+import type { RunOptions, Walk, WalkTally } from "../../engine/walk/walk.ts"
 import { helpOf } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { propertyNames } from "./timed/judge.ts"
-import { causeOfFormula, walkOf } from "./ensemble.ts"
+import { timedWalk } from "./timed/walk.ts"
+import type { World } from "../../worlds/machine/world.ts"
+import { machineWalk } from "../machine/walk.ts"
+import { causeOfFormula, hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
 import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { withShortZxids } from "../../../src/cli/report/words.ts"
 
-/** Describes a violation, with the command that repeats it. */
-export const violationOf = async (finding: Finding, { only, replay }: Pick<Options, "only"> & Partial<Options>): Promise<RunReport> => {
-  const { seed, path = "0", invariant, disk, constants } = finding
-  const walk = walkOf(constants)
-  const again =
-    typeof replay === "object"
-      ? replayCommandOf("invariants", replay.file, { mutant: finding.mutant === replay.stored.mutant ? undefined : finding.mutant })
-      : `${replayCommandOf("invariants", { seed, path }, finding, only)}${only === undefined ? ` --of ${invariant}` : ""}`
+const violationWith = async <State extends World, Event, Constants, Counts extends WalkTally>(
+  walk: Walk<State, Event, Constants, RunOptions, Counts>,
+  finding: WalkFinding<Event, Constants> & Pick<Finding, "invariant" | "disk">,
+  again: string,
+): Promise<RunReport> => {
+  const { invariant, disk } = finding
   if (disk === undefined) {
     const isOwn = finding.property === invariant && !propertyNames.includes(invariant)
     return violationIn(isOwn ? { ...walk, report: { ...walk.report, causeOf: causeOfFormula } } : walk, finding, again)
@@ -31,13 +33,23 @@ export const violationOf = async (finding: Finding, { only, replay }: Pick<Optio
   return { ...violation, report, about: [...violation.about, ...disk], json: { ...violation.json, mutant: finding.mutant } }
 }
 
+/** Describes a violation, with the command that repeats it. */
+export const violationOf = (finding: Finding, { only, replay }: Pick<Options, "only"> & Partial<Options>): Promise<RunReport> => {
+  const { seed, path = "0", invariant } = finding
+  const again =
+    typeof replay === "object"
+      ? replayCommandOf("invariants", replay.file, { mutant: finding.mutant === replay.stored.mutant ? undefined : finding.mutant })
+      : `${replayCommandOf("invariants", { seed, path }, finding, only)}${only === undefined ? ` --of ${invariant}` : ""}`
+  return hasClock(finding) ? violationWith(timedWalk, finding, again) : violationWith(machineWalk, finding, again)
+}
+
 const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, tally: Tally) => {
   if (typeof replay === "object") {
     const { file } = replay
     const stored = { ...replay.stored, mutant: given.mutant ?? replay.stored.mutant }
     tally.steps += stored.events.length
-    const finding = await findingsOf(walkOf(stored.constants)).repeated(stored)
-    return { run: file, finding: finding && { ...stored, ...finding } }
+    const finding = await (hasClock(stored) ? findingsOf(timedWalk).repeated(stored) : findingsOf(machineWalk).repeated(stored))
+    return { run: file, finding: finding && { invariant: stored.invariant, ...finding } }
   }
   const { names, of = names[0]!, path = "0" } = given
   const { check, close } = openInvariants(given, () => tally)
@@ -69,7 +81,8 @@ step by step. Without --seconds and --minutes, the search continues after a minu
   // The corpus has runs of state machines. The seed repeats a run of the storage.
   keep: (finding) => {
     if ("sibling" in finding) return siblings[finding.sibling].keep(finding)
-    return finding.disk === undefined ? findingsOf(walkOf(finding.constants)).keep(finding) : undefined
+    if (finding.disk !== undefined) return undefined
+    return hasClock(finding) ? findingsOf(timedWalk).keep(finding) : findingsOf(machineWalk).keep(finding)
   },
   traceOf: () => "",
   violationOf: (finding, given) => ("sibling" in finding ? siblings[finding.sibling].violationOf(finding) : violationOf(finding, given)),

@@ -8,18 +8,21 @@ import { runSeedOf } from "../../engine/run-seed.ts"
 import type { Share } from "../../engine/search.ts"
 import { played, shorten } from "../../engine/shrinking.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
-import { type Judge, stepsFrom } from "../../engine/walk/walk.ts"
+import { type Judge, type RunOptions, type Step, stepsFrom, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
 import { countJudged } from "../../engine/exemptions.ts"
 import { type InvariantName, invariants } from "../../invariants.ts"
 import { operationText } from "../../worlds/disk/script.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
+import type { Event as UntimedEvent } from "../../worlds/machine/events.ts"
+import { machineWalk } from "../machine/walk.ts"
 import type { World } from "../../worlds/machine/world.ts"
 import { loadContract } from "../../worlds/timed/contract.ts"
 import { momentJudge, propertyNames } from "./timed/judge.ts"
 import { isGivenUp } from "../../worlds/timed/situation.ts"
-import { endingAtViolation, type MomentJudge, throughEvents } from "./timed/walk.ts"
-import type { World as TimedWorld } from "../../worlds/timed/world.ts"
-import { type AnyScenario, type EnsembleRun, ensembleWith, type Event, formulaIn, hasClock, walkOf } from "./ensemble.ts"
+import { endingAtViolation, type MomentJudge, throughEvents, timedWalk } from "./timed/walk.ts"
+import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
+import type { Constants } from "../../worlds/timed/world.ts"
+import { type AnyRun, type AnyScenario, type EnsembleRun, ensembleWith, formulaIn, hasClock, momentsTo, type RunOf } from "./ensemble.ts"
 import { riskNames, risksIn } from "./risks.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { ofEnsembles, ofLongRuns, ofStorage } from "./situations.ts"
@@ -42,11 +45,13 @@ export const counters = countersOf(["runs", "steps", "actions", "validatedSteps"
 
 export type Tally = ReturnType<typeof counters.empty>
 
+type RunFinding = WalkFinding<TimedEvent, Constants> | WalkFinding<UntimedEvent, Bound>
+
 /**
  * A violation in a run of `invariant`. `property` can be a supporting one. For recovery, it can be a formula that belongs
  * to it, and `disk` describes the operations and the crash.
  */
-export type Finding = WalkFinding<Event, Bound> & {
+export type Finding = RunFinding & {
   /** Undefined for a stored run of another campaign. */
   readonly invariant: InvariantName | undefined
   readonly disk?: readonly string[]
@@ -60,26 +65,23 @@ const ensembleEffort = { others: 30, attempts: 60 }
 const storageTrialsMax = 30
 
 /** Omits events as long as the property is violated. A formula without a twin in TypeScript is evaluated itself. */
-const shortenedByEnsemble = async (found: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<WalkFinding<Event, Bound>> => {
-  const { property, run } = found
-  const walk = walkOf(run.constants)
-  if (property === notNext || walk.liveness.includes(property)) return findingsOf(walk).findingOf(found, { mutant })
-  const holds = propertyNames.includes(property) ? undefined : await formulaIn(run.first, property)
+const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<RunFinding> => {
+  const { property } = found
+  const hasOwnJudge = property === notNext || (hasClock(run) ? timedWalk : machineWalk).liveness.includes(property)
+  const holds = hasOwnJudge || propertyNames.includes(property) ? undefined : await formulaIn(run.first, property)
   const ofState: Judge<World> = (world) => (holds!(world) ? undefined : property)
-  if (!hasClock(run.constants)) return findingsOf(holds ? { ...walk, judges: () => () => ofState } : walk).findingOf(found, { mutant })
+  if (!hasClock(run))
+    return findingsOf(holds ? { ...machineWalk, judges: () => () => ofState } : machineWalk).findingOf({ ...found, run }, { mutant })
+  if (hasOwnJudge) return findingsOf(timedWalk).findingOf({ ...found, run }, { mutant })
   const contract = await loadContract()
   const judgeOf = (): MomentJudge =>
-    holds ? ({ after }) => (isGivenUp(after) ? undefined : ofState(after)) : momentJudge(contract, run.first as TimedWorld, property).judge
-  const judges = () => () => throughEvents(judgeOf()) as Judge<World>
-  const finding = await findingsOf({ ...walk, judges }).findingOf(found, { mutant })
-  const { judge, course } = momentJudge(contract, run.first as TimedWorld, property)
-  const ended = endingAtViolation(finding as Parameters<typeof endingAtViolation>[0], holds ? judgeOf() : judge)
+    holds ? ({ after }) => (isGivenUp(after) ? undefined : ofState(after)) : momentJudge(contract, run.first, property).judge
+  const judges = () => () => throughEvents(judgeOf())
+  const finding = await findingsOf({ ...timedWalk, judges }).findingOf({ ...found, run }, { mutant })
+  const { judge, course } = momentJudge(contract, run.first, property)
+  const ended = endingAtViolation(finding, holds ? judgeOf() : judge)
   return course.remark === undefined ? ended : { ...ended, difference: course.remark.split("\n") }
 }
-
-/** The steps of the servers in these events. */
-const stepsIn = ({ constants, first }: EnsembleRun, events: readonly Event[]) =>
-  stepsFrom(walkOf(constants).step, first, events).flatMap((step) => (step.after as TimedWorld).through ?? step)
 
 /** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this promise. */
 export type Tested = { readonly mutant: string | undefined; readonly only: string | undefined }
@@ -88,7 +90,7 @@ export type Tested = { readonly mutant: string | undefined; readonly only: strin
 export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) => {
   /** The property whose runs count; undefined while a run is shortened. */
   let counted: InvariantName | undefined
-  const countRun = (run: EnsembleRun, validated: number): void => {
+  const countRun = (run: AnyRun, validated: number): void => {
     if (counted === undefined) return
     const tally = tallyOf()
     tally.runs += 1
@@ -117,13 +119,17 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
   })
 
   /** Omits snapshots and events as long as a recovery violates the property. */
-  const shortenedByStorage = async ({ run, ...found }: Counterexample<EnsembleRun>, plan: DiskPlan) => {
+  const shortenedByStorage = async <State extends World, Event, Given, Counts extends WalkTally>(
+    walk: Walk<State, Event, Given, RunOptions, Counts>,
+    { run, ...found }: Counterexample<RunOf<State, Event, Given>>,
+    plan: DiskPlan,
+  ) => {
     const { first } = run
-    const walk = walkOf(run.constants)
     const lists = new Set<string>()
     const tried = async (some: readonly Event[], maintenance: DiskPlan["maintenance"]) => {
       const { events } = played(walk.take, first, some)
-      const operations = operationsOf({ first, steps: stepsIn(run, events) }, { ...plan, maintenance })
+      const steps = stepsFrom(walk.step, first, events).flatMap<Step<World, unknown>>((step) => momentsTo(step.after) ?? step)
+      const operations = operationsOf({ first, steps }, { ...plan, maintenance })
       const list = JSON.stringify(operations)
       if (lists.size === storageTrialsMax && !lists.has(list)) return undefined
       lists.add(list)
@@ -158,8 +164,12 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
         effortFor,
       )
       if (found === undefined) return undefined
-      const { plan } = found.run
-      return { ...(await (plan === undefined ? shortenedByEnsemble(found, mutant) : shortenedByStorage(found, plan))), invariant }
+      const { run } = found
+      if (run.plan === undefined) return { ...(await shortenedByEnsemble(found, mutant)), invariant }
+      const shortened = hasClock(run)
+        ? shortenedByStorage(timedWalk, { ...found, run }, run.plan)
+        : shortenedByStorage(machineWalk, { ...found, run }, run.plan)
+      return { ...(await shortened), invariant }
     },
     /** True until the storage has had each kind of operation that a verdict needs. */
     lacksOperations: (): boolean => unseen.size > 0,

@@ -5,21 +5,21 @@ import { aimNames, aims } from "../../worlds/timed/aims.ts"
 import { changesMembers } from "../../worlds/machine/configurations.ts"
 import { type Event as TimedEvent, isDisturbance } from "../../worlds/timed/events.ts"
 import type { Constants } from "../../worlds/timed/world.ts"
-import { type EnsembleRun, hasClock } from "./ensemble.ts"
+import { type AnyRun, hasClock } from "./ensemble.ts"
 
-const ghostsOf = ({ first, steps }: EnsembleRun) => partOf(steps.at(-1)?.after ?? first, first.stage.layout.ghosts)
+const ghostsOf = ({ first, steps }: AnyRun) => partOf(steps.at(-1)?.after ?? first, first.stage.layout.ghosts)
 
 const has =
   (...tags: readonly string[]) =>
-  (run: EnsembleRun) =>
+  (run: AnyRun) =>
     run.events.some(({ _tag }) => tags.includes(_tag))
 
-const hasOneWayCut = ({ events }: EnsembleRun): boolean =>
+const hasOneWayCut = ({ events }: AnyRun): boolean =>
   (events as readonly TimedEvent[]).some(
     (event) => event._tag === "Block" && event.links.some(([from, to]) => !event.links.some((link) => link[0] === to && link[1] === from)),
   )
 
-type Situations = Readonly<Record<string, (run: EnsembleRun) => boolean>>
+type Situations = Readonly<Record<string, (run: AnyRun) => boolean>>
 
 /** The situations of the runs of all properties. */
 export const ofEnsembles: Situations = {
@@ -28,7 +28,7 @@ export const ofEnsembles: Situations = {
   observers: ({ constants }) => constants.observers > 0,
   weights: ({ constants }) => constants.weighting !== "even",
   "servers like Apache's": ({ constants }) =>
-    hasClock(constants) ? (constants as Constants).apache.length > 0 : constants.apacheLeaders === true,
+    "apache" in constants ? (constants as Constants).apache.length > 0 : constants.apacheLeaders === true,
   crash: has("Crash"),
   "power loss": has("PowerLoss"),
   partition: has("Cut", "Block"),
@@ -41,7 +41,7 @@ export const ofEnsembles: Situations = {
 /** True if a fault follows directly after a step of this kind. */
 const hasFaultAt =
   (aim: (typeof aimNames)[number]) =>
-  ({ events, moments }: EnsembleRun): boolean =>
+  ({ events, moments }: AnyRun): boolean =>
     (events as readonly TimedEvent[]).some((event, at) => {
       if (event._tag !== "Run" || event.until !== aim || moments[at]?.at(-1)?.taken.some(aims[aim]) !== true) return false
       const next = (events as readonly TimedEvent[]).slice(at + 1).find(({ _tag }) => _tag !== "Write" && _tag !== "Confirm")
@@ -52,7 +52,7 @@ const hasFaultAt =
 export const ofLongRuns: Situations = {
   "lost files": has("LoseDisk"),
   "restored or foreign files": has("Replace"),
-  "committed change of members": (run) => hasClock(run.constants) && ghostsOf(run).committed.some(changesMembers),
+  "committed change of members": (run) => hasClock(run) && ghostsOf(run).committed.some(changesMembers),
   ...Object.fromEntries(aimNames.map((aim) => [`fault at ${aim}`, hasFaultAt(aim)])),
 }
 
