@@ -28,6 +28,7 @@ import {
   type Values,
   verboseFlag,
 } from "./options.ts"
+import { findingLine } from "./report/log-line.ts"
 import { type Search, search, type SearchOptions } from "./search.ts"
 import { type Report, reportLines, type Style, styleOf, testedBy } from "../../src/cli/report/layout.ts"
 import { differenceValues } from "./report/difference.ts"
@@ -353,7 +354,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const isVerbose = options.verbose === true
     const remarks =
       isVerbose || hidden === "" ? files : [`Steps that only differ from the specification (see --verbose): ${hidden}`, ...files]
-    const violation = violationText(first.finding, first.violation, styleOf(options), remarks)
+    const [title = "", ...rest] = violationText(first.finding, first.violation, styleOf(options), remarks)
+    const violation = [findingLine(title, first.finding.property), ...rest]
     return console.log([...(isVerbose ? [...statistics, ...differing] : []), "", ...violation].join("\n"))
   }
   if (repeated !== undefined) {

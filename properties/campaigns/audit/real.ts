@@ -10,6 +10,7 @@ import type { Report } from "../../../src/audit/report.ts"
 import { apacheServers, openEnsemble, type ProcessEnsemble } from "../processes/real/ensemble.ts"
 import { exitOnSignals } from "../processes/signals.ts"
 import { say } from "../../engine/options.ts"
+import { eventLine } from "../../engine/report/log-line.ts"
 import type { Ensemble, EnsembleOptions, OtherProgram } from "../../worlds/rounds/ensemble.ts"
 import { faultsOf } from "../../worlds/rounds/faults.ts"
 import { requestChange } from "../../worlds/rounds/members.ts"
@@ -198,8 +199,7 @@ export const auditReal = async (
   const begunAtMs = performance.now()
   const results = await Promise.all(
     ensembles.map(async ({ name, others }, index) => {
-      const report = (line: string): void =>
-        say(`${String(Math.round((performance.now() - begunAtMs) / 1000)).padStart(5)} s  ${name}: ${line}`)
+      const report = (line: string): void => say(eventLine(performance.now() - begunAtMs, `${name}: ${line}`))
       const directoriesMin = Math.ceil(directories / names.length)
       return [name, await playAuditRounds({ others, seconds, directoriesMin, seed: seed + index, report })] as const
     }),

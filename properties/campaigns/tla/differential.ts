@@ -5,6 +5,7 @@ import { expressions, type Subject, specifications } from "../../../packages/tla
 import { findTlc, NoTlc, TlcOracle } from "../../../packages/tla/differential/tlc-oracle.ts"
 import { readFinding, writeFinding } from "../../engine/corpus.ts"
 import { integer, randomSeed, runCommand, seedOption, UsageError } from "../../engine/options.ts"
+import { findingLine } from "../../engine/report/log-line.ts"
 
 type Options = { readonly expressions: number; readonly specs: number; readonly seed: number; readonly findings: number }
 
@@ -30,9 +31,8 @@ const keepFindings = (findings: readonly Finding[]): void => {
 }
 
 const show = (finding: Finding): void => {
-  console.log(
-    `\nDIFFERENCE (${finding.kind}, seed ${finding.seed}, index ${finding.index})\n${finding.difference}\n${showFinding(finding)}\n`,
-  )
+  const title = findingLine(`DIFFERENCE (${finding.kind}, seed ${finding.seed}, index ${finding.index})`)
+  console.log(`\n${title}\n${finding.difference}\n${showFinding(finding)}\n`)
 }
 
 const progressLine = (what: string, total: number): ((done: number, tally: Tally) => void) => {

@@ -1,6 +1,7 @@
 /** The campaigns `prover` and `sets`, which compare two parts of the TLA+ checker with each other. */
 import fc from "fast-check"
 import { duration, integer, randomSeed, runCommand, secondsOf, seedOption, someOf, UsageError, type Values } from "../../engine/options.ts"
+import { findingLine } from "../../engine/report/log-line.ts"
 import { MissingSolver, startSolver } from "../../../packages/tla/cli/solver.ts"
 import { compareProver } from "../../../packages/tla/differential/prover/comparison.ts"
 import { nearMisses } from "../../../packages/tla/differential/prover/grammar.ts"
@@ -35,7 +36,8 @@ const campaign = async <Case>(
     // Each case has a seed of its own, so that it can be repeated alone.
     const { failed, errorInstance } = await fc.check(property, { seed: seed + done, numRuns: 1 })
     if (failed) {
-      console.log(`DIFFERENCE in case ${done + 1}\n${errorInstance instanceof Error ? errorInstance.message : String(errorInstance)}`)
+      console.log(findingLine(`DIFFERENCE in case ${done + 1}`))
+      console.log(errorInstance instanceof Error ? errorInstance.message : String(errorInstance))
       console.log(`\nrepeat it with --seed ${seed + done} --runs 1`)
       return 1
     }

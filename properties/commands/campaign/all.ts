@@ -3,6 +3,7 @@ import { spawn } from "node:child_process"
 import { text as contentOf } from "node:stream/consumers"
 import { count } from "../../engine/report/table.ts"
 import { exclude, flag, integer, jsonFlag, randomSeed, runCommand, say, seedOption } from "../../engine/options.ts"
+import { findingLine } from "../../engine/report/log-line.ts"
 import type { CampaignResult } from "../../engine/campaign.ts"
 
 const command = {
@@ -53,9 +54,10 @@ const runOne = async (program: string, campaign: string, seed: number, options: 
 }
 
 const rowOf = ({ campaign, processorSeconds, summary, violations }: CampaignResult): string => {
-  const result =
-    violations.length === 0 ? "no violation" : `VIOLATED: ${[...new Set(violations.map(({ property }) => property))].join(", ")}`
-  return `${campaign.padEnd(14)}${count(processorSeconds).padStart(6)} s  ${[result, summary].filter((part) => part !== "").join("; ")}`
+  const properties = [...new Set(violations.map(({ property }) => property))]
+  const result = properties.length === 0 ? "no violation" : `VIOLATED: ${properties.join(", ")}`
+  const row = `${campaign.padEnd(14)}${count(processorSeconds).padStart(6)} s  ${[result, summary].filter((part) => part !== "").join("; ")}`
+  return properties.length === 0 ? row : findingLine(row, ...properties)
 }
 
 /** Runs these campaigns. `program` starts a campaign. */

@@ -4,32 +4,20 @@ import { createInterface } from "node:readline"
 import { violationsOf } from "../../../src/page/manual.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import type { Run } from "../../../packages/viewer/run.ts"
-
-const finding = /\b(?:VIOLATED|WRONG|DIFFERENCE|violates)\b/
-
-/** The properties that these lines name. Most names have several capital letters, such as `WritesNotLost`. */
-const propertiesIn = (lines: readonly string[]): readonly string[] => {
-  const names = lines.flatMap((line) => /(?<=\b(?:VIOLATED:|violates) )\w+|\b(?:[A-Z][a-z0-9]+){2,}\b/.exec(line)?.[0] ?? [])
-  return names.length === 0 ? ["A requirement"] : [...new Set(names)]
-}
+import { asData, type LogLine, readLogLine } from "./log-line.ts"
 
 /** The number of findings that the top of the page lists. The log contains all. */
 const listedMax = 5
 
 /** The page of a campaign that has printed these lines, and ended with this exit code. */
-export const logPage = (name: string, lines: readonly string[], exitCode: number): Omit<Run, "command"> => {
-  const events = lines
-    .filter((line) => line.trim() !== "")
-    .map((line) => {
-      const [, time = "", text = line] = /^ *(\d[\d.,]* s) {2}(.*)$/.exec(line) ?? []
-      return [time, text.trim()] as const
-    })
-  const texts = events.map(([, text]) => text)
-  const found = texts.filter((text) => finding.test(text))
+export const logPage = (name: string, lines: readonly LogLine[], exitCode: number): Omit<Run, "command"> => {
+  const events = lines.filter(({ line }) => line.trim() !== "").map(({ line, parts }) => parts ?? (["", line.trim()] as const))
+  const found = lines.flatMap(({ line, violated }) => (violated === undefined ? [] : line.trim()))
+  const properties = [...new Set(lines.flatMap(({ violated = [] }) => violated))]
   return {
     title: `Campaign ${name}`,
-    summary: found.length > 0 ? found.slice(0, listedMax) : texts.slice(-1),
-    violations: exitCode === 1 ? violationsOf(propertiesIn(found)) : [],
+    summary: found.length > 0 ? found.slice(0, listedMax) : events.slice(-1).map(([, text]) => text),
+    violations: exitCode === 1 ? violationsOf(properties.length === 0 ? ["A requirement"] : properties) : [],
     isUndecided: exitCode > 1,
     lanes: [],
     initial: [],
@@ -41,14 +29,18 @@ export const logPage = (name: string, lines: readonly string[], exitCode: number
 
 /** Runs the campaign as a process without `--html`. Its lines also appear on the standard error, to show the progress. Returns its exit code. */
 export const printLogPage = async (program: string, name: string, args: readonly string[]): Promise<number> => {
-  const child = spawn(process.execPath, [...process.execArgv, program, name, ...args], { stdio: ["inherit", "pipe", "inherit"] })
+  const child = spawn(process.execPath, [...process.execArgv, program, name, ...args], {
+    stdio: ["inherit", "pipe", "inherit"],
+    env: { ...process.env, [asData]: "yes" },
+  })
   // Ctrl-C also reaches the campaign, which then ends, and the page shows its lines until then.
   const ignore = (): void => undefined
   process.on("SIGINT", ignore)
-  const lines: string[] = []
-  for await (const line of createInterface({ input: child.stdout })) {
-    lines.push(line)
-    process.stderr.write(`${line}\n`)
+  const lines: LogLine[] = []
+  for await (const printed of createInterface({ input: child.stdout })) {
+    const logLine = readLogLine(printed)
+    lines.push(logLine)
+    process.stderr.write(`${logLine.line}\n`)
   }
   const exitCode = await new Promise<number>((resolve) => {
     if (child.exitCode !== null || child.signalCode !== null) resolve(child.exitCode ?? 130)

@@ -74,6 +74,7 @@ it("the reports of full-server simulations get their facts as data", () => {
   const reports = [
     ...["moments", "causes", "story", "pages", "campaign"].map((name) => `campaigns/server/${name}.ts`),
     "campaigns/leases/report.ts",
+    "engine/report/log-page.ts",
     "engine/report/timeline.ts",
   ]
   expect(matching(reports, searching)).toEqual([])

@@ -9,6 +9,7 @@ import { exitCodeOf, reportLines } from "../../../../src/audit/answers/report.ts
 import { runSuite, type SuiteOptions, type SuiteResult } from "../../../../src/audit/answers/suite.ts"
 import { NotAudited } from "../../../../src/audit/not-audited.ts"
 import { integer, oneOf, randomSeed, runCommand, say, seedOption, text, UsageError } from "../../../engine/options.ts"
+import { findingLine } from "../../../engine/report/log-line.ts"
 import { exitOnSignals } from "../signals.ts"
 import { type Role, roles, type Servers, startServers } from "./servers.ts"
 
@@ -67,7 +68,7 @@ const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "s
     const result = await compare(servers, { seed, seconds, replay: only })
     // A difference that does not occur again can be a race in a server.
     if (exitCodeOf(result) !== 0 || result.unrepeated.length > 0) {
-      say(`DIFFERENCE in the role ${role}`)
+      say(findingLine(`DIFFERENCE in the role ${role}`))
       const repeat = (conversation: string) => `npm run campaign -- answers --role ${role} --seed ${seed} --path ${conversation}`
       for (const line of reportLines({ ...result, profile: servers.profileName, seed, repeat })) say(line)
       return false
@@ -76,7 +77,11 @@ const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "s
     const counts = [result.rows.length, conversations, steps].map((count) => count.toLocaleString("en-US"))
     say(`${role}: ${counts[0]} cases, and ${counts[1]} generated conversations with ${counts[2]} steps, have equal answers`)
     const fault = servers.readDisk()
-    say(fault === undefined ? "  zoocheck can start with the files of every server, and their digests are correct" : `  WRONG: ${fault}`)
+    say(
+      fault === undefined
+        ? "  zoocheck can start with the files of every server, and their digests are correct"
+        : findingLine(`  WRONG: ${fault}`),
+    )
     return fault === undefined
   } finally {
     await servers.stop()

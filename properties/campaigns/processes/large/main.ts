@@ -7,6 +7,7 @@ import { ask, statusOf } from "../../../../src/audit/live/clients/status.ts"
 import { type Client, connect } from "../../../../src/client/index.ts"
 import { ensemble } from "../../../../src/testing/index.ts"
 import { decimal, jsonFlag, runCommand, UsageError } from "../../../engine/options.ts"
+import { findingLine } from "../../../engine/report/log-line.ts"
 import { startWriters, type Written } from "./writers.ts"
 
 const tickTimeMs = 2000
@@ -212,7 +213,7 @@ const textOf = ({ nodes, treeBytes, steps, servers, acknowledged, wrong }: Await
       ({ id, memoryRatio, longestMs }) =>
         `server ${id}: memory up to ${memoryRatio.toFixed(1)} times the size of the tree; slowest reply to ruok after ${seconds(longestMs)}`,
     ),
-    ...(wrong.length === 0 ? ["all acknowledged writes are on every server"] : wrong.map((what) => `WRONG: ${what}`)),
+    ...(wrong.length === 0 ? ["all acknowledged writes are on every server"] : wrong.map((what) => findingLine(`WRONG: ${what}`))),
     "",
   ].join("\n")
 

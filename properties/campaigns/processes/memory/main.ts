@@ -12,6 +12,7 @@ import { connect } from "../../../../src/client/index.ts"
 import { errorCode } from "../../../../src/request/error-code.ts"
 import { missingKerberos } from "../tools/kdc.ts"
 import { integer, jsonFlag, runCommand, someOf, UsageError } from "../../../engine/options.ts"
+import { findingLine } from "../../../engine/report/log-line.ts"
 import { containedNode, mebibyte } from "./container.ts"
 import { healthyClient } from "./healthy-client.ts"
 import { isTurnedAway, largePath, largeValue, type Load, type LoadName, loads } from "./loads.ts"
@@ -270,7 +271,7 @@ export const memory = (args: readonly string[]): Promise<number> =>
       const ordinary = ordinaryNames.find((name) => name === row)
       const { text, ...report } = await (ordinary ? reportOrdinary(ordinary) : reportExcess(row, seconds))
       const { wrong = [] } = report
-      const lines = [`${row.padEnd(15)} ${text}`, ...wrong.map((what) => `WRONG: ${what}`)]
+      const lines = [`${row.padEnd(15)} ${text}`, ...wrong.map((what) => findingLine(`WRONG: ${what}`))]
       process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : lines.join("\n")}\n`)
       if (wrong.length > 0) code = 1
     }

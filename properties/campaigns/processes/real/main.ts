@@ -3,6 +3,7 @@ import { playRound } from "../../../worlds/rounds/round.ts"
 import { faultKinds } from "../../../worlds/rounds/faults.ts"
 import { apacheServers, openEnsemble } from "./ensemble.ts"
 import { decimal, flag, integer, jsonFlag, randomSeed, runCommand } from "../../../engine/options.ts"
+import { eventLine, findingLine } from "../../../engine/report/log-line.ts"
 import { exitOnSignals } from "../signals.ts"
 import { count } from "../../../engine/report/table.ts"
 import { textOf } from "../../../engine/violation.ts"
@@ -52,7 +53,7 @@ export const real = (args: readonly string[]): Promise<number> =>
     const began = Date.now()
     const counts = new Map<string, number>()
     const total = Object.fromEntries(sums.map((name) => [name, 0])) as Record<(typeof sums)[number], number>
-    const wrong: string[] = []
+    const findings: { readonly text: string; readonly properties: readonly string[] }[] = []
     for (const [index, shape] of shapes.entries()) {
       const name = `${shape.participants} servers${shape.observers > 0 ? ` and ${shape.observers} observer` : ""}`
       const round = await playRound({
@@ -64,14 +65,15 @@ export const real = (args: readonly string[]): Promise<number> =>
         skipsFlushes: lies,
         reconfigures: reconfigure,
         others,
-        report: (line) => say(`${String(Math.round((Date.now() - began) / 1000)).padStart(5)} s  ${name}: ${line}`),
+        report: (line) => say(eventLine(Date.now() - began, `${name}: ${line}`)),
       })
       for (const [kind, by] of round.counts) counts.set(kind, (counts.get(kind) ?? 0) + by)
       for (const sum of sums) total[sum] += round[sum]
-      wrong.push(...round.wrong.map((one) => `${name}, seed ${seed + index}: ${textOf(one)}`))
-      if (round.kept !== undefined) wrong.push(`logs, disks and histories are in ${round.kept}`)
-      if (wrong.length > 0) break
+      findings.push(...round.wrong.map((one) => ({ text: `${name}, seed ${seed + index}: ${textOf(one)}`, properties: [one.property] })))
+      if (round.kept !== undefined) findings.push({ text: `logs, disks and histories are in ${round.kept}`, properties: [] })
+      if (findings.length > 0) break
     }
+    const wrong = findings.map(({ text }) => text)
     if (json) process.stdout.write(`${JSON.stringify({ seed, minutes, clients, ...total, counts: Object.fromEntries(counts), wrong })}\n`)
     else {
       say(
@@ -81,7 +83,7 @@ export const real = (args: readonly string[]): Promise<number> =>
       say(`faults: ${faultKinds.map((kind) => `${kind} ${counts.get(kind) ?? 0}`).join(", ")}`)
       const rest = [...counts].filter(([name]) => faultKinds.every((kind) => kind !== name)).toSorted(([a], [b]) => (a < b ? -1 : 1))
       say(`servers: ${count(total.epochs)} epochs established, ${rest.map(([name, by]) => `${name} ${count(by)}`).join(", ")}`)
-      for (const line of wrong) say(`WRONG: ${line}`)
+      for (const { text, properties } of findings) say(findingLine(`WRONG: ${text}`, ...properties))
       if (wrong.length === 0)
         say("no acknowledged write is missing or was made twice; sessions, ephemeral nodes, order and watches are correct")
     }
