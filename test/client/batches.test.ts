@@ -133,6 +133,24 @@ describe("parallel changes", () => {
     expect(await world.until(visits.value())).toBe(10n)
   })
 
+  it("do not include an element that was aborted while its transaction waited for a connection", async () => {
+    const world = worldOf(5)
+    const client = await connected(world)
+    await world.until(queue(client, "/tasks").put("first"))
+    let isCut = false
+    const multi: Client["multi"] = (...transaction) => {
+      if (!isCut) world.disturb(client, 500, false)
+      isCut = true
+      return client.multi(...transaction)
+    }
+    const tasks = queue({ ...client, multi }, "/tasks")
+    const stop = new AbortController()
+    const results = Promise.allSettled([tasks.put("aborted", { signal: stop.signal }), tasks.put("kept")])
+    world.after(200, () => stop.abort("enough"))
+    expect(await world.until(results)).toMatchObject([{ reason: "enough" }, { status: "fulfilled" }])
+    expect(await drain(world, client)).toEqual(["first", "kept"])
+  })
+
   it("include an addition once that is aborted after their transaction was sent", async () => {
     const world = worldOf(6)
     const client = await connected(world)

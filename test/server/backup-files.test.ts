@@ -3,6 +3,7 @@ import { gzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { backupsOf, BackupRefused, treeIn } from "../../src/server/administration/backups.ts"
+import { digestOf } from "../../src/store/tree/apply.ts"
 import { newFolder, openIn, txn } from "./disk/folder.ts"
 
 it.each([
@@ -24,4 +25,14 @@ it.each([0, 1, 2])("a backup that ends after %i parts no longer keeps old states
   for (let part = 0; part < count; part += 1) expect(file.next().done).toBe(false)
   file.return()
   expect([database.state().tree.frozen.size, file.next().done]).toEqual([0, true])
+})
+
+it("a backup has the tree of its zxid, although transactions are applied before its first part is read", async () => {
+  const database = await openIn(newFolder())
+  database.deliver(txn(1), true)
+  const digest = database.digest()
+  const { zxid, file } = backupsOf(database, {} as never, 0, nodeSystem).read()
+  database.deliver(txn(2), true)
+  const parts = Array.from(file, (part) => Uint8Array.from(part))
+  expect([zxid, digestOf(await treeIn(parts, nodeSystem))]).toEqual([txn(1).zxid, digest])
 })

@@ -1,10 +1,12 @@
 /** The mutants of complete servers by the changed part of `src`, and the runs that search for them. */
+import { testsOfMutants } from "../../worlds/mutants/direct-tests.ts"
 import type { SourceMutant, SourceMutants } from "../../worlds/mutants/edit.ts"
 import { leasesMutants } from "../../worlds/mutants/leases.ts"
 import { membersMutants } from "../../worlds/mutants/members.ts"
 import { recipesMutants } from "../../worlds/mutants/recipes.ts"
 import { runtimeMutants } from "../../worlds/mutants/runtime.ts"
 import { serviceMutants } from "../../worlds/mutants/service.ts"
+import { boundsOfMutants } from "../../worlds/service/mutants.ts"
 import type { Listing } from "../../engine/report/listing.ts"
 import { type CampaignName, type Condition, conditionsOf } from "../../worlds/server/campaigns.ts"
 import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
@@ -39,9 +41,19 @@ export type FamilyName = keyof typeof families
 
 export const familyNames = Object.keys(families) as readonly FamilyName[]
 
-/** The mutants that have a stored run. */
+/** The mutants that the full-server simulation can find. */
 export const searchedMutantsOf = (family: FamilyName): readonly string[] =>
   Object.entries<SourceMutant>(families[family].mutants).flatMap(([name, { refusedBy }]) => (refusedBy === undefined ? name : []))
+
+/** The test file or the exploration that fails with a mutant, whatever the timing of the servers is. */
+const otherCheckOf = (name: string): string | undefined => {
+  if (testsOfMutants.has(name)) return testsOfMutants.get(name)
+  return boundsOfMutants.has(name) ? `npm run explore -- service --mutant ${name}` : undefined
+}
+
+/** The mutants that need a stored run, because no other check finds them. */
+export const storedMutantsOf = (family: FamilyName): readonly string[] =>
+  searchedMutantsOf(family).filter((name) => otherCheckOf(name) === undefined)
 
 export const fileOfMutant = (name: string): string => `mutant-${name}.json`
 
@@ -70,7 +82,8 @@ export const mutantTable = (family: FamilyName): Listing => {
   )
   const foundBy = (name: string, refusedBy: string | undefined): readonly string[] => {
     const kept = stored.find(({ finding: { witness } }) => "mutant" in witness && witness.mutant === name)
-    if (kept === undefined) return [refusedBy === undefined ? "not found" : `${refusedBy}, in the runs of state machines with a clock`]
+    if (refusedBy !== undefined) return [`${refusedBy}, in the runs of state machines with a clock`]
+    if (kept === undefined) return [otherCheckOf(name) ?? "not found"]
     const { campaign, witness, search } = kept.finding
     const property = "property" in witness ? witness.property : ""
     return [

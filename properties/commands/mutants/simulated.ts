@@ -10,6 +10,7 @@ import {
   searchedMutantsOf,
   sourcesFor,
   sourcesLike,
+  storedMutantsOf,
 } from "../../campaigns/server/mutant-families.ts"
 import { decimal, flag, integer, listIn, runCommand, say, someOf, text, UsageError } from "../../engine/options.ts"
 import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
@@ -83,7 +84,7 @@ export const renewCommand = (campaigns: readonly AnyCampaign[], args: readonly s
   const command = {
     usage: "npm run campaign -- mutants renew [options]",
     about: `Replays the stored scenarios. If one misses its witness, searches for another timing or a similar scenario that has it, and stores that.
-Also stores a run for each mutant of the full-server simulation that has none.`,
+Also stores a run for each mutant of the full-server simulation that has none, and that no test or exploration finds.`,
     options: {
       ...optionsFor(familyNames.flatMap(searchedMutantsOf), 600),
       file: text("NAMES", "renews only the runs whose file names contain one of these words, separated by commas"),
@@ -113,7 +114,7 @@ Also stores a run for each mutant of the full-server simulation that has none.`,
         results.push(problem === undefined || found !== undefined)
       }
       for (const family of words === undefined ? familyNames : [])
-        for (const name of searchedMutantsOf(family))
+        for (const name of names === undefined ? storedMutantsOf(family) : searchedMutantsOf(family))
           if ((names?.includes(name) ?? true) && !stored.some((one) => mutantOf(one) === name))
             results.push(await findMutant(search, family, name, effort, true))
       return results

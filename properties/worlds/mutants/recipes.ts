@@ -87,9 +87,12 @@ client/recipes/counter.ts
   )`
 client/recipes/wait-queue.ts
 -    await untilChanged(client, childOf(queue, blocker), { signal })
-+    const isSlow = new Promise((resolve) => setTimeout(resolve, 1000, "slow"))
++    const isSlow = new Promise((resolve) => clockOf(client).after(1000, () => resolve("slow")))
 +    const first = await Promise.race([untilChanged(client, childOf(queue, blocker), { signal }), isSlow])
-+    if (first === "slow") await unless(NoNode, client.delete(childOf(queue, blocker), { signal }))`,
++    if (first === "slow") await unless(NoNode, client.delete(childOf(queue, blocker), { signal }))
+client/recipes/wait-queue.ts
+-import { unlessAborted } from "../clock.ts"
++import { clockOf, unlessAborted } from "../clock.ts"`,
   ResultsOfAborted: mutant("the results of a shared transaction go to the first calls, also to aborted ones that it has left out", inRaces)`
 client/recipes/transactions.ts
 -of made.entries()) resolve(

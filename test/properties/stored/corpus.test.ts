@@ -1,10 +1,11 @@
 /** The stored scenarios are complete and valid. The nightly tests replay them. */
-import { readdirSync, readFileSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { familyNames, searchedMutantsOf } from "../../../properties/campaigns/server/mutant-families.ts"
+import { familyNames, storedMutantsOf } from "../../../properties/campaigns/server/mutant-families.ts"
 import { exemptions } from "../../../properties/engine/exemptions.ts"
 import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { folderOf } from "../../../properties/engine/scenarios/stored.ts"
+import { testsOfMutants } from "../../../properties/worlds/mutants/direct-tests.ts"
 import { sourceMutants } from "../../../properties/worlds/mutants/sources.ts"
 import type { Scenario } from "../../../properties/worlds/server/scenario.ts"
 import { storedRuns } from "./replays.ts"
@@ -30,14 +31,17 @@ it("each run of complete servers has early commits, as servers have by default",
   const others = storedRuns.filter(
     ({ campaign, finding }) => campaign.folder === "server" && (finding.scenario as Scenario).earlyCommit !== true,
   )
-  // No timing with early commits is known that reveals this mutant.
-  expect(others.map(({ file }) => file)).toEqual(["mutant-SlowHolderRemoved.json"])
+  expect(others.map(({ file }) => file)).toEqual([])
 })
 
-it("each mutant of the full-server simulation has a run that finds it", () => {
+it("each mutant of the full-server simulation has a run that finds it, unless another check does", () => {
   const found = new Set(witnesses.flatMap((witness) => ("mutant" in witness ? witness.mutant : [])))
-  const missing = familyNames.flatMap(searchedMutantsOf).filter((name) => !found.has(name))
+  const missing = familyNames.flatMap(storedMutantsOf).filter((name) => !found.has(name))
   expect(missing, "npm run campaign -- mutants renew --mutant NAME stores a run").toEqual([])
+})
+
+it("the direct tests of mutants exist", () => {
+  expect([...testsOfMutants].filter(([name, file]) => !(name in sourceMutants && existsSync(file)))).toEqual([])
 })
 
 it("each exemption of complete servers has a run that needs it", () => {

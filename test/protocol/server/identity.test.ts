@@ -156,6 +156,20 @@ describe("a server of another ensemble", () => {
   })
 })
 
+it("a leader resigns for a later promise only if the learner has reported its history since its last restart", () => {
+  const { state } = run(leading(ours, ours).state, ...hears(3, proposes(3)))
+  const resigns = (...inputs: readonly Input[]): boolean => has(run(state, ...inputs, ...connects(3, { acceptedEpoch: 3 })), "RoleEnds")
+  expect([resigns(), resigns({ _tag: "PeerConnected", peer: 3 })]).toEqual([true, false])
+})
+
+it("a follower under repair does not count for the choice of the epoch", () => {
+  const lostFiles = hears(3, proposes(3, 0, uninitialized), { id: noId, files: "lost" })
+  const { state } = run(started(1, {}), ...lostFiles, ...hears(2, proposes(1)), { _tag: "TimerEnded" })
+  expect(state.zab).toMatchObject({ role: "LEADING", epoch: 0 })
+  const epochWith = (learner: number, acceptedEpoch: number): number => run(state, ...connects(learner, { acceptedEpoch })).state.zab.epoch
+  expect([epochWith(3, 0), epochWith(2, 1)]).toEqual([0, 2])
+})
+
 describe("an empty server", () => {
   const backup: Partial<Origin> = { id: noId, files: "lost", restored: { peerEpoch: 2, zxid: at(2, 9) } }
   const withoutVote = proposes(1, 0, uninitialized)

@@ -208,7 +208,7 @@ describe("a client port with TLS", () => {
     await received.until((entries) => entries.length === clients.length)
     expect(secured.entries).toEqual([])
     for (let count = 1; count <= clients.length; count += 1) {
-      await turns.until((entries) => entries.length === count)
+      expect(turns.entries).toHaveLength(count)
       turns.entries[count - 1]?.()
       await secured.until((entries) => entries.length === count)
     }

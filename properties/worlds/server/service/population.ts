@@ -13,10 +13,10 @@ import { type Client, clientOf } from "./clients/client.ts"
 import { knownNodes } from "./clients/known-nodes.ts"
 import { identitiesOf, usersOf } from "./clients/users.ts"
 import { type Habits, requestIn } from "./clients/workload.ts"
+import { livingSessions } from "./living-sessions.ts"
 import { checkRun } from "./verdict.ts"
-import { type Violation, violation } from "../../../engine/violation.ts"
+import { violation } from "../../../engine/violation.ts"
 import type { Clients } from "../../rounds/round.ts"
-import { reach } from "../points.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3
@@ -95,30 +95,12 @@ export const servicePopulation = ({
   /** The newest zxid of each epoch that a client has received. */
   const newest = new Map<number, number>()
   const now = { isPaused: false, isStopped: false }
-  /** The sessions that must not end, because no server and no client has a fault. */
-  let safe = new Set<string>()
-  /** Until this time, a server that has lost its leader or its quorum in the last fault can still answer clients. */
-  let staleUntilMs = 0
-  const endedSafe: Violation[] = []
+  const living = livingSessions(silenceMs)
 
   const tell = (history: Recorded, entry: Entry): void => {
     history.entries.push(entry)
     steps += 1
-    // Such a server has not renewed its sessions, so they can end although their clients were never silent.
-    if (entry._tag === "lost" && Date.now() < staleUntilMs) {
-      const wasSafe = safe.delete(history.entries.findLast((one) => one._tag === "opened")?.session ?? "")
-      if (wasSafe) reach("clients that lose a stale server after the faults")
-    }
-    if (entry._tag === "expired") {
-      const opened = history.entries.findLast((one) => one._tag === "opened")
-      // A client that was silent before the pause can lose its session during it.
-      const wasSilent = (entry.silentMs ?? 0) >= (opened?.timeoutMs ?? 0)
-      if (now.isPaused && wasSilent) reach("sessions of silent clients that end after the faults")
-      if (safe.has(opened?.session ?? "") && !wasSilent)
-        endedSafe.push(
-          violation("LivingSessionsStay", `the session of ${history.client} has ended without a fault`, { clients: [history.client] }),
-        )
-    }
+    living.check(history, entry, Date.now())
     if (entry._tag !== "answered") return
     const { asked, err, zxid, reply, sent } = entry
     // A read-only server can have transactions that the ensemble does not commit.
@@ -203,7 +185,7 @@ export const servicePopulation = ({
     answers: () => steps + ids,
     pause: async (timeoutMs) => {
       now.isPaused = true
-      staleUntilMs = Date.now() + silenceMs
+      living.faultsEnd(Date.now())
       for (const until = Date.now() + timeoutMs; !clients.every(isIdle) && !now.isStopped; await sleep(10)) {
         const busy = Date.now() > until ? clients.find((client) => !isIdle(client)) : undefined
         if (busy === undefined) continue
@@ -213,12 +195,12 @@ export const servicePopulation = ({
         })
       }
       // A local session ends with its server's role.
-      if (!hasLocalSessions) safe = new Set(clients.flatMap((client) => sessionText(client.session() ?? 0n)))
+      if (!hasLocalSessions) living.protect(clients.map((client) => sessionText(client.session() ?? 0n)))
       return undefined
     },
     resume: () => {
       now.isPaused = false
-      safe = new Set()
+      living.faultsBegin()
     },
     living: async () => (hasLocalSessions ? undefined : new Set(clients.flatMap((client) => sessionText(client.session() ?? 0n)))),
     stop: async () => {
@@ -229,7 +211,7 @@ export const servicePopulation = ({
     },
     verdict: (_, last) => {
       const { wrong, seen } = checkRun(histories, undamaged(), last, hasLocalSessions, isStrict, silenceMs)
-      return { wrong: [...endedSafe, ...wrong], seen }
+      return { wrong: [...living.wrong, ...wrong], seen }
     },
   }
 }

@@ -69,6 +69,15 @@ describe("the write buffer of a client", () => {
     expect([...other.all()]).toEqual([0, 1, 2].flatMap((byte) => Array.from({ length: 20 }, () => byte)))
   })
 
+  it("does not reuse a buffer whose bytes the operating system has not taken yet", () => {
+    const outgoing = sharedOutgoing(usualServerSizes)
+    const [slow, other] = [client(outgoing), client(outgoing)]
+    slow.read(false)
+    inOneTurn(outgoing, () => slow.output.send(Uint8Array.of(1)))
+    inOneTurn(outgoing, () => other.output.send(Uint8Array.of(2)))
+    expect([...slow.all(), ...other.all()]).toEqual([1, 2])
+  })
+
   it("keeps no more memory than it counts for a client that is behind", () => {
     const outgoing = sharedOutgoing(usualServerSizes)
     const { output, written, read } = client(outgoing)
