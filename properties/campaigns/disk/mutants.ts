@@ -49,13 +49,13 @@ export const testsFor = (name: string, seed: number): readonly Test[] => {
   return seeds.flatMap((one) => fixedTests(one).filter(({ kind }) => kind === wanted))
 }
 
-/** The first of these tests in which a mutant violates a property. Undefined if there is none. */
-export const killOf = async (name: string, tests: readonly Test[]): Promise<Kill | undefined> => {
+/** The first of these tests in which a mutant violates a property. Undefined if there is none. With `property`, other violations do not count. */
+export const killOf = async (name: string, tests: readonly Test[], property?: string): Promise<Kill | undefined> => {
   const threads = simulator(name)
   try {
     for (const test of tests) {
       const { failure } = await run(threads, test)
-      if (failure !== undefined) return { ...test, ...failure }
+      if (failure !== undefined && failure.property === (property ?? failure.property)) return { ...test, ...failure }
     }
     return undefined
   } finally {
