@@ -70,5 +70,5 @@ func (s *server) applyChange(data []byte) {
 
 func (s *server) setMembers(members *pb.ConfState) {
 	s.members = members
-	s.emit("Voters", object{"voters": members.Voters, "outgoing": members.VotersOutgoing})
+	s.emit("Voters", object{"voters": members.Voters, "outgoing": members.VotersOutgoing, "learners": members.Learners})
 }

@@ -29,20 +29,21 @@ type input struct {
 }
 
 type output struct {
-	Tag     string `json:"_tag"`
-	To      int    `json:"to,omitzero"`
-	Message string `json:"message,omitzero"`
-	Text    string `json:"text,omitzero"`
-	Timer   string `json:"timer,omitzero"`
-	AfterMs int64  `json:"afterMs,omitzero"`
-	File    string `json:"file,omitzero"`
-	Data    string `json:"data,omitzero"`
-	Epoch   uint64 `json:"epoch,omitzero"`
-	ID      int    `json:"id,omitzero"`
-	Value   int    `json:"value,omitzero"`
-	Values  []int  `json:"values,omitzero"`
-	Voters  []int  `json:"voters,omitzero"`
-	Why     string `json:"why,omitzero"`
+	Tag      string `json:"_tag"`
+	To       int    `json:"to,omitzero"`
+	Message  string `json:"message,omitzero"`
+	Text     string `json:"text,omitzero"`
+	Timer    string `json:"timer,omitzero"`
+	AfterMs  int64  `json:"afterMs,omitzero"`
+	File     string `json:"file,omitzero"`
+	Data     string `json:"data,omitzero"`
+	Epoch    uint64 `json:"epoch,omitzero"`
+	ID       int    `json:"id,omitzero"`
+	Value    int    `json:"value,omitzero"`
+	Values   []int  `json:"values,omitzero"`
+	Voters   []int  `json:"voters,omitzero"`
+	Learners []int  `json:"learners,omitzero"`
+	Why      string `json:"why,omitzero"`
 }
 
 type request struct {

@@ -127,16 +127,18 @@ func (s *server) changeOneVoter(wanted []int) {
 
 // report polls the voters, because the library does not announce a follower's uncommitted configuration.
 func (s *server) report() {
-	voters := []int{}
+	voters, learners := []int{}, []int{}
 	for _, member := range s.node.GetConfiguration().Configuration().Servers {
 		if member.Suffrage == raft.Voter {
 			voters = append(voters, numberOf(member.ID))
+		} else {
+			learners = append(learners, numberOf(member.ID))
 		}
 	}
 	slices.Sort(voters)
 	if !slices.Equal(voters, s.voters) {
 		s.voters = voters
-		s.host.emit(output{Tag: "Voters", Voters: voters})
+		s.host.emit(output{Tag: "Voters", Voters: voters, Learners: learners})
 	}
 }
 

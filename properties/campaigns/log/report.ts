@@ -37,7 +37,8 @@ const serverText = (world: World, server: Server): string => {
   if (process === undefined) return failure === undefined ? "down" : `has failed: ${failure}`
   const role = process.epoch === undefined ? "no Lead since its start" : `has led epoch ${process.epoch}`
   const voters = world.used.Reconfigure === undefined ? "" : `, voters ${votersText(server.voters, server.outgoing)}`
-  return `has delivered ${valuesText(process.delivered)}, ${role}${voters}${process.timers.length === 0 ? ", no timer" : ""}`
+  const learners = server.learners.length === 0 ? "" : `, learners ${votersText(server.learners)}`
+  return `has delivered ${valuesText(process.delivered)}, ${role}${voters}${learners}${process.timers.length === 0 ? ", no timer" : ""}`
 }
 
 const replyText = ({ values, earlier }: Reply): string =>
@@ -96,6 +97,7 @@ const eventText = (step: Step): string => {
     const [fromMs, toMs] = [before, after].map((world) => serverIn(world, event.server).process?.nowMs)
     if (fromMs !== undefined && toMs !== undefined) return `${event.server} after ${toMs - fromMs} ms on all clocks`
   }
+  if (event._tag === "Failover") return `${event.server}: ${event.combination}`
   if ("from" in event) return `${event.server} and ${event.from}`
   if ("leader" in event) return `${event.server}: to ${event.leader}`
   if ("voters" in event) return `${event.server}: to ${votersText(event.voters)}`

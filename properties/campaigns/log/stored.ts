@@ -24,6 +24,7 @@ export const logFormat: RunFormat<Event, Constants> = {
         ...events(["Transfer"], { server, leader: server }),
         ...events(["Reconfigure"], { server, voters: Schema.Array(server) }),
         ...events(["PowerLoss", "Reboot"], { server, seed: integer }),
+        ...events(["Failover"], { server, combination: Schema.String }),
         ...events(["Elapse"], { ms: duration }),
       ]),
     )

@@ -3,6 +3,8 @@ import { anySafety } from "../../engine/conformance.ts"
 import type { RunFeatures } from "../../engine/features.ts"
 import { defineWalk, type RunOptions, type Step, walkCounters } from "../../engine/walk/walk.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
+import type { Counters } from "../../engine/counters.ts"
+import { runNumberOf } from "../../engine/run-seed.ts"
 import { declaredIn } from "../../engine/subject/declared.ts"
 import { partOf } from "../../engine/subject/subject.ts"
 import { count } from "../../engine/report/table.ts"
@@ -11,7 +13,9 @@ import { unflushed } from "../../worlds/log/disk.ts"
 import { hasFailure, missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
 import { actorOf, lines, picture, repetitions, story, view } from "./report.ts"
-import { logScenarios, tags } from "./scenarios.ts"
+import { addFailovers, countFailover, type Failovers, failoverLines } from "./coverage.ts"
+import { tags } from "./draws.ts"
+import { logScenarios } from "./scenarios.ts"
 import { firstWorld, take } from "../../worlds/log/step.ts"
 import { type Constants, type Event, kindOfEvent, type Server, serverIn, type World } from "../../worlds/log/world.ts"
 
@@ -33,11 +37,20 @@ const situations = {
 
 const situationNames = Object.keys(situations) as readonly (keyof typeof situations)[]
 
-const counters = walkCounters({ events: tags, situations: situationNames })
+const tables = walkCounters({ events: tags, situations: situationNames })
 
-export type LogTally = ReturnType<typeof counters.empty>
+export type LogTally = ReturnType<typeof tables.empty> & { readonly failovers: Failovers }
 
-const countStep = ({ events, situations: seen }: LogTally, { before, event, after }: Step<World, Event>): void => {
+const counters: Counters<LogTally> = {
+  empty: () => ({ ...tables.empty(), failovers: {} }),
+  add: (sum, more) => {
+    tables.add(sum, more)
+    addFailovers(sum.failovers, more.failovers)
+  },
+}
+
+const countStep = ({ events, situations: seen, failovers }: LogTally, { before, event, after }: Step<World, Event>): void => {
+  countFailover(failovers, after, event)
   events[event._tag] += 1
   seen.Leaders += after.leaders.length - before.leaders.length
   seen.Commits += after.committed.length - before.committed.length
@@ -100,7 +113,9 @@ export const logWalk = defineWalk<World, Event, Constants, LogOptions, LogTally>
     ...(progressMs === usualProgressMs ? [] : [`--progress-ms ${progressMs}`]),
   ],
   folder: "log",
-  scenarios: ({ servers, progressMs }) => logScenarios(servers, progressMs),
+  scenarios: ({ servers, progressMs }, seed) => logScenarios(servers, progressMs, runNumberOf(seed)),
+  // The seed alone selects the combination of a failover.
+  runsOfSeed: () => 1,
   beginning: (constants, { subject }) => firstWorld(subject ?? "the peer", partFor(subject), constants),
   faultFree: () => (_, world) => nextWork(world),
   step: (world, event) => ({ world: take(world, event) ?? world, action: event._tag }),
@@ -133,7 +148,7 @@ export const logWalk = defineWalk<World, Event, Constants, LogOptions, LogTally>
     story,
     picture: (first, steps) => picture(first, steps, true),
     summary: (tally, options) => ({
-      lines: untestedLines(tally, options),
+      lines: [...failoverLines(tally.failovers), ...untestedLines(tally, options)],
       tables: {
         events: tags.map((tag) => [tag, tally.events[tag]]),
         "coverage points": situationNames.map((name) => [name, tally.situations[name], situations[name]]),

@@ -133,7 +133,7 @@ const log = {
     Deliver: { value: integer },
     Restore: { values: Schema.Array(integer) },
     Reply: { id: integer, values: Schema.Array(integer) },
-    Voters: { voters: Schema.Array(integer), outgoing: optional(Schema.Array(integer)) },
+    Voters: { voters: Schema.Array(integer), outgoing: optional(Schema.Array(integer)), learners: optional(Schema.Array(integer)) },
     Fail: { why: text },
   }),
 }

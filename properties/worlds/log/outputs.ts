@@ -3,7 +3,7 @@ import type { ServerId } from "../../../src/base/ensemble.ts"
 import type { FullLogOutput } from "../../../src/protocol/log-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import { afterPowerLoss } from "./disk.ts"
-import { type Effect, linkOf, type Packet, type Process, type Server, serverIn, type World } from "./world.ts"
+import { type Effect, linkOf, type Packet, type Process, reports, type Server, serverIn, type VotersReport, type World } from "./world.ts"
 
 /** The next world, while an event changes it. */
 export type Draft = { -readonly [Field in Exclude<keyof World, "effects">]: World[Field] } & { readonly effects: Effect[] }
@@ -70,14 +70,20 @@ const reply = (draft: Draft, server: ServerId, { id, values }: Extract<FullLogOu
 
 const sorted = (ids: readonly ServerId[]): readonly ServerId[] => [...new Set(ids)].toSorted((one, other) => one - other)
 
-const noteVoters = (draft: Draft, id: ServerId, output: Extract<FullLogOutput, { _tag: "Voters" }>): void => {
-  const [voters, outgoing] = [sorted(output.voters), sorted(output.outgoing ?? [])]
+const noteVoters = (draft: Draft, id: ServerId, output: VotersReport): void => {
+  const [voters, outgoing, learners] = [sorted(output.voters), sorted(output.outgoing ?? []), sorted(output.learners ?? [])]
   const before = serverIn(draft, id)
+  for (const [role, ids] of Object.entries({ voter: [...voters, ...outgoing], learner: learners })) {
+    const unknown = ids.find((one) => draft.servers[one - 1] === undefined)
+    if (unknown !== undefined)
+      throw new SubjectError(draft.name, `server ${id} reports the ${role} ${unknown}; use the ids from 1 to ${draft.servers.length}`)
+  }
+  if (learners.join() !== before.learners.join()) setServer(draft, id, { learners })
   if (voters.join() === before.voters.join() && outgoing.join() === before.outgoing.join()) return
-  const unknown = [...voters, ...outgoing].find((voter) => draft.servers[voter - 1] === undefined)
-  if (unknown !== undefined)
-    throw new SubjectError(draft.name, `server ${id} reports the voter ${unknown}; use the ids from 1 to ${draft.servers.length}`)
   setServer(draft, id, { voters, outgoing })
+  // At its start, a server can report an old configuration that happens to have the wanted voters.
+  if (draft.change !== undefined && !processIn(draft, id).isStarting && reports(serverIn(draft, id), draft.wanted))
+    draft.change = { ...draft.change, adopted: [...draft.change.adopted, id] }
   draft.effects.push({ server: id, output: { _tag: "Voters", voters, outgoing } })
   draft.changed = id
 }

@@ -4,7 +4,7 @@ import { count } from "../../engine/report/table.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import type { FaultFreePhase } from "../../engine/walk/walk.ts"
 import { nextFlush } from "./disk.ts"
-import { countsAllServers, missingVoter, toleratesFault } from "./voters.ts"
+import { countsAllServers, missingVoter, toleratesFault, uninformedIn } from "./voters.ts"
 import { type Event, isHeldBack, nameOf, runningIn, type Server, serverIn, takesInputs, type World } from "./world.ts"
 
 type Phase = FaultFreePhase<World, Event>
@@ -38,28 +38,32 @@ type Demand = {
   /** The goal, for reports. */
   readonly text: string
   readonly isMet: (world: World) => boolean
+  /** True if waiting for the goal is pointless. */
+  readonly isLost?: (world: World) => boolean
   /** The requests for a server, which clients and operators repeat. */
   readonly requests: (server: ServerId) => readonly Event[]
   /** If defined, the requests stop as soon as one server has delivered a higher value, so that the others must catch up without them. */
   readonly quietAfter?: number
-  /** True if servers stay down unless a quorum needs them. */
-  readonly keepsDown?: boolean
+  /** Returns the next server to start. By default, all servers start. */
+  readonly toStart?: (world: World) => Server | undefined
   /** A demand that can take the place of this one, if this one is missed. */
   readonly otherwise?: (world: World) => Demand
 }
 
+const anyDown = ({ servers }: World): Server | undefined => servers.find(({ process }) => process === undefined)
+
 /** Runs the servers until the demand is met. Returns false if the time is over first. */
-const meets = (phase: Phase, { text, isMet, requests, quietAfter, keepsDown = false }: Demand): boolean => {
+const meets = (phase: Phase, { text, isMet, isLost, requests, quietAfter, toStart = anyDown }: Demand): boolean => {
   const { elapsedMs: begunMs, constants, name } = phase.world
   const begunSteps = phase.steps
   let [requestMs, busySteps, burstEnd] = [0, 0, burst.steps]
   let term = { leaders: phase.world.leaders, after: quietAfter ?? 0 }
   while (!hasFailure(phase.world)) {
     const { world } = phase
-    const missing = keepsDown ? missingVoter(world) : world.servers.find(({ process }) => process === undefined)
+    const missing = toStart(world)
     if (missing === undefined && isMet(world)) return true
     const passedMs = world.elapsedMs - begunMs
-    if (passedMs >= constants.progressMs) return false
+    if (passedMs >= constants.progressMs || isLost?.(world) === true) return false
     if (phase.steps - begunSteps >= stepsMax) {
       const problem = `${count(stepsMax)} steps without faults took only ${count(passedMs)} ms, and have not reached the goal that ${text}`
       throw new SubjectError(name, `Progress is not decided: ${problem}; use longer timers, or lower --progress-ms`)
@@ -102,10 +106,10 @@ const majorityDelivers = (after: number): Demand => ({
 })
 
 const votersDeliver = (after: number): Demand => ({
-  text: "a server leads, and all its running voters deliver a new value",
+  text: "a server leads, and all its running voters and learners deliver a new value",
   isMet: (world) =>
-    leadersIn(world).some((leader) =>
-      runningIn(world).every((server) => hasValueAfter(server, after) || (server !== leader && !leader.voters.includes(server.id))),
+    leadersIn(world).some(({ id, voters, learners }) =>
+      runningIn(world).every((server) => hasValueAfter(server, after) || ![id, ...voters, ...learners].includes(server.id)),
     ),
   requests: proposal,
   quietAfter: after,
@@ -117,19 +121,31 @@ const allVote = (voters: readonly ServerId[]): Demand => ({
   requests: (server) => [{ _tag: "Reconfigure", server, voters }, ...proposal(server)],
 })
 
-/** The proposals pause, because some libraries give up a transfer if its target lags. */
+/** The command is repeated only until the next election. The proposals pause, because some libraries give up a transfer if its target lags. */
 const transferTo = ({ leaders }: World, leader: ServerId): Demand => ({
   text: `a transfer makes server ${leader} the leader`,
-  isMet: (world) => world.leaders.slice(leaders.length).some((one) => one.leader === leader),
+  isMet: (world) => world.leaders.length > leaders.length,
   requests: (server) => [{ _tag: "Transfer", server, leader }],
 })
 
-/** A delayed vote can cause the last `Lead`, for an old epoch. So the first target may lead already, if it has ever led. */
-const transfers = (world: World): Demand => {
-  const voterAfter = (server: ServerId): ServerId => world.wanted.find((id) => id > server) ?? world.wanted[0]!
-  const target = voterAfter(world.leaders.at(-1)!.leader)
-  const mayLead = serverIn(world, target).process?.epoch !== undefined
-  return { ...transferTo(world, target), ...(mayLead && { otherwise: (later: World) => transferTo(later, voterAfter(target)) }) }
+/**
+ * Another server may win the first election, because the target can still lag, or an earlier transfer can be pending. Once all servers have caught
+ * up with that winner, only the target may win. Further attempts would let it win by luck.
+ */
+function* transfers(phase: Phase): Generator<Demand> {
+  const { wanted, leaders } = phase.world
+  const voterAfter = (server: ServerId): ServerId => wanted.find((id) => id > server) ?? wanted[0]!
+  let target = voterAfter(leaders.at(-1)!.leader)
+  const hasWon = (since: number): boolean => phase.world.leaders.slice(since).some(({ leader }) => leader === target)
+  // A delayed vote can cause the last `Lead`, for an old epoch. So the first target may lead already, if it has ever led.
+  const mayLead = serverIn(phase.world, target).process?.epoch !== undefined
+  yield { ...transferTo(phase.world, target), ...(mayLead && { otherwise: (later) => transferTo(later, (target = voterAfter(target))) }) }
+  if (hasWon(leaders.length)) return
+  yield votersDeliver(phase.world.requested)
+  if (hasWon(leaders.length)) return
+  const second = transferTo(phase.world, target)
+  const next = phase.world.leaders.length
+  yield { ...second, text: `${second.text}, before another server wins an election`, isLost: second.isMet, isMet: () => hasWon(next) }
 }
 
 const reads = (after: number): Demand => ({
@@ -155,11 +171,12 @@ function* stages(phase: Phase): Generator<Demand | Event> {
   if (badLink !== undefined) yield { _tag: "Heal", server: badLink[0], from: badLink[1] }
   yield* repair(phase)
   const after = phase.world.requested
-  yield { ...votersDeliver(after), keepsDown: true }
+  const uninformed = uninformedIn(phase.world)
+  yield { ...votersDeliver(after), toStart: (world) => missingVoter(world, uninformed) }
   const hasStarts = runningIn(phase.world).length < servers.length
   if (hasStarts) yield votersDeliver(after)
   if (used.Reconfigure === true && !part.declared.stopsRemovedServers) yield allVote(servers.map(({ id }) => id))
-  if (used.Transfer === true && servers.length > 1) yield transfers(phase.world)
+  if (used.Transfer === true && servers.length > 1) yield* transfers(phase)
   if (hasStarts || used.Reconfigure === true || used.Transfer === true) yield votersDeliver(phase.world.requested)
   if (phase.world.reads.size > 0) yield reads(phase.world.requested)
 }

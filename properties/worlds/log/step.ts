@@ -9,11 +9,13 @@ import { carryOut, type Draft, endConnection, losePower, processIn, setProcess, 
 import {
   type Constants,
   type Event,
+  hasLed,
   isDeclared,
   isHeldBack,
   kindOf,
   type Packet,
   packetNamed,
+  reports,
   runningIn,
   type Server,
   serverIn,
@@ -120,7 +122,10 @@ const advance = (draft: Draft, ids: readonly ServerId[], mostMs: number): number
   return passedMs
 }
 
-const hear = (draft: Draft, { from, to, text }: Packet): void => {
+const hear = (draft: Draft, { from, to, text, message }: Packet): void => {
+  const { change } = draft
+  if (change?.reached.includes(to) === false && message !== undefined && hasLed(draft, from))
+    draft.change = { ...change, reached: [...change.reached, to] }
   const kind = `${from} ${to} ${kindOf(text)}`
   if (draft.heard.has(kind)) return
   draft.heard = new Set(draft.heard).add(kind)
@@ -136,6 +141,12 @@ const request = (draft: Draft, server: ServerId, isRead: boolean): void => {
 
 const mayAskFor = ({ lostDisk, part, wanted }: World, voters: readonly ServerId[]): boolean =>
   lostDisk === undefined && (!part.declared.stopsRemovedServers || voters.every((id) => wanted.includes(id)))
+
+const want = (draft: Draft, voters: readonly ServerId[]): void => {
+  const { wanted } = draft
+  draft.change = wanted.every((id) => reports(serverIn(draft, id), wanted)) ? { adopted: [], reached: [] } : undefined
+  draft.wanted = voters
+}
 
 /** Returns false if the event is impossible. */
 const apply = (draft: Draft, event: Event): boolean => {
@@ -186,7 +197,7 @@ const apply = (draft: Draft, event: Event): boolean => {
     case "Transfer":
     case "Reconfigure":
       if (!takesInputs(server) || ("voters" in event && !mayAskFor(draft, event.voters))) return false
-      if ("voters" in event) draft.wanted = event.voters
+      if ("voters" in event) want(draft, event.voters)
       draft.used = { ...draft.used, [event._tag]: true }
       feed(draft, id, "leader" in event ? { _tag: "Command", leader: event.leader } : { _tag: "Command", voters: event.voters })
       return true
@@ -202,6 +213,8 @@ const apply = (draft: Draft, event: Event): boolean => {
       draft.lostDisk = id
       setServer(draft, id, { disk: emptyDisk })
       losePower(draft, id, 0)
+      return true
+    case "Failover":
       return true
     case "Flush":
       return finishFlush(draft, id)
@@ -223,7 +236,7 @@ const apply = (draft: Draft, event: Event): boolean => {
   }
 }
 
-const withoutInput: ReadonlySet<Event["_tag"]> = new Set(["Lose", "Break", "Cut", "Heal", "FailDisk", "RepairDisk"])
+const withoutInput: ReadonlySet<Event["_tag"]> = new Set(["Lose", "Break", "Cut", "Heal", "FailDisk", "RepairDisk", "Failover"])
 
 /** The world after an event; undefined if the event is impossible. */
 export const take = (world: World, event: Event): World | undefined => {
@@ -238,7 +251,7 @@ export const take = (world: World, event: Event): World | undefined => {
 export const firstWorld = (name: string, part: CheckedPart, constants: Constants): World => {
   const down = { disk: emptyDisk, starts: 0, process: undefined, recovered: { values: [], why: "" }, failure: undefined }
   const voters = Array.from({ length: constants.servers }, (_, at) => at + 1)
-  const servers = voters.map((id) => ({ ...down, id, voters, outgoing: [] }))
+  const servers = voters.map((id) => ({ ...down, id, voters, outgoing: [], learners: [] }))
   const draft: Draft = {
     constants,
     name,
@@ -255,6 +268,7 @@ export const firstWorld = (name: string, part: CheckedPart, constants: Constants
     lastRead: 0,
     used: {},
     wanted: voters,
+    change: undefined,
     leaders: [],
     committed: [],
     heard: new Set(),

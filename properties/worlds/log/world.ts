@@ -49,7 +49,11 @@ export type Server = {
   /** The last report of `Voters`, sorted. */
   readonly voters: readonly ServerId[]
   readonly outgoing: readonly ServerId[]
+  readonly learners: readonly ServerId[]
 }
+
+/** `learners` has the servers that get the log without voting. */
+export type VotersReport = Extract<FullLogOutput, { readonly _tag: "Voters" }> & { readonly learners?: readonly ServerId[] }
 
 /** Something that has happened at a server, for reports and counters. */
 export type Effect = { readonly server: ServerId } & (
@@ -84,6 +88,11 @@ export type World = {
   readonly used: Readonly<Partial<Record<"Transfer" | "Reconfigure", true>>>
   /** The voters of the last membership command. */
   readonly wanted: readonly ServerId[]
+  /**
+   * The servers that have adopted these voters since that command, and those that have heard from a present or former leader since then.
+   * Undefined if an earlier change may have been pending at the command.
+   */
+  readonly change: { readonly adopted: readonly ServerId[]; readonly reached: readonly ServerId[] } | undefined
   readonly leaders: readonly { readonly epoch: string; readonly leader: ServerId }[]
   readonly committed: readonly number[]
   /** The kinds of message that each link has carried since the last new leader. */
@@ -115,6 +124,8 @@ export type Event = { readonly hasSlowDisk?: boolean } & (
   | { readonly _tag: "FailDisk" | "RepairDisk" | "LoseDisk"; readonly server: ServerId }
   /** `Reboot` is a power loss and a start. `seed` selects the changes that survive. */
   | { readonly _tag: "PowerLoss" | "Reboot"; readonly server: ServerId; readonly seed: number }
+  /** Has no effect. Marks that the situation of this combination is built, and that `server` is the leader that fails next. */
+  | { readonly _tag: "Failover"; readonly server: ServerId; readonly combination: string }
   /** Advances all clocks until a timer has an effect, but at most by `ms`. */
   | { readonly _tag: "Elapse"; readonly ms: number }
 )
@@ -137,6 +148,11 @@ export const isDeclared = ({ part }: World, tag: Event["_tag"]): boolean => {
   const name = declarations[tag]
   return name === undefined || part.declared[name] === true
 }
+
+export const hasLed = ({ leaders }: World, id: ServerId): boolean => leaders.some(({ leader }) => leader === id)
+
+/** True if the server counts its quorums only among these sorted voters. */
+export const reports = ({ voters, outgoing }: Server, ids: readonly ServerId[]): boolean => outgoing.length === 0 && voters.join() === ids.join()
 
 export const takesInputs = ({ process }: Server): boolean => process !== undefined && process.blocked === undefined
 

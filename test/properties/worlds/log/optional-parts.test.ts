@@ -6,7 +6,7 @@ import { runFaultFreePhase, stepsFrom } from "../../../../properties/engine/walk
 import { missedGoal } from "../../../../properties/worlds/log/progress.ts"
 import { judges } from "../../../../properties/worlds/log/promises.ts"
 import { take } from "../../../../properties/worlds/log/step.ts"
-import { missingVoter } from "../../../../properties/worlds/log/voters.ts"
+import { missingVoter, uninformedIn } from "../../../../properties/worlds/log/voters.ts"
 import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"
 import { Random } from "../../../../src/base/random.ts"
 import type { FullLogOutput } from "../../../../src/protocol/log-part.ts"
@@ -176,6 +176,24 @@ describe("Progress", () => {
   it("shows the step in which a server fails, also among repeated ones", () => {
     const first = worldOf((_, earlier) => (earlier.length === 2 ? [{ _tag: "Fail", why: "full" }] : []))
     expect(repetitions(stepsFrom(logWalk.step, first, [1, 1, 1].map(propose)), 10).at(-1)).toMatch(/^ +13 +Propose.*FAILS: full/)
+  })
+
+  it("counts on the vote of a promoted server only if it has heard from no leader since the command", () => {
+    const first = worldOf(
+      (input) => {
+        if ("voters" in input) return [{ _tag: "Voters", voters: input.voters }]
+        return input._tag === "Propose" ? [{ _tag: "Lead", epoch: 1 }, { _tag: "Send", to: 3, message: "Entries" }] : []
+      },
+      undefined,
+      { supportsMembershipChanges: true },
+    )
+    const demoted = after(first, reconfigure(1, 1, 2), reconfigure(2, 1, 2), reconfigure(3, 1, 2))
+    // The second command finds the first change pending, so only `promoted` knows who has missed it.
+    const adopted = after(demoted, reconfigure(1, 1, 2, 3), reconfigure(2, 1, 2, 3))
+    const promoted: World = { ...adopted, change: { adopted: [1, 2], reached: [] } }
+    const entries: Event = { _tag: "Receive", server: 3, from: 1, text: "Entries", newer: 0 }
+    const worlds = [promoted, after(promoted, propose(1)), after(promoted, propose(1), entries), adopted].map((one) => after(one, kill(1)))
+    expect(worlds.map((world) => missingVoter(world, uninformedIn(world))?.id)).toEqual([undefined, 1, 1, 1])
   })
 
   it("has no verdict for an unknown voter", () => {

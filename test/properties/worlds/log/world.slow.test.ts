@@ -74,7 +74,7 @@ describe("the network", () => {
         message: String(since(earlier, to).filter(({ _tag }) => _tag === "Propose").length),
       }))
     }
-    for (const { phases } of fc.sample(logScenarios(3, 1), { seed: 1, numRuns: 40, unbiased: true })) {
+    for (const { phases } of fc.sample(logScenarios(3, 1, 1), { seed: 1, numRuns: 40, unbiased: true })) {
       let world = worldOf(step, undefined, { needsOrderedLinks })
       for (const part of phases.flat()) for (const event of eventsOf(part, () => world, constants)) world = take(world, event) ?? world
     }
