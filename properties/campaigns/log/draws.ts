@@ -4,16 +4,7 @@ import type { ServerId } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
 import { among, bits, choiceLimit, type Draw, frequenciesOf, weighted } from "../../engine/walk/scenarios.ts"
 import { nextFlush, unflushed } from "../../worlds/log/disk.ts"
-import {
-  declarations,
-  type Event,
-  isDeclared,
-  nameOf,
-  type Packet,
-  type Server,
-  takesInputs,
-  type World,
-} from "../../worlds/log/world.ts"
+import { declarations, type Event, isDeclared, nameOf, type Packet, type Server, takesInputs, type World } from "../../worlds/log/world.ts"
 
 type Tag = Event["_tag"]
 

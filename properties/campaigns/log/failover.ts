@@ -131,7 +131,8 @@ function* lastRequests(present: Present, combination: Combination, { leader, ids
   }
   const value = present().requested
   const haveValue = (ids: readonly ServerId[]): boolean => ids.every((id) => serverIn(present(), id).process?.delivered.includes(value))
-  const isOpen = ({ from, to }: Packet): boolean => current.includes(from) && current.includes(to) && (requests !== "sent" || from === leader)
+  const isOpen = ({ from, to }: Packet): boolean =>
+    current.includes(from) && current.includes(to) && (requests !== "sent" || from === leader)
   const told = requests === "announced" ? idsOf(({ log, role }) => log === "current" && role === "voter") : []
   const hasArrived = (): boolean => requests === "sent" || haveValue([leader, ...told])
   // Some libraries send entries and commits only with a heartbeat.

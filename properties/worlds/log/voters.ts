@@ -27,8 +27,7 @@ export const missingVoter = (world: World, uninformed: readonly Server[] = []): 
   const running = runningIn(world)
   if (running.length === 0) return world.servers[0]
   if (running.length === world.servers.length) return undefined
-  const isUninformed = (server: Server): boolean =>
-    uninformed.some(({ id, voters }) => id === server.id && voters === server.voters)
+  const isUninformed = (server: Server): boolean => uninformed.some(({ id, voters }) => id === server.id && voters === server.voters)
   const voters = running.filter((server) => isUninformed(server) || canVote(world, server))
   const short = running
     .flatMap((server) => (isUninformed(server) ? [] : setsOf(server)))

@@ -152,7 +152,8 @@ export const isDeclared = ({ part }: World, tag: Event["_tag"]): boolean => {
 export const hasLed = ({ leaders }: World, id: ServerId): boolean => leaders.some(({ leader }) => leader === id)
 
 /** True if the server counts its quorums only among these sorted voters. */
-export const reports = ({ voters, outgoing }: Server, ids: readonly ServerId[]): boolean => outgoing.length === 0 && voters.join() === ids.join()
+export const reports = ({ voters, outgoing }: Server, ids: readonly ServerId[]): boolean =>
+  outgoing.length === 0 && voters.join() === ids.join()
 
 export const takesInputs = ({ process }: Server): boolean => process !== undefined && process.blocked === undefined
 

@@ -75,7 +75,12 @@ describe("an injected bug", () => {
     ["a learner does not vote", "Progress", 3, /^crash, .*current voter, lagging promoted/],
     ["a learner gets no entries", "Progress", 5, /^crash, requests sent: (current voter, ){3}lagging learner/],
     ["a server with a higher term refuses a longer log", "Progress", 3, /^crash, .*current voter, outdated voter/],
-    ["a learner confirms reads", "Linearizable", 5, /^unnoticed partition, .*(current voter, ){2}current learner, affected current learner/],
+    [
+      "a learner confirms reads",
+      "Linearizable",
+      5,
+      /^unnoticed partition, .*(current voter, ){2}current learner, affected current learner/,
+    ],
   ])("where %s violates %s", async (bug, property, servers, pattern) => {
     const scripts = failovers(servers, pattern)
     expect(await verdictsOf(bug, servers, scripts)).toContain(property)

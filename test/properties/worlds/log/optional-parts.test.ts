@@ -163,7 +163,8 @@ describe("Progress", () => {
     const first = worldOf(
       (input, earlier) => {
         if ("value" in input) return [deliver(input.value)]
-        const leads = input._tag === "Compact" || ("leader" in input && input.leader === 3)
+        const isServer3 = earlier.every(({ _tag }) => _tag !== "Compact")
+        const leads = input._tag === "Compact" || ("leader" in input && input.leader === 3 && isServer3)
         return leads ? [{ _tag: "Lead", epoch: earlier.length }] : []
       },
       () => [{ _tag: "Voters", voters: [1, 2] }],
@@ -182,7 +183,12 @@ describe("Progress", () => {
     const first = worldOf(
       (input) => {
         if ("voters" in input) return [{ _tag: "Voters", voters: input.voters }]
-        return input._tag === "Propose" ? [{ _tag: "Lead", epoch: 1 }, { _tag: "Send", to: 3, message: "Entries" }] : []
+        return input._tag === "Propose"
+          ? [
+              { _tag: "Lead", epoch: 1 },
+              { _tag: "Send", to: 3, message: "Entries" },
+            ]
+          : []
       },
       undefined,
       { supportsMembershipChanges: true },

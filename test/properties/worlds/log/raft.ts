@@ -107,8 +107,9 @@ const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, be
         const counted = bug === "a learner confirms reads" ? all : voters()
         for (const id of state.reads)
           if (isQuorum(({ round }) => round >= id, counted)) outputs.push({ _tag: "Reply", id, values: values() })
-        if (!voters().includes(self) && lastChange() < state.commit) state.role = "follower"
-        return undefined
+        if (voters().includes(self) || lastChange() >= state.commit) return undefined
+        state.role = "follower"
+        return replicate()
       }
       default:
         return message.kind === "TimeoutNow" && campaign()
