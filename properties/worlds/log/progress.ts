@@ -128,9 +128,16 @@ const transferTo = ({ leaders }: World, leader: ServerId): Demand => ({
   requests: (server) => [{ _tag: "Transfer", server, leader }],
 })
 
+/** Servers may back off after elections in quick succession. The rest grows with the time limit, as their timeouts do. */
+const rest = ({ elapsedMs, constants }: World): Demand => ({
+  text: "time passes",
+  isMet: (world) => world.elapsedMs >= elapsedMs + constants.progressMs / 6,
+  requests: () => [],
+})
+
 /**
- * Another server may win the first election, because the target can still lag, or an earlier transfer can be pending. Once all servers have caught
- * up with that winner, only the target may win. Further attempts would let it win by luck.
+ * Another server may win the first election, because the target can still lag, or an earlier transfer can be pending. Once all servers have rested
+ * and caught up, only the target may win. Further attempts would let it win by luck.
  */
 function* transfers(phase: Phase): Generator<Demand> {
   const { wanted, leaders } = phase.world
@@ -141,6 +148,7 @@ function* transfers(phase: Phase): Generator<Demand> {
   const mayLead = serverIn(phase.world, target).process?.epoch !== undefined
   yield { ...transferTo(phase.world, target), ...(mayLead && { otherwise: (later) => transferTo(later, (target = voterAfter(target))) }) }
   if (hasWon(leaders.length)) return
+  yield rest(phase.world)
   yield votersDeliver(phase.world.requested)
   if (hasWon(leaders.length)) return
   const second = transferTo(phase.world, target)

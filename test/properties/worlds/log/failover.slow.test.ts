@@ -87,9 +87,10 @@ describe("an injected bug", () => {
     expect(await verdictsOf(undefined, servers, scripts)).toEqual(["pass"])
   })
 
-  it("where a transfer only ends the leadership violates Progress", async () => {
+  it("where a transfer only ends the leadership violates Progress, unless that is a backoff", async () => {
     const scripts = Array.from({ length: 8 }, (): Script<World, Event> => () => [{ _tag: "Transfer", server: 1, leader: 2 }])
     expect(await verdictsOf("a transfer only ends the leadership", 3, scripts)).toContain("Progress")
+    expect(await verdictsOf("a transfer soon after an election only ends the leadership", 3, scripts)).toEqual(["pass"])
     expect(await verdictsOf(undefined, 3, scripts)).toEqual(["pass"])
   })
 })

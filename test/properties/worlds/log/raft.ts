@@ -14,6 +14,8 @@ export type Bug =
   | "a learner confirms reads"
   | "a transfer only ends the leadership"
   | "a server with a higher term refuses a longer log"
+  // This one is harmless.
+  | "a transfer soon after an election only ends the leadership"
 
 type Entry = { readonly term: number; readonly value?: number; readonly voters?: readonly number[] }
 
@@ -34,6 +36,7 @@ type State = {
   replies: Readonly<Record<number, { readonly length: number; readonly round: number }>>
   reads: readonly number[]
   round: number
+  electedMs: number
 }
 
 const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, before: State, input: Input | undefined) => {
@@ -90,7 +93,7 @@ const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, be
         if (state.role !== "candidate") return undefined
         state.replies = { ...state.replies, [from]: { length: 0, round: 0 } }
         if (!isQuorum(() => true)) return undefined
-        Object.assign(state, { role: "leader", reads: [] })
+        Object.assign(state, { role: "leader", reads: [], electedMs: input?.nowMs })
         outputs.push({ _tag: "Lead", epoch: state.term })
         wait()
         return replicate({})
@@ -126,7 +129,8 @@ const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, be
     Object.assign(state, { reads: [...state.reads, input.id], round: input.id })
     replicate()
   } else if ("leader" in input && state.role === "leader" && input.leader !== self) {
-    if (bug !== "a transfer only ends the leadership") send(input.leader, { kind: "TimeoutNow" })
+    const backsOff = bug === "a transfer soon after an election only ends the leadership" && input.nowMs < state.electedMs + 3000
+    if (bug !== "a transfer only ends the leadership" && !backsOff) send(input.leader, { kind: "TimeoutNow" })
     else {
       state.role = "follower"
       wait()
@@ -143,7 +147,7 @@ const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, be
 }
 
 export const raftWith = (bug: Bug | undefined, constants: Constants): World => {
-  const empty: State = { term: 0, vote: 0, log: [], commit: 0, role: "follower", replies: {}, reads: [], round: 0 }
+  const empty: State = { term: 0, vote: 0, log: [], commit: 0, role: "follower", replies: {}, reads: [], round: 0, electedMs: 0 }
   const raw: RawPart = {
     start: (settings, recovered) => {
       const stored = JSON.parse((recovered as LogRecovered).files["state"] ?? "{}") as Partial<State>
