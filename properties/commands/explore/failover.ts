@@ -72,7 +72,8 @@ function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
   for (const situation of situationsOf(bound)) {
     const verdict = verdictOf(judge, situation)
     yield verdict
-    if (bound.isDisturbed === true && verdict._tag === "Serves") yield* disturbedVerdicts(judge, situation, verdict.recovery)
+    if (bound.isDisturbed === true && verdict._tag === "Serves" && verdict.recovery !== undefined)
+      yield* disturbedVerdicts(judge, situation, verdict.recovery)
   }
 }
 

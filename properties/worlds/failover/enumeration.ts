@@ -50,8 +50,11 @@ const numberingsOf = (situation: Situation): readonly Situation[] => {
   const others = idsWith(situation, () => true).slice(before.length)
   return (before.length <= 3 ? permutationsOf(before) : [before, before.toReversed()]).map((order) => {
     const ids = [...order, ...others]
-    const renamed = situation.cuts.map((cut) => cut.map((id) => ids.indexOf(id) + 1).toSorted() as [number, number])
-    return { ...situation, servers: ids.map((id) => situation.servers[id - 1]!), cuts: renamed.toSorted() }
+    const cuts = situation.cuts
+      .map((cut) => cut.map((id) => ids.indexOf(id) + 1))
+      .map((cut) => [Math.min(...cut), Math.max(...cut)] as const)
+      .toSorted((one, other) => one[0] - other[0] || one[1] - other[1])
+    return { ...situation, servers: ids.map((id) => situation.servers[id - 1]!), cuts }
   })
 }
 

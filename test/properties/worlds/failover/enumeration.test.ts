@@ -18,7 +18,12 @@ it("five equal voters get each of the 34 graphs", () => {
     const degreeOf = (id: number): number => cuts.filter((cut) => cut.includes(id)).length
     const neighboursOf = (id: number) => cuts.flatMap(([one, other]) => (one === id ? other : other === id ? one : []))
     return [1, 2, 3, 4, 5]
-      .map((id) => neighboursOf(id).map(degreeOf).toSorted().join(""))
+      .map((id) =>
+        neighboursOf(id)
+          .map(degreeOf)
+          .toSorted((one, other) => one - other)
+          .join(""),
+      )
       .toSorted()
       .join()
   }

@@ -71,7 +71,10 @@ it("no filler bypasses a write that the former voters commit after the others ha
 it("fillers return when all former voters have restarted with the new list", () => {
   const { at, wait, restart, server, leaders } = ensemble()
   for (const id of all) expect(server(id).identity?.former).toEqual(former)
-  for (const id of [2, 3]) (restart(id, all), wait())
+  for (const id of [2, 3]) {
+    restart(id, all)
+    wait()
+  }
   for (const id of all) expect(server(id).identity).not.toHaveProperty("former")
 
   at("Crash", 3)
