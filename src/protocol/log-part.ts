@@ -76,5 +76,10 @@ export type FullLogOutput =
   | LogOutput
   /** Replies to a read or a proposal with all values. The `id` of a proposal is its value. */
   | { readonly _tag: "Reply"; readonly id: number; readonly values: readonly number[] }
-  /** The server now counts quorums among these voters. A joint configuration also has `outgoing`. */
-  | { readonly _tag: "Voters"; readonly voters: readonly ServerId[]; readonly outgoing?: readonly ServerId[] }
+  /** The server now counts quorums among these voters. A joint configuration also has `outgoing`. `learners` get the log without voting. */
+  | {
+      readonly _tag: "Voters"
+      readonly voters: readonly ServerId[]
+      readonly outgoing?: readonly ServerId[]
+      readonly learners?: readonly ServerId[]
+    }

@@ -3,7 +3,7 @@ import type { ServerId } from "../../../src/base/ensemble.ts"
 import type { FullLogOutput } from "../../../src/protocol/log-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import { afterPowerLoss } from "./disk.ts"
-import { type Effect, linkOf, type Packet, type Process, reports, type Server, serverIn, type VotersReport, type World } from "./world.ts"
+import { type Effect, linkOf, type Packet, type Process, reports, type Server, serverIn, type World } from "./world.ts"
 
 /** The next world, while an event changes it. */
 export type Draft = { -readonly [Field in Exclude<keyof World, "effects">]: World[Field] } & { readonly effects: Effect[] }
@@ -70,7 +70,7 @@ const reply = (draft: Draft, server: ServerId, { id, values }: Extract<FullLogOu
 
 const sorted = (ids: readonly ServerId[]): readonly ServerId[] => [...new Set(ids)].toSorted((one, other) => one - other)
 
-const noteVoters = (draft: Draft, id: ServerId, output: VotersReport): void => {
+const noteVoters = (draft: Draft, id: ServerId, output: Extract<FullLogOutput, { readonly _tag: "Voters" }>): void => {
   const [voters, outgoing, learners] = [sorted(output.voters), sorted(output.outgoing ?? []), sorted(output.learners ?? [])]
   const before = serverIn(draft, id)
   for (const [role, ids] of Object.entries({ voter: [...voters, ...outgoing], learner: learners })) {

@@ -52,9 +52,6 @@ export type Server = {
   readonly learners: readonly ServerId[]
 }
 
-/** `learners` has the servers that get the log without voting. */
-export type VotersReport = Extract<FullLogOutput, { readonly _tag: "Voters" }> & { readonly learners?: readonly ServerId[] }
-
 /** Something that has happened at a server, for reports and counters. */
 export type Effect = { readonly server: ServerId } & (
   | { readonly output: FullLogOutput }

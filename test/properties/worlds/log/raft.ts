@@ -3,7 +3,7 @@ import { expect } from "vitest"
 import { checkedPart, type RawPart } from "../../../../properties/engine/subject/checked-part.ts"
 import { declaredIn } from "../../../../properties/engine/subject/declared.ts"
 import { firstWorld } from "../../../../properties/worlds/log/step.ts"
-import type { Constants, VotersReport, World } from "../../../../properties/worlds/log/world.ts"
+import type { Constants, World } from "../../../../properties/worlds/log/world.ts"
 import { Random } from "../../../../src/base/random.ts"
 import type { FullLogOutput, LogRecovered, LogSettings } from "../../../../src/protocol/log-part.ts"
 import type { Input } from "./scripted.ts"
@@ -41,7 +41,7 @@ type State = {
 
 const respond = (bug: Bug | undefined, { self, seed, ensemble }: LogSettings, before: State, input: Input | undefined) => {
   const state = { ...before }
-  const outputs: (FullLogOutput | VotersReport)[] = []
+  const outputs: FullLogOutput[] = []
   const all = ensemble.members.map(({ id }) => id)
   const others = all.filter((id) => id !== self)
   const lastChange = (): number => state.log.findLastIndex(({ voters }) => voters !== undefined)
