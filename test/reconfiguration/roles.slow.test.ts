@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { ask } from "../../src/audit/live/clients/status.ts"
+import { parseSrvr } from "../../src/server/administration/srvr.ts"
 import { growing } from "./growing.ts"
 
 const eventually = <A>(value: () => A | Promise<A>) => expect.poll(value, { timeout: 120_000 })
@@ -45,7 +46,7 @@ it("names an observer that the others count as a voter", async () => {
 // Server 4 borrows the others' list if they have a leader before it starts, and then really votes.
 it("with reconfigEnabled, ok-to-stop answers by the role in which such a server serves", async () => {
   const { leader, word } = await ensembleWith("participant", "observer", true)
-  const answers = async () => `${/^Mode: (\w+)/m.exec(await word(4, "srvr"))?.[1]} ${await word(leader, "okts")}`
+  const answers = async () => `${parseSrvr(await word(4, "srvr"))?.mode} ${await word(leader, "okts")}`
   await eventually(answers).toMatch(/^follower yes: |^observer no: .*, because server 4 is an observer, but the leader lists it/)
 })
 
