@@ -19,7 +19,7 @@ const awaitsPromises = (state: State): boolean => {
 export const followerIntroduced = (step: Step, from: ServerId, acceptedEpoch: number): void => {
   const { state } = step
   if (!awaitsPromises(state) || !state.election.settings.ensemble.positions.has(from)) return
-  const { unable } = failuresOf(state)
+  const { unable = [] } = failuresOf(state)
   if (acceptedEpoch >= state.zab.epoch && !unable.includes(from)) noteFailures(step, { unable: [...unable, from] })
 }
 
@@ -28,11 +28,11 @@ export const followerIntroduced = (step: Step, from: ServerId, acceptedEpoch: nu
  * voters have had the time to connect. All of them can promise the next one.
  */
 export const lacksPromises = (state: State): boolean => {
-  const { unable } = failuresOf(state)
+  const { unable = [] } = failuresOf(state)
   if (unable.length === 0 || !awaitsPromises(state) || beatsInState(state) < lookingBeatsMax) return false
   return !isQuorumWith(state, (id) => peerOf(state.peers, id).isLearner && !unable.includes(id))
 }
 
 export const roleTaken = (step: Step): void => {
-  if (failuresOf(step.state).unable.length > 0) noteFailures(step, { unable: [] })
+  if (failuresOf(step.state).unable?.[0] !== undefined) noteFailures(step, { unable: [] })
 }

@@ -47,7 +47,7 @@ export type Failures = {
   /** The learners whose synchronization was interrupted in the present term. */
   readonly lostLearners: readonly ServerId[]
   /** The followers that cannot promise the epoch of this term any more. */
-  readonly unable: readonly ServerId[]
+  readonly unable?: readonly ServerId[]
   /** The number of leaders that have fallen silent in a row; see backoff.ts. */
   readonly silentLeaders: number
   /** The beats in a working role since the last of these failures. */
@@ -60,7 +60,6 @@ export const noFailures: Failures = {
   asideBeats: 0,
   isOvertime: false,
   lostLearners: [],
-  unable: [],
   silentLeaders: 0,
   workingBeats: 0,
 }
