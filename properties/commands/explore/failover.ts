@@ -54,7 +54,7 @@ const logLines = ({ moments }: Recovery): readonly string[] => {
 
 const headlineOf = (verdict: Verdict): string => {
   if (verdict._tag === "Violated") return `VIOLATED: ${verdict.property}\n${verdict.why}`
-  return verdict._tag === "Serves" ? "The ensemble serves." : `The ensemble waits: ${outages[verdict.outage].text}.`
+  return verdict._tag === "Serves" ? "The ensemble serves." : `The ensemble may wait: ${outages[verdict.outage].text}.`
 }
 
 const reportOf = (verdict: Verdict, { mutant }: Judge): string =>
@@ -98,7 +98,7 @@ export const exploreFailover = async (
     const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
     print(`${`failover --bound ${name}`.padEnd(38)}${count(situations).padStart(9)} situations${seconds.padStart(7)} s`)
   }
-  print(`\nThe ensemble serves from ${counted(served, "situation")}. In the others, it waits (docs/limits.md):`)
+  print(`\nThe ensemble serves from ${counted(served, "situation")}. In the others, it may wait (docs/limits.md):`)
   for (const [outage, times] of waits) print(`${count(times).padStart(9)}  ${outages[outage].text}`)
   return 0
 }
