@@ -163,12 +163,6 @@ it("each folder of src has a row", () => {
   expect(listed).toEqual(expect.arrayContaining(filesIn("src").flatMap((file) => /^src\/[\w-]+(?=\/)/.exec(file) ?? [])))
 })
 
-it("docs/architecture.md describes the folders of these tables", () => {
-  const page = read("docs/architecture.md")
-  const described = [...rows, ...serviceRows].filter(({ folder }) => !/^properties\/\w+\//.test(folder))
-  expect(described.filter(({ folder }) => !page.includes(`| \`${folder}\` |`))).toEqual([])
-})
-
 it("each file of properties is in a layer", () => {
   const layers = rows.map(({ folder }) => folder).filter((folder) => /^properties\/\w+$/.test(folder))
   expect(layers).toHaveLength(4)

@@ -26,7 +26,7 @@ export const parts: readonly Part[] = [
 ]
 
 /** For each feature, its bounds in each exploration. */
-export const coverageOf = (some: readonly Part[]): readonly (readonly [feature: string, bounds: readonly (readonly string[])[]])[] =>
+const coverageOf = (some: readonly Part[]): readonly (readonly [feature: string, bounds: readonly (readonly string[])[]])[] =>
   [...new Set(some.flatMap(({ actions }) => Object.keys(actions)))].map((feature) => [
     feature,
     some.map(({ bounds }) => Object.keys(bounds).filter((name) => bounds[name]!.features.includes(feature))),

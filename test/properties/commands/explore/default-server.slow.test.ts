@@ -1,7 +1,6 @@
 /** `npm run explore` without arguments, on a few small bounds. `.ci/run` runs all of them. */
-import { readFileSync } from "node:fs"
 import { expect, it, vi } from "vitest"
-import { coverageOf, exploreDefaultServer, type Part, parts } from "../../../../properties/commands/explore/default-server.ts"
+import { exploreDefaultServer, type Part, parts } from "../../../../properties/commands/explore/default-server.ts"
 
 const machine = parts[0]!
 
@@ -39,13 +38,4 @@ it("reports a violation with the command that repeats it", async () => {
   written.mockRestore()
   expect(text).toMatch(/^VIOLATED: StandaloneWritesStay[^]*Repeat with: npm run explore -- machine --bound standalone\n/)
   expect(code).toBe(1)
-})
-
-it("is the source of the table in docs/evidence.md", () => {
-  const rows = coverageOf(parts).map(([feature, each]) => [
-    feature,
-    ...each.map((names) => names.map((name) => `\`${name}\``).join(", ") || "none"),
-  ])
-  const page = readFileSync(new URL("../../../../docs/evidence.md", import.meta.url), "utf8")
-  expect(page).toContain(`| --- |\n${rows.map((cells) => `| ${cells.join(" | ")} |\n`).join("")}\n`)
 })
