@@ -10,7 +10,7 @@ import { linesOf } from "../page.ts"
 import { writeTable } from "../publishing.ts"
 import { type Product, zoocheck } from "../../properties/campaigns/processes/tools/product.ts"
 import { type Capacity, type Ceiling, type Plan, search } from "./search.ts"
-import { capacityText, labelOf, type Measured, tableOf } from "./table.ts"
+import { capacityText, isPublished, labelOf, type Measured, tableOf } from "./table.ts"
 
 export const capacityRows = ordinaryNames
 
@@ -104,9 +104,12 @@ export const benchCapacity = async ({ rows, sizesMib, servers, write, json }: Ca
         process.stderr.write(`${row}, ${memoryMib} MiB: ${error instanceof Error ? error.message : String(error)}\n`)
       }
   if (measured.length === 0) return 2
-  const [machine, table] = [machineText(), tableOf(measured, found?.name ?? "Apache")]
+  const [machine, apacheName] = [machineText(), found?.name ?? "Apache"]
+  const table = tableOf(measured, apacheName)
   say(json ? JSON.stringify({ machine, apache: found?.name, figures: measured }) : [...linesOf(table), "", machine].join("\n"))
-  if (write) writeTable("capacity", table, machine, (name) => capacityRows.some((row) => name.endsWith(labelOf(row))))
+  const published = tableOf(measured.filter(isPublished), apacheName)
+  if (write && published.rows.length > 0)
+    writeTable("capacity", published, machine, (name) => capacityRows.some((row) => name.endsWith(labelOf(row))))
   if (measured.some(({ zoocheck: own, apache }) => own && apache && own.served < apache.served)) return 1
   return measured.length < rows.length * sizesMib.length ? 2 : 0
 }

@@ -31,6 +31,13 @@ export const labelOf = (row: OrdinaryName): string => `\`${row}\`: ${ordinaryLoa
 
 const cellOf = (capacity: Capacity | undefined): string => (capacity ? `${amountText(capacity)} (${capacity.reason})` : "–")
 
+/** The memory size that the manual shows. */
+const publishedMib = 384
+
+/** True if the manual shows this row. Two servers that both reach the benchmark's ceiling are not compared. */
+export const isPublished = ({ memoryMib, zoocheck, apache }: Measured): boolean =>
+  memoryMib === publishedMib && Boolean(zoocheck?.failure ?? apache?.failure)
+
 export const tableOf = (measured: readonly Measured[], apacheName: string): Table => ({
   head: ["memory and load", "zoocheck", apacheName, "ratio"],
   rows: measured.map((one) => [
