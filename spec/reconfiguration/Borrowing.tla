@@ -17,8 +17,7 @@ CONSTANTS
     Initial,        \* the voters at the start, of which server 1 leads
     VoterSets,      \* the voters that a change can have
     MaxEpoch,       \* the last epoch of the first part
-    MaxChanges,
-    InStep          \* TRUE if all pauses end together, FALSE if each attempt after a pause is the only one
+    MaxChanges
 
 Nobody == 0
 
@@ -29,7 +28,8 @@ VARIABLES
     epoch, changes,
     \* The servers that run in the second part. The set is empty in the first.
     running,
-    \* loan[s]: the `borrowed` configuration, or the one that is `postponed` while s `isPausing`.
+    \* loan[s]: the `borrowed` configuration, or the one that is `postponed` while s `isPausing`,
+    \* and the version that s has `tried` last.
     loan,
     \* The leader of the last epoch, or Nobody if it has lost its role.
     leader,
@@ -47,7 +47,7 @@ vars == <<disk, epoch, changes, running, loan, leader, chosen, isQuiet>>
 (* if it proposes itself, or else 0.                                       *)
 (***************************************************************************)
 None   == [version |-> 0, voters |-> {}]
-NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE]
+NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |-> 0]
 
 IsQuorum(set, voters) == 2 * Cardinality(set \cap voters) > Cardinality(voters)
 
@@ -63,20 +63,24 @@ LacksChange(v, n)   == n.configuration.version < v.last.version /\ HasLaterEpoch
 \* That candidate does not borrow in return, or both would be guests in each attempt.
 MayConcern(v, n) == v.self \in n.configuration.voters \/ n.epoch >= v.epoch
 
-Replaces(offered, kept) == kept = None \/ offered.version > kept.version
+\* A server takes the configurations in turn, from the newest to the oldest.
+IsDue(c, tried) == c.version < tried
+Replaces(offered, kept, tried) ==
+    \/ kept = None
+    \/ IF IsDue(offered, tried) = IsDue(kept, tried) THEN offered.version > kept.version ELSE IsDue(offered, tried)
 
 AfterNotification(v, n) ==
     LET field == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
     IN  IF /\ HasOtherVoters(v, n)
            /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
-           /\ Replaces(n.configuration, v.loan[field])
+           /\ Replaces(n.configuration, v.loan[field], v.loan.tried)
         THEN [v.loan EXCEPT ![field] = n.configuration]
         ELSE v.loan
 
-Pause == [NoLoan EXCEPT !.isPausing = TRUE]
+Pause(l) == [NoLoan EXCEPT !.isPausing = TRUE, !.tried = l.borrowed.version]
 
-AfterTimer(l)    == IF l.borrowed # None THEN Pause ELSE [NoLoan EXCEPT !.borrowed = l.postponed]
-AfterDecision(l) == IF l.borrowed # None THEN Pause ELSE [l EXCEPT !.postponed = None]
+AfterTimer(l)    == IF l.borrowed # None THEN Pause(l) ELSE [NoLoan EXCEPT !.borrowed = l.postponed, !.tried = l.tried]
+AfterDecision(l) == IF l.borrowed # None THEN Pause(l) ELSE [l EXCEPT !.postponed = None]
 
 Voters(v)  == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters
 IsGuest(v) == v.loan.borrowed # None \/ v.isUnlisted
@@ -144,7 +148,7 @@ Stop(set) ==
         /\ disk' = [s \in Server |-> IF s \in set THEN disk[s] ELSE FirstDisk(s)]
         /\ leader' \in IF leader \in set \cap voters /\ IsQuorum(set \cap Holders, voters) THEN {leader, Nobody} ELSE {Nobody}
         /\ chosen' = [s \in Server |-> IF s \in set \cap Holders THEN leader' ELSE Nobody]
-        /\ \E first \in {NoLoan, Pause} : loan' = [s \in Server |-> IF s \in set /\ chosen'[s] = Nobody THEN first ELSE NoLoan]
+        /\ \E first \in {NoLoan, Pause(NoLoan)} : loan' = [s \in Server |-> IF s \in set /\ chosen'[s] = Nobody THEN first ELSE NoLoan]
         /\ UNCHANGED isQuiet
 -----------------------------------------------------------------------------
 \* The second part.
@@ -234,30 +238,41 @@ EndTimers(set) ==
     /\ loan' = [s \in Server |-> IF s \in set THEN AfterTimer(loan[s]) ELSE loan[s]]
     /\ UNCHANGED <<disk, epoch, changes, running, leader>>
 
-EndAttempts == isQuiet /\ EndTimers(Guests) /\ UNCHANGED chosen
+\* The roles after each one without a quorum has ended.
+Remaining == [s \in Server |-> IF chosen[s] = leader THEN leader ELSE Nobody]
 
-\* One server makes its next attempt, while the others go on pausing.
-EndPause(s) == isQuiet /\ ~InStep /\ Guests = {} /\ loan[s].postponed # None /\ EndTimers({s}) /\ UNCHANGED chosen
+\* The former guests begin a new round, so a leader that still waits for them gives up.
+EndAttempts == isQuiet /\ EndTimers(Guests) /\ chosen' = Remaining
 
-\* initLimit has passed for each role without a quorum. Servers in step end their pauses, too.
+\* Pauses have random lengths, so any servers can make their next attempts together, while the others go on pausing.
+Overlap(set) == set # {}
+EndPauses(set) ==
+    /\ isQuiet /\ Guests = {} /\ Overlap(set) /\ \A s \in set : loan[s].postponed # None
+    /\ EndTimers(set) /\ chosen' \in {chosen, Remaining}
+
+TryTogether(set, voters) == (\A s \in set : loan[s].postponed.voters = voters) /\ EndPauses(set) /\ chosen' = Remaining
+
 Resign ==
     /\ isQuiet /\ Guests = {}
-    /\ chosen' = [s \in Server |-> IF chosen[s] = leader THEN leader ELSE Nobody]
-    /\ \/ InStep /\ EndTimers({s \in running : loan[s].isPausing})
-       \/ /\ chosen' # chosen /\ (InStep => \A s \in running : ~loan[s].isPausing)
-          /\ isQuiet' = FALSE /\ UNCHANGED <<disk, epoch, changes, running, loan, leader>>
+    /\ chosen' = Remaining /\ chosen' # chosen /\ isQuiet' = FALSE
+    /\ UNCHANGED <<disk, epoch, changes, running, loan, leader>>
 
 Proceed == Elect \/ Settle \/ EndAttempts \/ \E s \in Server : Join(s) \/ Establish(s) \/ \E t \in Server : Hear(s, t)
 
 Next ==
-    \/ \E s \in Server : Begin(s) \/ Synchronize(s) \/ EndPause(s)
+    \/ \E s \in Server : Begin(s) \/ Synchronize(s)
     \/ \E voters \in VoterSets : Change(voters)
-    \/ \E set \in SUBSET Server : Stop(set)
+    \/ \E set \in SUBSET Server : Stop(set) \/ EndPauses(set)
     \/ Proceed \/ Resign
+
+\* A candidate needs at most half of the servers as guests.
+Groups == {set \in SUBSET Server : set # {} /\ 2 * Cardinality(set) <= Cardinality(Server)}
 
 Spec ==
     /\ Init /\ [][Next]_vars
-    /\ WF_vars(Proceed) /\ SF_vars(Resign) /\ \A s \in {s \in Server : ~InStep} : SF_vars(EndPause(s))
+    /\ WF_vars(Proceed) /\ SF_vars(Resign)
+    \* The random pauses make this true with probability 1.
+    /\ \A set \in Groups, voters \in VoterSets \cup {Initial} : SF_vars(TryTogether(set, voters))
 -----------------------------------------------------------------------------
 \* If a running server can lead, one does.
 LeaderIsFound == <>[](leader # Nobody)

@@ -32,6 +32,7 @@ import {
   type Task,
   valuesIn,
 } from "./peer-journal.ts"
+import { randomDelay } from "../random-delay.ts"
 
 const server = createServer(rules)
 
@@ -142,7 +143,10 @@ const hostOf = (call: Call): Host => {
       state.reads = []
     },
     readLog: ({ learner, packet }) => void inputs.push({ _tag: "LogRead", learner, packet, txns: undefined }),
-    setTimer: (timer, afterMs) => void outputs.push({ _tag: "SetTimer", timer, afterMs }),
+    setTimer: (timer, leastMs, randomMs) => {
+      const { self, ensemble } = state.peer.zab.settings
+      outputs.push({ _tag: "SetTimer", timer, afterMs: leastMs + randomDelay(nowMs, self, ensemble.members.length, randomMs) })
+    },
     stopTimer: (timer) => void outputs.push({ _tag: "StopTimer", timer }),
     deliver: (txn, isCommitted) => {
       state.tree = [...state.tree, txn]

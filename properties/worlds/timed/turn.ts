@@ -19,6 +19,7 @@ import type { Place } from "../../engine/explorer/cached.ts"
 import type { RunDraft } from "../machine/running.ts"
 import { Turn } from "../machine/turn.ts"
 import type { Sent, Server } from "../machine/world.ts"
+import { randomDelay } from "../random-delay.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { changesMembers, versionOf } from "../machine/configurations.ts"
 import {
@@ -122,7 +123,7 @@ export class TimedTurn extends Turn {
   }
 
   override setTimer(timer: Timer, afterMs: number, randomMs = 0): void {
-    this.#setAlarm(timer, afterMs + (this.#nowMs % (randomMs + 1)))
+    this.#setAlarm(timer, afterMs + randomDelay(this.#nowMs, this.at, this.stage.count, randomMs))
   }
 
   override stopTimer(timer: Timer): void {

@@ -24,10 +24,16 @@ BorrowsForVoters(v, n) == TRUE
 BorrowsSameVoters(v, n) == TRUE
 
 \* For Replaces: each notification replaces the borrowed configuration.
-LastOfferWins(offered, kept) == TRUE
+LastOfferWins(offered, kept, tried) == TRUE
+
+\* For IsDue: each attempt has the newest configuration.
+NewestOnly(c, tried) == FALSE
+
+\* For Overlap: pauses of equal lengths keep the attempts of two servers apart.
+AttemptsApart(set) == Cardinality(set) = 1
 
 \* For Pause: the next attempt begins at once.
-NeverPauses == NoLoan
+NeverPauses(l) == NoLoan
 
 \* For Stands.
 GuestStands(v) == TRUE

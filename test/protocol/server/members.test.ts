@@ -11,7 +11,7 @@ import {
   membersAtStart,
   type MembersInput,
   membersStep,
-  phaseMs,
+  phaseOf,
   type VersionedConfiguration,
 } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 
@@ -107,15 +107,26 @@ describe("a server that looks for a leader", () => {
       expect(effectiveConfiguration(after(start(), received(five), { _tag }))).toBe(inFiles)
   })
 
-  it("pauses after each failed attempt, twice as long each time, and then borrows a configuration that it received meanwhile", () => {
-    const ended = { _tag: "TimerEnded" } as const
+  const ended = { _tag: "TimerEnded" } as const
+
+  it("pauses for a random time after each failed attempt, and then borrows a configuration that it received meanwhile", () => {
     const first = after(start(), received(five), ended)
-    expect([phaseMs(start()), phaseMs(after(start(), received(five))), phaseMs(first)]).toEqual([undefined, 1000, 2000])
+    const [attempt, pause] = [
+      { afterMs: 1000, randomMs: 0 },
+      { afterMs: 1000, randomMs: 2000 },
+    ]
+    expect([start(), after(start(), received(five)), first].map(phaseOf)).toEqual([undefined, attempt, pause])
     expect(effectiveConfiguration(after(first, received(four)))).toBe(inFiles)
     const second = after(first, received(four), ended)
-    expect([second.borrowed, phaseMs(second), phaseMs(after(second, ended))]).toEqual([four, 1000, 4000])
-    expect(phaseMs(after(first, ended))).toBeUndefined()
+    expect([second.borrowed, phaseOf(second), phaseOf(after(second, ended))]).toEqual([four, pause, pause])
+    expect(phaseOf(after(first, ended))).toBeUndefined()
     expect(after(second, { _tag: "LeaderServes" })).toEqual(start())
+  })
+
+  it("takes the configurations in turn", () => {
+    const next = (members: Members): Members => after(members, ended, received(four), received(five), ended)
+    const first = after(start(), received(four), received(five))
+    expect([first, next(first), next(next(first))].map(({ borrowed }) => borrowed)).toEqual([five, four, five])
   })
 })
 

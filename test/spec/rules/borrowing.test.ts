@@ -17,7 +17,7 @@ import { combinations, expectEqual, listsOf } from "./comparison.ts"
 
 const borrowing = {
   module: "Borrowing",
-  unused: "Server Initial VoterSets MaxEpoch MaxChanges InStep disk epoch changes running loan leader chosen isQuiet".split(" "),
+  unused: "Server Initial VoterSets MaxEpoch MaxChanges disk epoch changes running loan leader chosen isQuiet".split(" "),
 }
 
 const configurationOf = (epoch: number, counter: number, voters: readonly number[]): VersionedConfiguration => ({
@@ -29,15 +29,18 @@ const configurationOf = (epoch: number, counter: number, voters: readonly number
 const inFiles = configurationOf(0, 0, [1, 2, 3])
 const all = [inFiles, configurationOf(1, 1, [1, 2]), configurationOf(1, 2, [1, 2, 3]), configurationOf(2, 1, [2, 4])]
 
+const versionOf = (version: bigint): number => Number(16n * (version >> 32n) + BigInt.asUintN(32, version))
+
 const specified = (one: VersionedConfiguration | undefined) => ({
-  version: Number(one === undefined ? 0n : 16n * (one.version >> 32n) + BigInt.asUintN(32, one.version)),
+  version: versionOf(one?.version ?? 0n),
   voters: setOf(one?.ensemble.members.map(({ id }) => id) ?? []),
 })
 
-const loanOf = ({ borrowed, postponed, isPausing }: Members) => ({
+const loanOf = ({ borrowed, postponed, isPausing, tried = 0n }: Members) => ({
   borrowed: specified(borrowed),
   postponed: specified(postponed),
   isPausing,
+  tried: versionOf(tried),
 })
 
 const viewOf = (members: Members, epoch: number) => ({
@@ -49,10 +52,11 @@ const viewOf = (members: Members, epoch: number) => ({
 })
 
 /** Server 1 with each configuration in its log: at rest, during an attempt, and during a pause. */
-const known = combinations({ last: all, kept: [undefined, ...all], isPausing: [false, true] }).map(
-  ({ last, kept, isPausing }): Members => ({
+const known = combinations({ last: all, kept: [undefined, ...all], isPausing: [false, true], tried: [undefined, all[2]!.version] }).map(
+  ({ last, kept, isPausing, tried }): Members => ({
     ...membersAtStart({ id: 1, role: "participant" }, inFiles, last),
     isPausing,
+    tried,
     [isPausing ? "postponed" : "borrowed"]: kept,
   }),
 )

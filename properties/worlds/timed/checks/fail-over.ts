@@ -31,7 +31,7 @@ import type { Properties, Property, Quiet } from "./property.ts"
  */
 const electingMs = ({ role, count }: Stage): number => 2 * role.syncLimitMs + count * role.initLimitMs + 2 * connectMs
 
-/** The same while members change. A server that borrows a configuration pauses for up to 64 s. */
+/** The same while members change. A candidate can take a minute to offer its configuration again, and attempts of random length follow. */
 export const progressMs = (stage: Stage): number => electingMs(stage) + (stage.constants.spares === undefined ? 0 : 66_000)
 
 /** The reason why an ensemble may lack its leader, or without faults a member. */

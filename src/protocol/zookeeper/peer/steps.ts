@@ -267,9 +267,9 @@ const adoptMembers = (step: Draft, after: Membership.Members): void => {
   assert(before !== undefined, "members change only with reconfigEnabled")
   if (after === before) return
   update(step, { members: after })
-  const afterMs =
-    after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseMs(after) : undefined
-  if (afterMs !== undefined) step.outputs.push(setTimer("members", afterMs))
+  const phase =
+    after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseOf(after) : undefined
+  if (phase !== undefined) step.outputs.push(setTimer("members", phase.afterMs, phase.randomMs))
   if (!Membership.changesConfiguration(before, after)) return
   step.outputs.push({ _tag: "MembersChanged" })
   configure(step, Membership.effectiveConfiguration(after))

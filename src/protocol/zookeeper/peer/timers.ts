@@ -61,7 +61,7 @@ export const timePassed = (step: Draft, timer: TimerName): void => {
     case "role":
       return phaseEnded(step)
     case "members":
-      return members && Membership.phaseMs(members) !== undefined
+      return members && Membership.phaseOf(members) !== undefined
         ? changeMembers(step, { _tag: "TimerEnded" })
         : undefined
     case "readOnly":

@@ -100,16 +100,15 @@ export type Members = {
    */
   readonly foundWith: VersionedConfiguration | undefined
   /**
-   * The number of attempts with a borrowed configuration since this server last had an established
-   * leader. The pause after each attempt is longer than the one before, so that in the end all
-   * servers look for a leader with their own configurations at the same time.
+   * The version of the configuration that was borrowed last, since this server last had an
+   * established leader.
    */
-  readonly failedAttempts: number
+  readonly tried?: bigint | undefined
   /** True during the pause between two attempts, in which the server uses its own configuration. */
   readonly isPausing: boolean
   /**
-   * The newest configuration that was received during the pause. It is borrowed next, because its
-   * members may not send it again.
+   * The configuration that was received during the pause, and is borrowed next. Its members may not
+   * send it again.
    */
   readonly postponed: VersionedConfiguration | undefined
 }
@@ -191,7 +190,7 @@ export const membersAtStart = (
   appended: undefined,
   borrowed: undefined,
   foundWith: undefined,
-  failedAttempts: 0,
+  tried: undefined,
   isPausing: false,
   postponed: undefined,
 })
@@ -283,6 +282,16 @@ const mayNeedVote = (
   return orderOf(configuration) < orderOf(last) && hasLaterEpoch && !isVoter(last.ensemble, from)
 }
 
+/**
+ * True if a server borrows `offered` instead of `kept`. It takes the configurations in turn, from
+ * the newest to the oldest, because only an older one may have a quorum. The order is total, or two
+ * senders would make the server switch between them, and start a new election with each notification.
+ */
+const replaces = (offered: VersionedConfiguration, kept: VersionedConfiguration, tried = 0n): boolean => {
+  const isDue = (one: VersionedConfiguration): boolean => orderOf(one) < tried
+  return isDue(offered) === isDue(kept) ? orderOf(offered) > orderOf(kept) : isDue(offered)
+}
+
 /** Applies an event. (Spec: AfterNotification and AfterTimer in module Borrowing.) */
 export const membersStep = (members: Members, input: MembersInput): Members => {
   const { last, borrowed, postponed } = members
@@ -311,11 +320,8 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
         return membersStep({ ...members, isUnlisted: true }, input)
       if (membersText(configuration.ensemble) === membersText(last.ensemble)) return members
       if (state === "LOOKING" && !mayNeedVote(members, input)) return members
-      // Only a newer configuration replaces the borrowed one. Otherwise, two senders with different
-      // configurations would make this server switch between them and start a new election with
-      // each notification.
       const previous = borrowed ?? postponed
-      if (previous !== undefined && orderOf(configuration) <= orderOf(previous)) return members
+      if (previous !== undefined && !replaces(configuration, previous, members.tried)) return members
       return members.isPausing ? { ...members, postponed: configuration } : { ...members, borrowed: configuration }
     }
     case "LeaderAnnounced": {
@@ -325,17 +331,17 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
     case "VersionGiven":
       return { ...members, inFiles: input.configuration, last: isInitial(last) ? input.configuration : last }
     case "LeaderFound":
-      if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed })
+      if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed }, borrowed)
       return postponed === undefined ? members : { ...members, postponed: undefined }
     case "LeaderServes":
       return withCommittedRole(
-        borrowed === undefined && members.failedAttempts === 0
+        borrowed === undefined && members.tried === undefined
           ? members
           : {
               ...members,
               borrowed: undefined,
               foundWith: undefined,
-              failedAttempts: 0,
+              tried: undefined,
               isPausing: false,
               postponed: undefined,
             },
@@ -343,29 +349,25 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
     case "TimerEnded":
       return borrowed === undefined
         ? { ...members, borrowed: postponed, isPausing: false, postponed: undefined }
-        : pausing(members)
+        : pausing(members, borrowed)
   }
 }
 
-/** The length of an attempt to find a leader with a borrowed configuration, in ms. */
-const attemptMs = 1000
-
-/** Limits the length of a pause to 2^6 times the length of an attempt. */
-const failedAttemptsMax = 6
-
 /** Stops using the borrowed configuration, and begins a pause. */
-const pausing = (members: Members): Members => ({
+const pausing = (members: Members, borrowed: VersionedConfiguration): Members => ({
   ...members,
   borrowed: undefined,
-  failedAttempts: Math.min(members.failedAttempts + 1, failedAttemptsMax),
+  tried: orderOf(borrowed),
   isPausing: true,
 })
 
-/** The length of the current attempt or pause; undefined if there is neither. */
-export const phaseMs = ({ borrowed, failedAttempts, isPausing }: Members): number | undefined => {
-  if (borrowed !== undefined) return attemptMs
-  return isPausing ? 2 ** failedAttempts * attemptMs : undefined
-}
+/**
+ * The length of the current attempt or pause; undefined if there is neither. A candidate may need
+ * the attempts of several servers at once, and the pauses of others. With random lengths, each
+ * such combination occurs. The first attempt is short, because it can delay an election that needs none.
+ */
+export const phaseOf = ({ borrowed, isPausing, tried }: Members): { afterMs: number; randomMs: number } | undefined =>
+  borrowed === undefined && !isPausing ? undefined : { afterMs: 1000, randomMs: tried === undefined ? 0 : 2000 }
 
 /**
  * The events in a step of Zab. The initial configuration gets a version when the leader has chosen

@@ -237,6 +237,6 @@ describe("a server that looks for a leader", () => {
     expect(outputs).toContainEqual({ _tag: "MembersChanged" })
     const paused = take(state, [{ _tag: "TimePassed", timer: "members" }])
     expect(paused.state.election.settings.ensemble).toEqual(three.ensemble)
-    expect(paused.outputs).toContainEqual({ _tag: "SetTimer", timer: "members", afterMs: 2000, randomMs: 0 })
+    expect(paused.outputs).toContainEqual({ _tag: "SetTimer", timer: "members", afterMs: 1000, randomMs: 2000 })
   })
 })
