@@ -48,7 +48,7 @@ export const largeBounds = {
   "disturbed-3": { ...failure, marks: servers(3, "leader"), unusualMax: 2, cutsMax: 1, isDisturbed: true },
   "disturbed-4": { ...restart, marks: servers(4), states: absent, unusualMax: 2, cutsMax: 1, isDisturbed: true },
   "disturbed-5": { ...restart, marks: servers(5), states: absent, unusualMax: 3, cutsMax: 0, isDisturbed: true },
-  "disturbed-removal": { ...change, marks: servers(4, "removed"), unusualMax: 2, cutsMax: 0, isDisturbed: true },
+  "disturbed-removal": { ...change, marks: servers(4, "removed"), unusualMax: 2, cutsMax: 0, isDisturbed: true, orders: 4 },
 } as const satisfies Readonly<Record<string, Bound>>
 
 export const bounds: Readonly<Record<string, Bound>> = { ...quickBounds, ...largeBounds }

@@ -11,6 +11,8 @@ export type Bound = {
   readonly cutsMax?: number
   /** True if a further fault is tried at each stage of each recovery. */
   readonly isDisturbed?: boolean
+  /** The number of orders in which simultaneous steps are taken; usually one. */
+  readonly orders?: number
 }
 
 const permutationsOf = (items: readonly number[]): readonly (readonly number[])[] =>
@@ -89,6 +91,7 @@ export function* situationsOf(bound: Bound): Generator<Situation> {
     const { start } = bound
     if (!isReachable({ start, servers, cuts: [] })) continue
     for (const cuts of cutsOf(servers, bound.cutsMax))
-      yield* new Map(numberingsOf({ start, servers, cuts }).map((one) => [textOf(one), one])).values()
+      for (let order = 0; order < (bound.orders ?? 1); order++)
+        yield* new Map(numberingsOf({ start, servers, cuts, order }).map((one) => [textOf(one), one])).values()
   }
 }

@@ -68,7 +68,7 @@ const oracleWith =
     const changes = before.join() !== after.join()
     const isMixed = situation.servers.some(({ mark }) => mark === "apache")
     const reaches = (among: readonly number[]): boolean => among.some((s) => [before, after].some((one) => holds("Reaches", s, among, one)))
-    /** The groups of servers that all reach each other, and no other one. Only the module for fixed, intact voters with heartbeats has links. */
+    /** The groups of servers that all reach each other, and no other one. Only the modules for intact voters with heartbeats need no such group. */
     const voting = idsWith(situation, ({ state, mark }) => state !== "down" && mark !== "observer")
     const groups = voting
       .map((id) => voting.filter((other) => isLinked(situation, id, other)))
@@ -84,8 +84,7 @@ const oracleWith =
     const isInGroup = groups.some((group) => leadsAmong(group.filter((id) => intact.includes(id))))
     if (isMixed) return isInGroup ? "due" : "BesideApache"
     if (situation.start === "first") return isInGroup ? "due" : "PartialPartition"
-    if (changes) return isInGroup ? "due" : "ChangeInProgress"
-    return leadsAmong(intact) ? "due" : "PartialPartition"
+    return leadsAmong(intact) ? "due" : changes ? "ChangeInProgress" : "PartialPartition"
   }
 
 let loaded: Promise<Oracle> | undefined

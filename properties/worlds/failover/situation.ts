@@ -57,13 +57,21 @@ export type Situation = {
   /** The pairs of ids between which no packet passes. */
   readonly cuts: readonly (readonly [number, number])[]
   readonly disturbance?: Disturbance | undefined
+  /** The number of an order of simultaneous steps, other than the usual one. */
+  readonly order?: number | undefined
 }
 
 export const serverText = ({ state, mark }: Server): string => (mark === undefined ? state : `${state}/${mark}`)
 
-/** An example is `failure current,behind,down/leader 1-2 restart:2@37`. */
-export const textOf = ({ start, servers, cuts, disturbance: late }: Situation): string =>
-  [start, servers.map(serverText).join(), cuts.map((cut) => cut.join("-")).join(), late && `${late.kind}:${late.server}@${late.steps}`]
+/** An example is `failure current,behind,down/leader 1-2 restart:2@37 #3`. */
+export const textOf = ({ start, servers, cuts, disturbance: late, order }: Situation): string =>
+  [
+    start,
+    servers.map(serverText).join(),
+    cuts.map((cut) => cut.join("-")).join(),
+    late && `${late.kind}:${late.server}@${late.steps}`,
+    order && `#${order}`,
+  ]
     .filter(Boolean)
     .join(" ")
 
@@ -104,6 +112,7 @@ const checked = (situation: Situation): Situation => {
 /** @throws UsageError */
 export const situationOf = (text: string): Situation => {
   const words = text.trim().split(/\s+/)
+  const order = /^#\d+$/.test(words.at(-1)!) ? Number(words.pop()!.slice(1)) : undefined
   const late = words.at(-1)?.includes(":") === true ? words.pop() : undefined
   const [start = "", listed = "", cut = "", ...rest] = words
   if (rest.length > 0) throw new UsageError(`"${rest.join(" ")}" is no part of a situation; separate servers and links by commas`)
@@ -118,7 +127,7 @@ export const situationOf = (text: string): Situation => {
     return [one, other] as const
   })
   const disturbance = late === undefined ? late : disturbanceOf(late, servers.length)
-  return checked({ start: known("start", start, Object.keys(starts) as Start[]), servers, cuts, disturbance })
+  return checked({ start: known("start", start, Object.keys(starts) as Start[]), servers, cuts, disturbance, order })
 }
 
 export const idsWith = ({ servers }: Situation, has: (server: Server) => boolean): readonly number[] =>

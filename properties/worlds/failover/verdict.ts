@@ -45,7 +45,7 @@ const judged = ({ oracle }: Judge, situation: Situation, world: World, plainMs: 
   // Without a quorum of intact servers, the peer without extensions would risk committed writes.
   if (prospect === "NoQuorum" || prospect === "TooFewIntact") return { ...known, _tag: "Waits", outage: prospect }
   if (prospect !== "due" && plainMs() === undefined) return { ...known, _tag: "Waits", outage: prospect }
-  const recovery = recover(world, limitMs, expectedIn(situation, world))
+  const recovery = recover(world, limitMs, expectedIn(situation, world), situation.order)
   const { servedMs, failure, last } = recovery
   const violated = (property: string, why: string): Verdict => ({ situation, recovery, _tag: "Violated", property, why })
   if (failure !== undefined) return violated(failure.property, failure.why)
@@ -55,13 +55,12 @@ const judged = ({ oracle }: Judge, situation: Situation, world: World, plainMs: 
     // Only initLimit reveals a disk that hangs in a new epoch. Whether an election needs that disk is a matter of luck.
     if (servers.some(({ state }) => state === "hung"))
       return isLate ? { situation, recovery, _tag: "Waits", outage: "HungInElection" } : { situation, recovery, _tag: "Serves" }
-    // Servers with different configurations can elect two leaders, and each waits for initLimit.
-    if (isLate && situation.disturbance !== undefined && world.stage.constants.spares !== undefined)
-      return { situation, recovery, _tag: "Waits", outage: "ChangeInProgress" }
     const isWhole = situation.cuts.length === 0 && servers.every(({ mark }) => mark !== "apache")
     if (isLate && prospect === "due" && (isWhole || haveHeartbeatRules(situation)))
       return violated("ServesBeforeInitLimit", `all disks work, but the ensemble serves only after ${secondsOf(servedMs)}`)
-    if (servedMs <= addedMs || servedMs <= (plainMs() ?? limitMs) + addedMs) return { situation, recovery, _tag: "Serves" }
+    // With different configurations, both kinds of servers wait for random times, so a comparison would measure luck.
+    const isRandom = prospect === "due" && world.stage.constants.spares !== undefined
+    if (isRandom || servedMs <= addedMs || servedMs <= (plainMs() ?? limitMs) + addedMs) return { situation, recovery, _tag: "Serves" }
   }
   // The writes of a deposed leader can have changed the histories.
   const outage = prospect === "due" ? oracle(situation, last) : prospect

@@ -8,6 +8,7 @@ import { isVoter, nobody, type ServerId } from "../../../base/ensemble.ts"
 import { compareHistories } from "../../../base/history.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
+import { hasEnded } from "../../zookeeper/peer/roles.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import { haveAllHeartbeats, isBroken, statusOf } from "./links.ts"
 import {
@@ -22,7 +23,7 @@ import {
 } from "./reach.ts"
 import type { State, View } from "./state.ts"
 import { isIntact, type PeerStatus } from "./status.ts"
-import { beatMs } from "./times.ts"
+import { appointedBeatsMax, beatMs } from "./times.ts"
 
 /**
  * True if this server looks for a leader, and accepts only electable candidates. The vote of a
@@ -149,6 +150,21 @@ const missedSuccessor = (state: State, own: PeerStatus): ServerId | undefined =>
  */
 const appointsItself = (view: View, own: PeerStatus): boolean =>
   own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(view)
+
+/**
+ * A better server that also leads, while this one has long waited for a quorum of followers. Votes of
+ * different rounds or configurations can elect both, and divide the followers so that neither has a
+ * quorum. (Spec: GiveUp in module Partitions.)
+ */
+export const betterRival = (state: State): ServerId | undefined => {
+  const { role, epoch, settings } = state.zab
+  if (role !== "LEADING" || epoch !== 0 || hasEnded(state) || beatsInState(state) < appointedBeatsMax) return undefined
+  return voterWith(
+    state,
+    (other, id) =>
+      leads(other) && other.epoch === 0 && (compareHistories(other, historyOf(state)) || id - settings.self) > 0,
+  )
+}
 
 /** True if rule 4 has waited at least `ms`, and only for the checks of the first election. */
 export const awaitsBootstrap = (view: View, ms: number): boolean =>

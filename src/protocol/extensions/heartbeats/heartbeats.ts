@@ -17,7 +17,7 @@ import { awaitsDisk, hasEnded, isWithdrawn, servesInRole } from "../../zookeeper
 import { type Heartbeat, type SentStatus, statusFlags } from "../messages.ts"
 import { peerOf } from "../peers.ts"
 import * as Backoff from "./backoff.ts"
-import { appointedLeader, isForUnelectable, isVoterMisled } from "./candidates.ts"
+import { appointedLeader, betterRival, isForUnelectable, isVoterMisled } from "./candidates.ts"
 import * as Links from "./links.ts"
 import * as Overtime from "./overtime.ts"
 import { burstMax, mayNotify, noMessages, type Pacing, uninformed, withNotification } from "./pacing.ts"
@@ -89,6 +89,8 @@ export const maySendVote = (step: Step, to: ServerId, notification: Notification
 /** The reason why a new leader would wait in vain for initLimit; undefined if there is none. */
 const reasonToGiveUp = (state: State): string | undefined => {
   if (!hasEnded(state) && Reach.lacksIntactVoters(state)) return "lost its quorum: too few voters are intact"
+  const rival = betterRival(state)
+  if (rival !== undefined) return `lost its quorum: server ${rival} was elected, too`
   return lacksPromises(state) ? `lost its quorum: too few voters can still promise epoch ${state.zab.epoch}` : undefined
 }
 

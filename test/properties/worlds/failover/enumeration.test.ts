@@ -31,7 +31,7 @@ it("five equal voters get each of the 34 graphs", () => {
 })
 
 it("a text gives its situation again", () => {
-  const text = "failure current,behind,down/leader,hung/observer 1-2,2-4 restart:2@37"
+  const text = "failure current,behind,down/leader,hung/observer 1-2,2-4 restart:2@37 #3"
   expect(textOf(situationOf(text))).toBe(text)
 })
 

@@ -15,6 +15,8 @@ it.each([
   ["the only electable server was elected in vain", "failure current,current,restarted,restarted/leader 1-3,1-4,2-3"],
   ["a follower fails, and the leader needs a filler", "restart emptied,current,current,current 3-4 crash:3@144"],
   ["a lost change removes the only candidate", "restart current,misled,current/removed 1-2,1-3"],
+  ["a voter without the change follows before the candidate leads", "restart changed,changed,current,down/added 2-3"],
+  ["two servers are elected, and each gets one follower", "restart misled/removed,current,current,current restart:2@11 #3"],
 ])("the ensemble serves if %s", async (_, text) => {
   expect(await verdictFor(text)).toMatchObject({ _tag: "Serves" })
 })
@@ -23,7 +25,7 @@ it.each([
   ["NoQuorum", "restart current,current,down 1-2"],
   ["TooFewIntact", "restart current,emptied,down"],
   ["PartialPartition", "restart behind,current,current,current 2-3,2-4,3-4"],
-  ["ChangeInProgress", "restart changed,changed,current,down/added 2-3"],
+  ["ChangeInProgress", "restart changed,current,down,down/added"],
   ["BesideApache", "restart current,current,current,current/apache 1-2,1-3,2-3"],
   ["HungInElection", "restart behind,behind,emptied,hung"],
 ] as const)("%s is an outage that the known limits list", async (outage, text) => {
