@@ -39,6 +39,7 @@ export const largeBounds = {
   "restart-4": { ...restart, marks: servers(4) },
   "restart-5-two": { ...restart, marks: servers(5), unusualMax: 2 },
   "restart-5-linked": { ...restart, marks: servers(5), cutsMax: 0 },
+  "restart-6-links": { ...restart, marks: servers(6), states: ["current", "down"], unusualMax: 1 },
   "failure-4": { ...failure, marks: servers(4, "leader") },
   "failure-5-one": { ...failure, marks: servers(5, "leader"), unusualMax: 1 },
   "first-4": { ...first, marks: servers(4), isDisturbed: true },

@@ -48,10 +48,22 @@ const constantsOf = (situation: Situation, isPlain: boolean): Constants => {
 
 export const play = (first: World, events: readonly Event[]): World => events.reduce((world, event) => after(world, event).world, first)
 
-const each = (_tag: "Start" | "Crash" | "Hang" | "Write", ids: readonly number[]): readonly Event[] =>
+const each = (_tag: "Start" | "Crash" | "Hang" | "Pause" | "Write", ids: readonly number[]): readonly Event[] =>
   ids.map((id) => ({ _tag, server: id - 1, other: 0 }))
 
 const blocks = (cuts: Situation["cuts"]): Event => ({ _tag: "Block", links: cuts.flatMap(([one, other]) => both(one - 1, other - 1)) })
+
+/** Pauses a server. The end of a pause heals all faults, so the lasting ones begin again. */
+export const pausing = (situation: Situation, id: number): readonly Event[] => [
+  ...each("Pause", [id]),
+  { _tag: "Run", ms: 1500, seed: 0 },
+  { _tag: "Heal" },
+  blocks(situation.cuts),
+  ...each(
+    "Hang",
+    idsWith(situation, ({ state }) => state === "hung"),
+  ),
+]
 
 const instant: Event = { _tag: "Run", ms: 1, seed: 0 }
 

@@ -42,6 +42,7 @@ export type Server = { readonly state: State; readonly mark?: Mark | undefined }
 export const disturbances = {
   crash: "crashes",
   restart: "restarts",
+  pause: "pauses for 1.5 s",
   reconnect: "loses its connections",
   start: "starts",
   "start-empty": "starts without files",

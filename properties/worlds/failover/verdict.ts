@@ -2,7 +2,7 @@
 import { aimNames, aims } from "../timed/aims.ts"
 import type { Event } from "../timed/events.ts"
 import { type Moment, serverAt, type World } from "../timed/world.ts"
-import { opening, play } from "./opening.ts"
+import { opening, pausing, play } from "./opening.ts"
 import type { Oracle } from "./oracle.ts"
 import type { Outage } from "./outages.ts"
 import { recover, type Recovery } from "./recovery.ts"
@@ -95,7 +95,8 @@ const undisturbed = (judge: Judge, situation: Situation): Verdict => {
 }
 
 /** The events of a further fault, and the state of its server afterwards. */
-const effectOf = ({ kind, server: id }: Disturbance, { servers }: Situation): readonly [readonly Event[], State] => {
+const effectOf = ({ kind, server: id }: Disturbance, situation: Situation): readonly [readonly Event[], State] => {
+  const { servers } = situation
   const of = (_tag: "Crash" | "Start" | "LoseDisk" | "Reset", other = 0): Event => ({ _tag, server: id - 1, other })
   const { state } = servers[id - 1]!
   switch (kind) {
@@ -103,6 +104,8 @@ const effectOf = ({ kind, server: id }: Disturbance, { servers }: Situation): re
       return [[of("Crash")], "down"]
     case "restart":
       return [[of("Crash"), of("Start")], state === "hung" ? "restarted" : state]
+    case "pause":
+      return [pausing(situation, id), state]
     case "reconnect":
       return [servers.flatMap((_, other) => (other === id - 1 ? [] : of("Reset", other))), state]
     case "start":
@@ -140,7 +143,7 @@ export function* disturbedVerdicts(judge: Judge, situation: Situation, { moments
       for (const aim of aimNames) if (aim !== "a proposal" && aims[aim](step)) seen.add(`${server} ${aim}`)
       if (seen.size === size) continue
       const faults = [
-        ...(["crash", "restart", "reconnect"] as const).map((kind) => ({ kind, server })),
+        ...(["crash", "restart", "pause", "reconnect"] as const).map((kind) => ({ kind, server })),
         ...absent.flatMap((id) => (["start", "start-empty"] as const).map((kind) => ({ kind, server: id }))),
       ]
       for (const fault of faults) yield disturbed(judge, situation, { ...fault, steps: at + 1 }, moments)
