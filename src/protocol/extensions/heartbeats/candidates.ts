@@ -145,11 +145,27 @@ const missedSuccessor = (state: State, own: PeerStatus): ServerId | undefined =>
     : voterWith(state, (other) => leads(other) && other.isAppointed && compareHistories(other, historyOf(state)) >= 0)
 
 /**
+ * True if this server has a pre-vote quorum with the voters that already follow it. For a voter with
+ * another configuration, fewer votes can have sufficed. (Spec: MayLead in module PartitionsContract.)
+ */
+const hasEarlyFollowers = (state: State): boolean => {
+  const { members, election } = state
+  const { ensemble, self } = election.settings
+  if (members === undefined || !mayLead(ensemble, self)) return false
+  return isQuorumWith(state, (id) => {
+    const [other, vote] = [statusOf(state, id), election.received[ensemble.positions.get(id) ?? -1]]
+    if (other === undefined || !isIntact(other)) return false
+    const hasVoted = vote?.leader === self && vote.configuration !== members.last.text
+    return other.isLeaderless || (hasVoted && other.state === "FOLLOWING" && other.epoch === 0)
+  })
+}
+
+/**
  * Rule 4: an electable server leads if the voters that will follow it by rule 2 complete its
  * quorum.
  */
 const appointsItself = (view: View, own: PeerStatus): boolean =>
-  own.hasPreVoteQuorum && own.isElectable && hasSilentQuorum(view)
+  (own.hasPreVoteQuorum || hasEarlyFollowers(view.state)) && own.isElectable && hasSilentQuorum(view)
 
 /**
  * A better server that also leads, while this one has long waited for a quorum of followers. Votes of

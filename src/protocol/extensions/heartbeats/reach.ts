@@ -165,16 +165,6 @@ const missesLeader = (state: State): boolean =>
   missedBeats(linkOf(state.heartbeats, state.zab.leader)) > usualBeats &&
   hasAnnounced(state, state.zab.leader) !== false
 
-/**
- * True if a voter already follows this server, which still looks for a leader. With another
- * configuration, fewer votes can suffice for that voter.
- */
-const followsEarly = ({ members, election, peers }: State, id: ServerId, { state, epoch }: PeerStatus): boolean => {
-  if (members === undefined || election.state !== "LOOKING" || state !== "FOLLOWING" || epoch !== 0) return false
-  const { last } = peerOf(peers, id)
-  return last?.leader === election.settings.self && last.configuration !== members.last.text
-}
-
 /** The situation of this server, for its heartbeats. */
 export const ownStatus = (view: View): PeerStatus => {
   const { state } = view
@@ -182,7 +172,7 @@ export const ownStatus = (view: View): PeerStatus => {
   const leaderless = isLeaderless(view)
   const isUsable = (id: ServerId): boolean => {
     const status = statusOf(state, id)
-    return status !== undefined && isIntact(status) && (status.isLeaderless || followsEarly(state, id, status))
+    return status?.isLeaderless === true && isIntact(status)
   }
   const availability = availabilityOf(view)
   const isCandidate = mayLead(election.settings.ensemble, election.settings.self) && availability === "intact"
