@@ -19,6 +19,9 @@ export type Row = {
   readonly weight?: number
 }
 
+/** The weight of a step that is never folded, however long the diagram becomes. */
+export const essential = 100
+
 export type Diagram = {
   readonly lanes: readonly string[]
   /** The heading of the labels. */
@@ -35,11 +38,14 @@ export const clipped = (text: string, width: number, most: number, indent = 0): 
 }
 
 const rowLinesMax = 3
+const essentialLinesMax = 5
+/** The lines that remain for other steps if the essential ones fill the diagram. */
+const contextLinesMin = 16
 const candidatesMax = 300
 /** A longer action continues in the text of its step. */
 const actionMax = 26
 
-/** The indexes of the heaviest rows that fit into `height` lines. Each gap between them takes one line. */
+/** The indexes of the essential rows, and of the heaviest others that fit into `height` lines. Each gap between them takes one line. */
 const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: number): ReadonlySet<number> => {
   if (rows.length <= height && rows.reduce((sum, row) => sum + heightOf(row), 0) <= height) return new Set(rows.keys())
   const chosen = new Set<number>()
@@ -48,12 +54,15 @@ const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: 
   const candidates = [...rows.keys()]
     .filter((at) => weightAt(at) > 0)
     .toSorted((one, other) => weightAt(other) - weightAt(one) || other - one)
-  let used = 1
-  for (const at of candidates.slice(0, candidatesMax)) {
+  let [used, available] = [1, height]
+  for (const [rank, at] of candidates.entries()) {
+    const isEssential = weightAt(at) >= essential
+    if (!isEssential && rank >= candidatesMax) break
     const more = heightOf(rows[at]!) + Number(isFolded(at - 1)) + Number(isFolded(at + 1)) - 1
-    if (used + more > height) continue
+    if (!isEssential && used + more > available) continue
     chosen.add(at)
     used += more
+    if (isEssential) available = Math.max(available, used + contextLinesMin)
   }
   // Folding a single line saves nothing.
   for (const [at, row] of rows.entries()) if (isFolded(at) && !isFolded(at - 1) && !isFolded(at + 1) && heightOf(row) === 1) chosen.add(at)
@@ -70,7 +79,7 @@ const foldText = (rows: readonly Row[], lanes: readonly string[]): string => {
   return after === "" ? `${amount}${actions === "" ? "" : `: ${actions}`}` : `${amount}, then ${after}`
 }
 
-/** The lines of a diagram, and the meanings of the signs in them. The steps take at most `height` lines. */
+/** The lines of a diagram, and the meanings of the signs in them. The steps take at most `height` lines, unless the essential ones need more. */
 export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, height = Number.POSITIVE_INFINITY) => {
   const widest = (texts: readonly string[]): number => texts.reduce((most, { length }) => Math.max(most, length), 0)
   const labelWidth = widest([unit, ...rows.map(({ label }) => label)])
@@ -81,7 +90,6 @@ export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, heig
     `${label.padStart(labelWidth)}  ${actionWidth === 0 ? "" : action.padEnd(actionWidth + 1)}${marks}${text}`.trimEnd()
   const lifelines = (mark: string): string => mark.padEnd(pitch).repeat(lanes.length)
   const textWidth = width - lineOf("", "", lifelines("│"), "…").length - 1
-  const most = Number.isFinite(height) ? rowLinesMax : height
 
   const marksOf = ({ lanes: own, from, isFault }: Row): string => {
     const cells = Array.from(lifelines("│"))
@@ -96,6 +104,7 @@ export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, heig
   }
   const linesOf = (row: Row): readonly string[] => {
     const action = fitted(row.action)
+    const most = Number.isFinite(height) ? ((row.weight ?? 0) >= essential ? essentialLinesMax : rowLinesMax) : height
     const [first = "", ...others] = clipped(
       `${row.isFault === true && row.lanes.length === 0 ? "✗" : ""}${row.action.slice(action.length)} ${row.text}`.trim(),
       textWidth,

@@ -108,6 +108,8 @@ export type RunReport = {
   readonly seed: number
   /** The ensemble, and the length of the run. */
   readonly about: readonly string[]
+  /** For a property without a formula: the servers and the values that violate it. */
+  readonly violators?: readonly string[] | undefined
   /** If the specification does not allow the last step: the difference, as text. */
   readonly difference?: readonly string[] | undefined
   /** The part of the property that is false after the last step. */
@@ -199,7 +201,7 @@ const violatedIn = (property: string, section?: string): ReturnType<typeof viola
 
 export const violationText = (
   violator: Violator,
-  { again, difference, section, report }: RunReport,
+  { again, violators = [], difference, section, report }: RunReport,
   style: Style = { verbose: false },
   remarks: readonly string[] = [],
 ): readonly string[] =>
@@ -209,7 +211,7 @@ export const violationText = (
       property: violator.property,
       by: testedBy(violator),
       sentence: report.sentence ?? violatedIn(violator.property, section)[0]?.promise,
-      values: difference === undefined ? report.values : differenceValues(difference, style),
+      values: [...violators, ...(difference === undefined ? report.values : differenceValues(difference, style))],
       remarks,
       command: again,
     },
@@ -270,7 +272,7 @@ const page = (
   const { property, violation } = first
   const picture = violation.picture()
   const run = {
-    summary: [...violation.about, ...violation.explanation.map((line) => line.trim())],
+    summary: [...violation.about, ...[...(violation.violators ?? []), ...violation.explanation].map((line) => line.trim())],
     violations: violatedIn(property, violation.section).map((one) => withCause(one, violation.cause)),
     command: violation.again,
   }

@@ -40,7 +40,7 @@ export const startTimekeeper = (seconds = Number.POSITIVE_INFINITY, show?: (line
     const used = (performance.now() - begun) / 1000
     if (Math.floor(used) > shown) {
       shown = Math.floor(used)
-      show?.(`shortening: ${shown} s${Number.isFinite(seconds) ? ` of at most ${seconds} s` : ""}, ${length} steps remain`)
+      show?.(`shrinking: ${shown} s${Number.isFinite(seconds) ? ` of at most ${seconds} s` : ""}, ${length} steps remain`)
     }
     return seconds === 0 ? 1 : used / seconds
   }

@@ -15,8 +15,21 @@ const report = { property: "Agreement", sentence: "both logs agree", values, abo
 
 it("folds a long run, but keeps the origin of the disputed zxid, the faults and the last step", () => {
   const lines = reportLines(report, { verbose: false })
-  expect(lines.length).toBeLessThanOrEqual(55)
+  expect(lines.length).toBeLessThanOrEqual(70)
   expect(lines.join("\n")).toMatch(/⋮.* 7 steps: Ping\n +8 +Propose.*\n.*⋮.*\n +100 +Crash +│ +✗\n[^]* 500 +Ping/)
+})
+
+it("folds no fault, however many there are, and still has space for the steps before the violation", () => {
+  const faulty = rows.map((row, at) => (at % 5 === 0 ? { ...row, action: "Crash", isFault: true } : row))
+  const lines = reportLines({ ...report, diagram: focused({ ...diagram, rows: faulty }, values) }, { verbose: false })
+  expect(lines.filter((line) => /\d {2}Crash/.test(line))).toHaveLength(100)
+  expect(lines.join("\n")).toMatch(/ 498 +Ping/)
+})
+
+it("keeps the step that sends the message with which a disputed zxid arrives", () => {
+  const relayed = early.with(200, { ...rows[200]!, action: "Relay" }).with(300, { ...rows[300]!, touches: ["2.1"], sentIn: 200 })
+  const lines = reportLines({ ...report, diagram: focused({ ...diagram, rows: relayed }, values) }, { verbose: false })
+  expect(lines.join("\n")).toMatch(/ 201 +Relay/)
 })
 
 it("shows each step with --verbose", () => {

@@ -27,6 +27,7 @@ import { otherTimers, partOf, type World } from "../../worlds/machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import { Choice } from "./choice.ts"
 import { compare } from "./traces.ts"
+import { timersOf, violatorsIn } from "./violators.ts"
 
 /** The property that a run violates if its ensemble does not serve again after all faults. */
 const liveness = "ServesAtRest"
@@ -344,12 +345,17 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
       const { ensemble, layout } = world.stage
       return {
         ids: ensemble.members.map(({ id }) => id),
-        server: (at) => partOf(world, layout.server(at)),
+        server: (at) => {
+          const server = partOf(world, layout.server(at))
+          return { ...server, timers: timersOf(server) }
+        },
         messages: (from, to) => ({ packets: partOf(world, layout.channel(from, to)), notification: partOf(world, layout.wire(from, to)) }),
         text: (at) => serverText(partOf(world, layout.server(at))),
       }
     },
     causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
+    violators: async (property, first, steps) => violatorsIn(property, [first, ...steps.map((step) => step.after)]),
+    isCommand: isFault,
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
       lines: options.subject === undefined ? [] : checkedText(options.subject, options),

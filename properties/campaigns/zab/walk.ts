@@ -333,6 +333,7 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
   count: countStep,
   lines,
   report: {
+    isCommand: ({ _tag }) => _tag === "Propose",
     about: ({ members, windowSize, history, splitFlush, commitThread }) =>
       [
         membersText(members),

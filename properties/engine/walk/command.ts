@@ -9,6 +9,7 @@ import {
   subjectOption,
   type RunReport,
 } from "../campaign.ts"
+import { counted } from "../../../src/base/plural.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
 import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { isRunFile, storedIn } from "../corpus.ts"
@@ -101,15 +102,15 @@ export const violationIn = async <World, Event, Constants, Options extends RunOp
 ): Promise<RunReport> => {
   const { report } = walk
   const { runOf, explain } = findingsOf(walk)
-  const { property, seed, found, events, constants, difference } = finding
+  const { property, seed, constants, difference } = finding
   const played = runOf(finding)
   const { first, steps, faultFree, goal } = played
   const run = { lines: walk.lines(steps), explanation: explain(finding, played) }
   const last = steps.at(-1)
   const cause = last && (await report.causeOf?.(property, last.before, last.after))
   const { values, diagram } = explainedBy(cause, walkStory(walk, first, played))
-  const length =
-    report.moments === undefined ? `Shrunk from ${found} steps to ${events.length}.` : `Shrunk to ${diagram.rows.length} steps.`
+  const violators = cause == null ? await report.violators?.(property, first, [...steps, ...faultFree]) : undefined
+  const length = `Shrunk to ${counted(diagram.rows.length - faultFree.length, "step")}.`
   const about = [
     ...(finding.subject === undefined ? [] : [kindText(walk, finding)]),
     `${report.about(constants)}. ${length}${faultFree.length === 0 ? "" : ` Then all faults end, and ${faultFree.length} more steps follow.`}`,
@@ -120,6 +121,7 @@ export const violationIn = async <World, Event, Constants, Options extends RunOp
     seed,
     about,
     report: { values: [...(goal === undefined ? [] : [`Missed goal: ${goal}`]), ...values], about, diagram },
+    violators,
     difference,
     cause,
     section: report.section,

@@ -1,5 +1,6 @@
 /** Explains the way to the violation of a random walk: the first effect of a seeded fault, and the state in which the run ends. */
 import { inspect } from "node:util"
+import { briefText, isComposite } from "../report/brief-text.ts"
 import { withNobody } from "../report/nobody-text.ts"
 import type { Step } from "./walk.ts"
 
@@ -24,8 +25,6 @@ export type ExplainedRun<World, Event> = {
 }
 
 type Difference = { readonly field: string; readonly one: unknown; readonly other: unknown }
-
-const isComposite = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null
 
 /** The fields in which two values differ. Lists of different lengths differ as a whole. Rules of the simulation are functions, and do not count. */
 const differencesOf = (one: unknown, other: unknown, field = ""): readonly Difference[] => {
@@ -60,21 +59,6 @@ const differencesIn = (faulty: View, correct: View): readonly Difference[] => {
 
 const differenceLines = (faulty: View, correct: View): readonly string[] =>
   differencesIn(faulty, correct).map(({ field, one, other }) => `${field}: ${valueText(one)} instead of ${valueText(other)}`)
-
-/** A value in the notation of diagrams, such as `[Append 2.1, Flush]`. */
-const briefText = (value: unknown): string => {
-  if (!isComposite(value)) return typeof value === "string" ? value : valueText(value)
-  if (Array.isArray(value)) return `[${value.map(briefText).join(", ")}]`
-  if ("counter" in value) return `${briefText(value["epoch"])}.${briefText(value["counter"])}`
-  if ("electionEpoch" in value && "state" in value)
-    return `${briefText(value["state"])} ${briefText(value["leader"])} in round ${briefText(value["electionEpoch"])}`
-  if ("payload" in value) return briefText(value["zxid"])
-  const { _tag, ...fields } = value
-  const entries = Object.entries(fields).filter(([, one]) => typeof one !== "function")
-  const listed = `(${entries.map(([name, one]) => `${name} ${briefText(one)}`).join(", ")})`
-  if (_tag === undefined) return listed
-  return [briefText(_tag), ...(entries.length > 1 ? [listed] : entries.map(([, one]) => briefText(one)))].join(" ")
-}
 
 const notesMax = 3
 

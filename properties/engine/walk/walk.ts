@@ -141,6 +141,10 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
     readonly about: (constants: Constants) => string
     /** The part of a property that is false after a step. Null if the specification does not define the property. */
     readonly causeOf?: (property: string, before: World, after: World) => Promise<Explained | null>
+    /** The servers and the values that violate a property without a formula. `steps` is the whole run. */
+    readonly violators?: (property: string, first: World, steps: readonly Step<World, Event>[]) => Promise<readonly string[]>
+    /** True for a request of a client or an operator. Like a fault, it is never folded if shrinking has kept it. */
+    readonly isCommand?: (event: Event) => boolean
     /** A part of the title of the section in spec/properties.md that explains the properties, because names occur in several. */
     readonly section?: string
     /** The decisive steps of a phase without faults that does not settle, numbered after `earlier`. Without it, the report only names the last steps. */

@@ -35,8 +35,8 @@ export const styleOf = ({ verbose = false }: { readonly verbose?: boolean | unde
   width: Math.max(widthMin, process.stdout.columns || usualWidth),
 })
 
-/** The lines of a report that fits on one screen, and the fewest lines for its steps. */
-const height = { report: 55, steps: 26 }
+/** The usual limit of a report's lines, and the fewest lines for its steps. */
+const height = { report: 70, steps: 36 }
 
 const valueLinesMax = 3
 

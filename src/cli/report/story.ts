@@ -1,5 +1,5 @@
 /** Converts the run of a page to the rows of a diagram, and weighs each step by its share in the violation. */
-import type { Diagram, Row } from "../../../packages/viewer/diagram.ts"
+import { type Diagram, essential, type Row } from "../../../packages/viewer/diagram.ts"
 import { type Change, type Message, type Run, standing } from "../../../packages/viewer/run.ts"
 import type { Term } from "./layout.ts"
 import { zxidsIn } from "./words.ts"
@@ -117,8 +117,8 @@ export const storyOf = (picture: Picture, { short, assignments, roles }: Wording
   return { lanes, unit: "step", start, rows, end, terms: [[/\w=/, "x=v is a value after the step"]] }
 }
 
-/** The relevance of steps. A diagram that cannot show all steps keeps the heaviest ones. */
-export const weights = { decisive: 100, direct: 60, fault: 50, value: 40, variable: 30, context: 10, causal: 1 }
+/** The relevance of steps. A diagram that cannot show all steps keeps the heaviest ones, and always the decisive ones. */
+export const weights = { decisive: essential, direct: 60, fault: 50, value: 40, variable: 30, chain: 20, context: 10, causal: 1 }
 
 /** The zxids in which the values differ, or else all of them that are new in the run. */
 const disputedIn = (values: readonly string[], { start }: Story): readonly string[] => {
@@ -130,32 +130,44 @@ const disputedIn = (values: readonly string[], { start }: Story): readonly strin
 /** The number of steps of the same lane that explain a decisive step. */
 const leadUp = 2
 
-/** Weighs the steps by the values that break a property, and by the variables that it reads. Rows that have a weight keep it. */
+/** In a long run, a step that only might have had an influence is shown within this distance from a decisive one. */
+const nearby = 20
+
+/**
+ * Weighs the steps by the values that break a property, and by the variables that it reads. The last step, steps with notes, faults and the
+ * origins of the disputed zxids are decisive. A step that sends a message counts if the step that receives it does. Rows that have a weight keep it.
+ */
 export const focused = (story: Story, values: readonly string[], variables: readonly string[] = []): Story => {
   const { rows } = story
   const zxids = disputedIn(values, story)
   const origins = [...new Set(zxids)].slice(-leadUp).map((zxid) => rows.findIndex(({ touches }) => touches?.includes(zxid)))
   /** While going backwards: the lanes and messages that later steps depend on, and the variables whose last change is found. */
-  const [causal, direct, written] = [new Set<number>(), new Set<number | undefined>(origins), new Set<string>()]
+  const [causal, direct, written] = [new Set<number>(), new Set<number | undefined>(), new Set<string>()]
+  const chain = new Set<number | undefined>()
   const awaited = new Map<number, number>()
+  let decisiveAt = rows.length
   const weighed = rows.toReversed().map((row, back): StoryRow => {
     const { lanes, from, touches = [], notes = [], roles = [] } = row
     const [lane = -1] = lanes
+    const at = rows.length - 1 - back
     const isDecisive = back === 0 || notes.length > 0
+    if (isDecisive) decisiveAt = at
     const writes = touches.filter((name) => variables.includes(name)).map((name) => `${lane} ${name}`)
     const reasons = [
-      [isDecisive, weights.decisive],
-      [direct.has(rows.length - 1 - back) || (awaited.get(lane) ?? 0) > 0, weights.direct],
-      [row.isFault === true || (/^(?:Start|Restart)\b/.test(row.action) && rows.length - back > story.lanes.length), weights.fault],
+      [isDecisive || row.isFault === true || origins.includes(at), weights.decisive],
+      [direct.has(at) || (awaited.get(lane) ?? 0) > 0, weights.direct],
+      [/^(?:Start|Restart)\b/.test(row.action) && at >= story.lanes.length, weights.fault],
       [touches.some((name) => zxids.includes(name)), weights.value],
       [writes.some((write) => !written.has(write)), weights.variable],
+      [chain.has(at), weights.chain],
       [writes.length > 0, weights.context + writes.length],
       [roles.length > 0 && causal.has(lane), weights.context],
-      [lane < 0 || causal.has(lane), weights.causal],
+      [(lane < 0 || causal.has(lane)) && (rows.length <= nearby * 2 || decisiveAt - at <= nearby), weights.causal],
     ] as const
     const weight = row.weight ?? reasons.find(([applies]) => applies)?.[1] ?? 0
     awaited.set(lane, isDecisive ? leadUp : (awaited.get(lane) ?? 0) - 1)
     if (isDecisive) direct.add(row.sentIn)
+    if (isDecisive || weight >= weights.chain) chain.add(row.sentIn)
     if (weight > 0) for (const one of [...lanes, from ?? lane]) causal.add(one)
     for (const write of writes) written.add(write)
     return { ...row, weight: isDecisive ? weights.decisive : weight }

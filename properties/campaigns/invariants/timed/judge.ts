@@ -2,6 +2,8 @@
 import { isExempt } from "../../../engine/exemptions.ts"
 import { judgeFrom as untimedJudge, propertyNames as untimedNames } from "../../machine/walk.ts"
 import { ofServers } from "../../../worlds/machine/invariants.ts"
+import type { Watch } from "../../../engine/report/readings.ts"
+import type { Output, Step } from "../../../../src/protocol/server/state.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { ofBeginnings } from "../../../worlds/timed/checks/beginnings.ts"
 import { ofDecisions } from "../../../worlds/timed/checks/decisions.ts"
@@ -53,6 +55,14 @@ const isRoutine = ({ event: { _tag }, taken }: Moment): boolean =>
 
 type OutputCheck = (emitted: object, moment: Moment, course: Course) => boolean
 
+/** The call of a property that has returned false, with the step and the output that it concerns. A state at rest has neither. */
+export type Culprit = { readonly holds: (watch: Watch) => boolean; readonly step: Step | undefined; readonly output: Output | undefined }
+
+const callOf =
+  <Args extends readonly unknown[]>(holds: (...args: Args) => boolean, ...args: Args): Culprit["holds"] =>
+  (watch) =>
+    holds(...(args.map((arg) => watch(arg)) as unknown as Args))
+
 /** Returns a function that gets all steps of a run, and returns the first violated property. With `only`, it ignores all others. */
 export const momentJudge = (contract: Contract, first: World, only: string | undefined, hasProbes = true) => {
   const { stage } = first
@@ -76,20 +86,29 @@ export const momentJudge = (contract: Contract, first: World, only: string | und
     for (const [tag, holds] of Object.entries(ofOutput))
       ofOutputTags.set(tag, [...(ofOutputTags.get(tag) ?? []), { name, holds: holds as OutputCheck }])
 
+  let culprit: Culprit | undefined
+  /** Notes the call that has returned false. */
+  const blame = (name: string, holds: Culprit["holds"], step?: Culprit["step"], output?: Culprit["output"]): string => {
+    culprit = { holds, step, output }
+    return name
+  }
+
   const inTime = (moment: Moment): string | undefined => {
     const { event, before: world, taken } = moment
     atOnce = event._tag === "Tick" || event._tag === "Start" ? 0 : atOnce + 1
     if (atOnce > stepsAtOnceMax && (only ?? fallsSilent) === fallsSilent) return fallsSilent
     if (event._tag === "Tick" && !event.isLate) {
       const quiet = { world, untilMs: event.toMs, calmMs: event.toMs - course.calmSinceMs, leader: workingLeader(world) }
-      return ofQuiet.find(({ holds }) => !holds(quiet, course))?.name
+      const broken = ofQuiet.find(({ holds }) => !holds(quiet, course))
+      return broken && blame(broken.name, callOf(broken.holds, quiet, course))
     }
     for (const step of taken) {
       const at = step.state.zab.settings.self - 1
-      for (const { name, holds } of ofSteps) if (!holds(step, moment, course)) return name
+      for (const { name, holds } of ofSteps) if (!holds(step, moment, course)) return blame(name, callOf(holds, step, moment, course), step)
       for (const output of step.outputs) {
         const emitted = { output, step, at }
-        for (const { name, holds } of ofOutputTags.get(output._tag) ?? []) if (!holds(emitted, moment, course)) return name
+        for (const { name, holds } of ofOutputTags.get(output._tag) ?? [])
+          if (!holds(emitted, moment, course)) return blame(name, callOf(holds, emitted, moment, course), step, output)
       }
     }
     return undefined
@@ -108,5 +127,5 @@ export const momentJudge = (contract: Contract, first: World, only: string | und
     course.end(moment)
     return violated
   }
-  return { judge, course }
+  return { judge, course, culprit: () => culprit }
 }

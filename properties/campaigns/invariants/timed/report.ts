@@ -1,5 +1,6 @@
 /** Shows a run with a clock: its faults between the lines that the servers would log, and the steps of the protocol. */
 import type { Member } from "../../../../src/base/ensemble.ts"
+import { newRefusalTexts } from "../../../../src/protocol/extensions/identity/texts.ts"
 import { stepText } from "../../../../src/protocol/server/step-text.ts"
 import { membersOf } from "../../../engine/ensembles.ts"
 import type { Step } from "../../../engine/walk/walk.ts"
@@ -10,7 +11,7 @@ import { type Event, isDisturbance } from "../../../worlds/timed/events.ts"
 import { replacements } from "../../../worlds/machine/replacements.ts"
 import { isGoal } from "../../../worlds/timed/step.ts"
 import { alarms, type Constants, type Moment, surroundingsOf, type World } from "../../../worlds/timed/world.ts"
-import { type Story, weights } from "../../../../src/cli/report/story.ts"
+import type { Story } from "../../../../src/cli/report/story.ts"
 import { withShortZxids } from "../../../../src/cli/report/words.ts"
 import { worldStory } from "../../../engine/report/story.ts"
 import { serverRun } from "../../../worlds/machine/picture.ts"
@@ -102,6 +103,7 @@ export const shownIn = (steps: readonly Step<World, Event>[]): readonly Moment[]
 const detailOf = (world: World, event: Event): string => {
   if (event._tag === "Tick") return "time passes"
   if (event._tag === "Heal") return "all links, processes and disks work again"
+  if (event._tag === "Reconfigure") return `the members become ${event.members.map(memberText).join(", ")}`
   return isDisturbance(event) && event._tag !== "PowerLoss"
     ? eventText(event).replace(/^server /, "")
     : untimedText(world, event as UntimedEvent)
@@ -120,7 +122,7 @@ export const storyOf = (first: World, steps: readonly Step<World, Event>[]): Sto
   const story = worldStory(serverRun((world, event) => detailOf(world as World, event as Event))(first, moments.map(untimed), false))
   const rows = story.rows.flatMap((row, at) => {
     const { event, after, taken } = moments[at]!
-    const logged = taken.flatMap(log).map((line) => withShortZxids(line.replace(repeating, "")))
+    const logged = [...taken.flatMap(log), ...taken.flatMap(newRefusalTexts)].map((line) => withShortZxids(line.replace(repeating, "")))
     if (!indexes.has(moments[at]!)) return []
     const time = timeOf(after) === shownTime ? "" : `at ${(shownTime = timeOf(after)).trim()}`
     const isOutside = isDisturbance(event) && event._tag !== "Start"
@@ -130,7 +132,6 @@ export const storyOf = (first: World, steps: readonly Step<World, Event>[]): Sto
       sentIn: indexes.get(moments[row.sentIn ?? -1]!),
       text: [time, row.text, ...logged].filter((text) => text !== "").join("; "),
       isFault: isOutside && !["Heal", "Reconfigure", "HandOver", "Continue", "Appoint"].includes(event._tag),
-      ...(isOutside && { weight: weights.fault }),
     }
   })
   return { ...story, rows }

@@ -3,12 +3,13 @@ import type { Finding } from "../../../engine/walk/finding.ts"
 import { defineWalk, type Judge, type RunOptions, stepsFrom, walkCounters } from "../../../engine/walk/walk.ts"
 import { machineWalk } from "../../machine/walk.ts"
 import { loadContract } from "../../../worlds/timed/contract.ts"
-import type { Event } from "../../../worlds/timed/events.ts"
+import { type Event, isDisturbance } from "../../../worlds/timed/events.ts"
 import { momentJudge } from "./judge.ts"
 import { aboutText, linesOf, notableIn, shownIn, storyOf } from "./report.ts"
 import { allScenarios } from "./scenarios.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { compare } from "./traces.ts"
+import { violatorsOf } from "./violators.ts"
 import { beginning, type Constants, fitsSpecification, type Moment, serverAt, type World } from "../../../worlds/timed/world.ts"
 import { aimNames, aims } from "../../../worlds/timed/aims.ts"
 
@@ -77,6 +78,8 @@ export const timedWalk = defineWalk<World, Event, Constants, RunOptions, ReturnT
       fitsSpecification(last.stage.constants) && last.stage.constants.spares === undefined
         ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last)
         : null,
+    violators: violatorsOf,
+    isCommand: (event) => isDisturbance(event) && event._tag !== "Start",
     moments: shownIn,
     story: storyOf,
     picture: (first, steps) => report.picture(first, notableIn(steps)),

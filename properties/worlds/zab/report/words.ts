@@ -1,6 +1,7 @@
 /** Short texts for servers, packets and disk tasks, used in lists and diagrams. */
 import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf, type State } from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { extensionText } from "../../../engine/report/brief-text.ts"
 import { zxidText } from "../../../engine/report/zxid-text.ts"
 import type { Task } from "../world/machine.ts"
 import type { Event } from "../world/step.ts"
@@ -17,6 +18,7 @@ export const contentText = (content: Packet | Task): string => {
   if (_tag === "ACKEPOCH") return `${_tag} ${content.epoch === -1 ? "again" : `epoch ${content.epoch}`}, zxid ${zxidText(content.lastZxid)}`
   if ("acceptedEpoch" in content) return `${_tag} accepted ${content.acceptedEpoch}`
   if ("txn" in content) return `${_tag} ${zxidText(content.txn.zxid)}`
+  if (_tag === "PING") return extensionText(content.zxid) ?? `${_tag} ${zxidText(content.zxid)}`
   if ("zxid" in content) return `${_tag} ${zxidText(content.zxid)}`
   return "epoch" in content ? `${_tag} ${content.epoch}` : _tag
 }
