@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds ./hashicorp-raft in the current directory. Needs an installed Go 1.26.
+# Builds ./hashicorp-raft in the current directory. Needs Go 1.26, which an older Go downloads.
 # Usage: sh build.sh [VERSION | FOLDER]
 # VERSION is a published version of the library, such as 1.3.10. FOLDER is a local copy, to try a fix.
 set -eu
@@ -20,6 +20,14 @@ cd "$(dirname "$0")"
 cp -R ./*.go go.mod go.sum bubble "$copy"
 cd "$copy"
 
+# An older Go downloads the version of go.mod into its module cache, where Go refuses an overlay. A link gives it a path outside.
+root=$(go env GOROOT)
+case "$root" in "$(go env GOMODCACHE)"/*)
+  ln -s "$root" _go
+  export GOROOT="$copy/_go" GOTOOLCHAIN=local PATH="$copy/_go/bin:$PATH"
+  ;;
+esac
+
 case "$choice" in
   "") ;;
   /*) go mod edit -replace "$library=$choice" ;;
@@ -28,5 +36,5 @@ esac
 # Versions before 1.7.0 have no pre-vote.
 grep -q PreVoteDisabled "$(go list -mod=mod -f '{{.Dir}}' "$library")/config.go" || rm prevote.go
 
-go run ./bubble/overlay "$copy/_overlay"
+go run -trimpath ./bubble/overlay "$copy/_overlay"
 go build -trimpath -mod=mod -buildvcs=false -overlay _overlay/overlay.json -o "$executable"
