@@ -9,6 +9,7 @@ import (
 	"log"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,11 +37,29 @@ type record struct {
 	Entries []*pb.Entry
 }
 
+// The storage uses this global logger, only before it panics.
 func init() { raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}) }
 
 func (s *server) emit(tag string, fields object) {
 	fields["_tag"] = tag
 	s.outputs = append(s.outputs, fields)
+}
+
+// Write receives one line of the library's logger.
+func (s *server) Write(line []byte) (int, error) {
+	s.emit("Log", object{"text": string(line)})
+	return len(line), nil
+}
+
+// A logger leaves out the lines that only repeat the messages of their step.
+type logger struct{ raft.Logger }
+
+var routine = []string{"is starting a new election", "request to", " received %s", "has received", "with higher term"}
+
+func (l logger) Infof(format string, values ...any) {
+	if !slices.ContainsFunc(routine, func(part string) bool { return strings.Contains(format, part) }) {
+		l.Logger.Infof(format, values...)
+	}
 }
 
 func (s *server) store(tag, file string, content any) {
@@ -73,6 +92,7 @@ func (s *server) start(given settings, files map[string]string) {
 	s.node = must(raft.NewRawNode(&raft.Config{
 		ID:                given.Self,
 		Storage:           s.storage,
+		Logger:            logger{&raft.DefaultLogger{Logger: log.New(s, "", 0)}},
 		Applied:           s.applied,
 		ElectionTick:      5,
 		HeartbeatTick:     1,

@@ -71,6 +71,14 @@ func (h *host) emit(o output) {
 	}
 }
 
+// Write receives one line of the library's logger.
+func (h *host) Write(line []byte) (int, error) {
+	h.log(string(line))
+	return len(line), nil
+}
+
+func (h *host) log(text string) { h.emit(output{Tag: "Log", Text: text}) }
+
 // persist makes a Write or Append durable. It need not wait, because Sync holds back the later outputs.
 func (h *host) persist(tag, file string, content any) error {
 	h.emit(output{Tag: tag, File: file, Data: encode(content) + "\n"})

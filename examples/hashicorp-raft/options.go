@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"log"
 	"os"
 	"slices"
@@ -62,10 +63,18 @@ func optionsOf(variant uint64) options {
 // prevote.go replaces this function if the library's version has pre-vote.
 var setPreVote = func(*raft.Config, bool) {}
 
-func (o options) config(self int) *raft.Config {
+// These log lines only repeat what the messages and outputs of their step show.
+var routine = []string{"entering candidate", "entering leader", "election won", "added peer", "opening snapshot", "installing snapshot",
+	"snapshot network", "snapshot restore", "copied to local", "starting snapshot", "initial configuration", "updating configuration"}
+
+func isRoutine(_ hclog.Level, message string, _ ...any) bool {
+	return slices.ContainsFunc(routine, func(start string) bool { return strings.HasPrefix(message, start) })
+}
+
+func (o options) config(self int, logs io.Writer) *raft.Config {
 	config := raft.DefaultConfig()
 	config.LocalID = idOf(self)
-	config.Logger = hclog.NewNullLogger()
+	config.Logger = hclog.New(&hclog.LoggerOptions{Output: logs, Level: hclog.Info, DisableTime: true, Exclude: isRoutine})
 	config.CommitTimeout = 200 * time.Millisecond // fewer idle messages
 	config.SnapshotInterval = 1000 * time.Hour    // the input Compact takes the snapshots
 	config.ShutdownOnRemove = false               // a removed server may be added again

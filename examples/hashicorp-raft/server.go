@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -40,7 +41,7 @@ func (s *server) start(h *host, given settings, files map[string]string) {
 		check(s.store.bootstrap(members))
 	}
 	snapshots := loadSnapshots(h, files[snapshotFile])
-	s.node = must(raft.NewRaft(s.options.config(given.Self), s.application, s.store, s.store, snapshots, s.transport))
+	s.node = must(raft.NewRaft(s.options.config(given.Self, h), s.application, s.store, s.store, snapshots, s.transport))
 	// Unlike a channel's reader, the filter runs at once, before the term can change again.
 	s.node.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		if o.Data == raft.Leader {
@@ -65,6 +66,8 @@ func (s *server) step(in input) {
 	case "Propose":
 		if result := s.node.Apply([]byte(encode(in.Value)), enqueueTimeout); result.Error() == nil {
 			s.host.emit(output{Tag: "Reply", ID: in.Value, Values: result.Response().([]int)})
+		} else {
+			s.host.log(fmt.Sprintf("proposal %d fails: %v", in.Value, result.Error()))
 		}
 	case "Read":
 		if s.awaitReadable() {

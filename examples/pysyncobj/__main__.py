@@ -13,7 +13,6 @@ loss is only a process crash. WITHOUT=sync tests real power losses.
 """
 
 import json
-import logging
 import os
 import sys
 
@@ -33,18 +32,9 @@ PARTS = {
 }
 
 
-class RaiseLoggedErrors(logging.Handler):
-    """Raises the exceptions that the library only logs, such as an unreadable snapshot."""
-
-    def emit(self, record: logging.LogRecord) -> None:
-        if record.exc_info and record.exc_info[1]:
-            raise record.exc_info[1]
-
-
 def main() -> None:
     if not WITHOUT <= FEATURES:
         sys.exit(f"WITHOUT accepts only {','.join(sorted(FEATURES))}")
-    logging.basicConfig(handlers=[RaiseLoggedErrors()])
     servers: dict[int, Server] = {}
 
     def answer(request: Json) -> Json:

@@ -1,4 +1,4 @@
-"""The clock, random numbers and files of one server.
+"""The clock, random numbers, files and logger of one server.
 
 The library has no interface for these, so the adapter rebinds names in its modules. The library's
 own journal and snapshot code still decides what is written, and in which order.
@@ -6,6 +6,7 @@ own journal and snapshot code still decides what is written, and in which order.
 
 import gzip
 import io
+import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 from random import Random
@@ -20,6 +21,7 @@ Json = dict[str, Any]
 vars(gzip).update(time=SimpleNamespace(time=lambda: 0))
 # No thread sleeps between ticks, so no pipe has to wake one.
 syncobj.PIPE_NOTIFIER_ENABLED = False
+logging.root.setLevel(logging.DEBUG)
 
 
 class Host:
@@ -29,6 +31,7 @@ class Host:
         self.syncs = syncs
         self.busy_ms = 0  # the time spent inside calls
         self.outputs: list[Json] = []
+        self.log_lines = LogLines(self)
 
     def emit(self, tag: str, **fields: object) -> None:
         self.outputs.append({"_tag": tag, **fields})
@@ -47,6 +50,7 @@ class Host:
             ResizableFile=lambda name, defaultContent: MappedFile(self, name, defaultContent),
         )
         vars(serializer).update(open=self.open, atomicReplace=self.rename)
+        logging.root.handlers = [self.log_lines]
         self.outputs = []
         try:
             yield
@@ -64,6 +68,19 @@ class Host:
         self.emit("Write", file=name, data=content.hex())
         if self.syncs:
             self.emit("Sync")
+
+
+class LogLines(logging.Handler):
+    """Reports the library's log lines. Raises the exceptions that it only logs, such as an unreadable snapshot."""
+
+    def __init__(self, host: Host) -> None:
+        super().__init__()
+        self.host = host
+
+    def emit(self, record: logging.LogRecord) -> None:
+        self.host.emit("Log", text=record.getMessage())
+        if record.exc_info and record.exc_info[1]:
+            raise record.exc_info[1]
 
 
 class TemporaryFile(io.BytesIO):

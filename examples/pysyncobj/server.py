@@ -79,7 +79,9 @@ class Server:
         me = Node(settings["self"])
         peers = [Node(m["id"]) for m in settings["ensemble"]["members"] if m["id"] != me.id]
         self.raft = SyncObj(me, peers, config, [self.application], Node, self.network)
-        self.raft.doTick()
+        self.journal_text = ""
+        self.report_journal()
+        self.tick()
         for peer in peers:
             self.network.reconnect(peer)
         self.await_tick()
@@ -101,7 +103,20 @@ class Server:
             case {"_tag": "TimerEnded"}:
                 self.await_tick()
         # The library's own loop also ticks whenever a socket wakes it.
+        self.tick()
+
+    def tick(self) -> None:
         self.raft.doTick()
+        self.report_journal()
+
+    def report_journal(self) -> None:
+        """The library logs only errors, so this line tells reports what a write has changed."""
+        entries = self.raft._SyncObj__raftLog
+        (_, first, _), (_, last, term) = entries[0], entries[-1]
+        text = f"journal has entries {first} to {last}, last term {term}"
+        if text != self.journal_text:
+            self.journal_text = text
+            self.host.emit("Log", text=text)
 
     def await_tick(self) -> None:
         self.host.emit("SetTimer", timer="tick", afterMs=TICK_MS)

@@ -72,7 +72,15 @@ export type {
   StepResult as ServerStep,
 } from "./adapter.ts"
 
-export type { FullLogOutput, LogInput, LogOutput, LogRecovered, LogRequest, LogSettings } from "./log-part.ts"
+export type {
+  FullLogOutput,
+  LogInput,
+  LogLineOutput,
+  LogOutput,
+  LogRecovered,
+  LogRequest,
+  LogSettings,
+} from "./log-part.ts"
 export { partNames } from "./subject.ts"
 export type {
   Answer,

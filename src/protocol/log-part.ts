@@ -83,3 +83,6 @@ export type FullLogOutput =
       readonly outgoing?: readonly ServerId[]
       readonly learners?: readonly ServerId[]
     }
+
+/** A line of the library's own log. Any response may have this output. Reports show it beside its step, and it has no other effect. */
+export type LogLineOutput = { readonly _tag: "Log"; readonly text: string }

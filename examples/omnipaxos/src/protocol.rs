@@ -85,6 +85,9 @@ pub enum Output {
     Fail {
         why: String,
     },
+    Log {
+        text: String,
+    },
 }
 
 thread_local! {

@@ -10,6 +10,20 @@ const NEXT_TICK: Output = Output::SetTimer {
     after_ms: 250,
 };
 
+/// Reports the library's log lines.
+struct LogLines;
+
+impl slog::Drain for LogLines {
+    type Ok = ();
+    type Err = slog::Never;
+
+    fn log(&self, record: &slog::Record, _: &slog::OwnedKVList) -> Result<(), slog::Never> {
+        let text = record.msg().to_string();
+        emit(Output::Log { text });
+        Ok(())
+    }
+}
+
 pub struct Server {
     id: u64,
     paxos: OmniPaxos<Value, Disk>,
@@ -38,6 +52,7 @@ impl Server {
             batch_size: if is_batching { 2 } else { 1 },
             // The default capacity makes each start allocate megabytes.
             buffer_size: 16,
+            custom_logger: Some(slog::Logger::root(LogLines, slog::o!())),
             ..Default::default()
         };
         let mut server = Server {

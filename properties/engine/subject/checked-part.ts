@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url"
 import { isObject } from "effect/Predicate"
 import type { Ensemble, ServerId } from "../../../src/base/ensemble.ts"
 import { createCheck, type Mismatch } from "../../../src/platform/mismatch.ts"
+import type { LogLineOutput } from "../../../src/protocol/log-part.ts"
 import type { Answer, Declared, PartName } from "../../../src/protocol/subject.ts"
 import { ProgramEnded, ProgramFailure } from "./conversation.ts"
 import { shapes } from "./shapes.ts"
@@ -39,6 +40,14 @@ const repeatedEvery = { often: 64, rarely: 4096 }
 /** A name that an error message can show. Maps have no JSON form. */
 const textOf = (value: unknown): string =>
   JSON.stringify(value, (_, inner: unknown) => (inner instanceof Map ? [...inner] : typeof inner === "bigint" ? `${inner}` : inner)) ?? ""
+
+export const isLogLine = (output: unknown): output is LogLineOutput => isObject(output) && output["_tag"] === "Log"
+
+/** The part of an answer that must repeat. Log lines may differ, because they can contain times and addresses. */
+export const withoutLogLines = (answer: unknown): unknown =>
+  isObject(answer) && Array.isArray(answer["outputs"]) && answer["outputs"].some(isLogLine)
+    ? { ...answer, outputs: answer["outputs"].filter((output) => !isLogLine(output)) }
+    : answer
 
 /** An error with its stack up to the functions of the subject, without those of zoocheck. */
 const errorText = (file: string, error: unknown): string => {
@@ -112,9 +121,9 @@ export const checkedPart = (
     const problem = problemIn(answer, settings.ensemble)
     if (problem !== undefined) refuse(`invalid answer: ${problem}`)
     if (!isRepeated) return answer as Answer<never, never>
-    const first = textOf(answer)
+    const first = textOf(withoutLogLines(answer))
     if (textOf([given, input]) !== before) refuse("has changed its arguments; it must return a new state")
-    const second = textOf(answered(true))
+    const second = textOf(withoutLogLines(answered(true)))
     if (second !== first) refuse(`answers differently to the same input\n  first:  ${first}\n  second: ${second}`)
     return answer as Answer<never, never>
   }

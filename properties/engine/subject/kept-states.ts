@@ -5,7 +5,7 @@
 import { isObject } from "effect/Predicate"
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import { ProgramFailure } from "./conversation.ts"
-import type { PartSettings, RawPart } from "./checked-part.ts"
+import { type PartSettings, type RawPart, withoutLogLines } from "./checked-part.ts"
 
 /** A state of a server, as the call that has led to it. `previous` is undefined for the start. */
 type Moment = { readonly call: () => unknown; readonly answer: string; readonly previous: Moment | undefined }
@@ -33,7 +33,7 @@ export const keptStates = (raw: RawPart, starts: () => number): RawPart => {
     const path: Moment[] = []
     for (let one: Moment | undefined = moment; one !== undefined; one = one.previous) path.push(one)
     for (const { call, answer } of path.toReversed()) {
-      const again = JSON.stringify(call())
+      const again = JSON.stringify(withoutLogLines(call()))
       if (again !== answer) differs(answer, again)
     }
     present.set(server, moment)
@@ -42,7 +42,7 @@ export const keptStates = (raw: RawPart, starts: () => number): RawPart => {
   const take = (server: ServerId, previous: Moment | undefined, call: () => unknown): unknown => {
     const given = call()
     forgetLost()
-    const moment = { call, answer: JSON.stringify(given), previous }
+    const moment = { call, answer: JSON.stringify(withoutLogLines(given)), previous }
     // A state without visible fields can be left out.
     const answer = isObject(given) && given["state"] === undefined ? { ...given, state: {} } : given
     present.set(server, moment)

@@ -135,6 +135,7 @@ const log = {
     Reply: { id: integer, values: Schema.Array(integer) },
     Voters: { voters: Schema.Array(integer), outgoing: optional(Schema.Array(integer)), learners: optional(Schema.Array(integer)) },
     Fail: { why: text },
+    Log: { text },
   }),
 }
 

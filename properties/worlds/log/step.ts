@@ -1,8 +1,8 @@
 /** Applies events to the world of a replicated log, and calls the subject. */
 import { majority, type ServerId } from "../../../src/base/ensemble.ts"
 import { Random } from "../../../src/base/random.ts"
-import type { LogInput, FullLogOutput, LogRequest } from "../../../src/protocol/log-part.ts"
-import type { CheckedPart } from "../../engine/subject/checked-part.ts"
+import type { LogInput, FullLogOutput, LogLineOutput, LogRequest } from "../../../src/protocol/log-part.ts"
+import { type CheckedPart, isLogLine } from "../../engine/subject/checked-part.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"
 import { afterFlush, emptyDisk, nextFlush } from "./disk.ts"
 import { carryOut, type Draft, endConnection, losePower, processIn, setProcess, setServer } from "./outputs.ts"
@@ -28,12 +28,21 @@ type Untimed<Input> = Input extends unknown ? Omit<Input, "nowMs"> : never
 /** The limit of timers, and of flushes, that one event ends. */
 const repetitionsMax = 200
 
+type Output = FullLogOutput | LogLineOutput
+
+/** Log lines are no effects: they neither end a `Timeout` nor wait for a `Sync`, so a run is the same without them. Returns the other outputs. */
+const noteLogLines = (draft: Draft, server: ServerId, outputs: readonly Output[]): readonly FullLogOutput[] => {
+  if (!outputs.some(isLogLine)) return outputs as readonly FullLogOutput[]
+  draft.logged = [...draft.logged, ...outputs.filter(isLogLine).map(({ text }) => ({ server, text }))]
+  return outputs.filter((output) => output._tag !== "Log")
+}
+
 const feed = (draft: Draft, id: ServerId, input: Untimed<LogInput | LogRequest>): void => {
   const { settings, state: before, nowMs } = processIn(draft, id)
   const fault = draft.badDisk === id && { isDiskFailing: true }
-  const { state, outputs } = draft.part.step<unknown, FullLogOutput>(settings, before, { ...input, nowMs, ...fault })
+  const { state, outputs } = draft.part.step<unknown, Output>(settings, before, { ...input, nowMs, ...fault })
   setProcess(draft, id, { state, isStarting: false })
-  carryOut(draft, id, outputs)
+  carryOut(draft, id, noteLogLines(draft, id, outputs))
 }
 
 const start = (draft: Draft, id: ServerId): void => {
@@ -42,13 +51,13 @@ const start = (draft: Draft, id: ServerId): void => {
   const ids = draft.servers.map((server) => server.id)
   const settings = { ensemble: majority(ids), self: id, seed: new Random(variant + starts * ids.length + id).bits() >>> 1, variant }
   const loss = draft.lostDisk === id && disk.files.size === 0 && { hasLostDisk: true }
-  const { state, outputs } = draft.part.start<unknown, FullLogOutput>(settings, { files: Object.fromEntries(disk.files), ...loss })
+  const { state, outputs } = draft.part.start<unknown, Output>(settings, { files: Object.fromEntries(disk.files), ...loss })
   const process = {
     settings,
     state,
     nowMs: 0,
     timers: [],
-    blocked: outputs,
+    blocked: noteLogLines(draft, id, outputs),
     flushed: 0,
     isStarting: true,
     epoch: undefined,
@@ -240,7 +249,7 @@ const withoutInput: ReadonlySet<Event["_tag"]> = new Set(["Lose", "Break", "Cut"
 
 /** The world after an event; undefined if the event is impossible. */
 export const take = (world: World, event: Event): World | undefined => {
-  const draft: Draft = { ...world, changed: undefined, effects: [] }
+  const draft: Draft = { ...world, changed: undefined, effects: [], logged: [] }
   if (!apply(draft, event)) return undefined
   const id = event._tag === "Elapse" ? draft.effects[0]?.server : event.server
   if (id !== undefined && event.hasSlowDisk !== true && !withoutInput.has(event._tag)) finishFlushes(draft, id)
@@ -274,6 +283,7 @@ export const firstWorld = (name: string, part: CheckedPart, constants: Constants
     heard: new Set(),
     changed: undefined,
     effects: [],
+    logged: [],
   }
   for (const { id } of servers) start(draft, id)
   for (const { id } of servers) {

@@ -98,6 +98,8 @@ export type World = {
   readonly changed: ServerId | undefined
   /** The effects of the last event, without timers. */
   readonly effects: readonly Effect[]
+  /** The servers' own log lines during the last event. Only reports read them. */
+  readonly logged: readonly { readonly server: ServerId; readonly text: string }[]
 }
 
 /**

@@ -4,17 +4,19 @@ import { checkedPart, type RawPart } from "../../../../properties/engine/subject
 import { declaredIn } from "../../../../properties/engine/subject/declared.ts"
 import { firstWorld, take } from "../../../../properties/worlds/log/step.ts"
 import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"
-import type { LogInput, FullLogOutput, LogRecovered, LogRequest } from "../../../../src/protocol/log-part.ts"
+import type { LogInput, FullLogOutput, LogLineOutput, LogRecovered, LogRequest } from "../../../../src/protocol/log-part.ts"
 import type { Declared } from "../../../../src/protocol/subject.ts"
 
 export type Input = LogInput | LogRequest
+
+export type Output = FullLogOutput | LogLineOutput
 
 export const constants = { servers: 3, variant: 0, progressMs: 30_000 }
 
 /** Servers whose state is the list of their inputs. */
 export const worldOf = (
-  step: (input: Input, earlier: readonly Input[]) => readonly FullLogOutput[],
-  start: (recovered: LogRecovered) => readonly FullLogOutput[] = () => [],
+  step: (input: Input, earlier: readonly Input[]) => readonly Output[],
+  start: (recovered: LogRecovered) => readonly Output[] = () => [],
   declared: Declared = {},
 ): World => {
   const raw: RawPart = {
@@ -25,7 +27,7 @@ export const worldOf = (
 }
 
 export const onPropose =
-  (...outputs: readonly FullLogOutput[]) =>
+  (...outputs: readonly Output[]) =>
   (input: Input) =>
     input._tag === "Propose" ? outputs : []
 export const after = (first: World, ...events: readonly Event[]): World => events.reduce((world, event) => take(world, event)!, first)
