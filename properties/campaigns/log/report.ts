@@ -1,4 +1,5 @@
 /** Shows the runs of a replicated log, as text and on a page. */
+import { stripVTControlCharacters } from "node:util"
 import { standing } from "../../../packages/viewer/run.ts"
 import type { View } from "../../engine/walk/explanation.ts"
 import type { Step as WalkStep } from "../../engine/walk/walk.ts"
@@ -18,9 +19,8 @@ import {
   serverIn,
   type World,
 } from "../../worlds/log/world.ts"
-import { type Story, weights } from "../../../src/cli/report/story.ts"
 
-type Step = WalkStep<World, Event>
+export type Step = WalkStep<World, Event>
 
 const valuesMax = 12
 
@@ -32,7 +32,7 @@ const filesOf = (changes: readonly Change[]): string => [...new Set(changes.map(
 const votersText = (voters: readonly number[], outgoing: readonly number[] = []): string =>
   `{${voters.join(", ")}}${outgoing.length === 0 ? "" : ` and outgoing {${outgoing.join(", ")}}`}`
 
-const serverText = (world: World, server: Server): string => {
+export const serverText = (world: World, server: Server): string => {
   const { process, failure } = server
   if (process === undefined) return failure === undefined ? "down" : `has failed: ${failure}`
   const role = process.epoch === undefined ? "no Lead since its start" : `has led epoch ${process.epoch}`
@@ -76,19 +76,45 @@ const phraseOf = (effect: Effect): readonly [string, string] | undefined => {
 
 export const actorOf = ({ event, after }: Step): number | undefined => (event._tag === "Elapse" ? after.effects[0]?.server : event.server)
 
-const effectTexts = (step: Step): readonly string[] => {
+/** The order of messages matters only beside other effects. Without it, the ticks of a stall look alike. */
+const ordered = (phrases: readonly (readonly [string, string])[]): typeof phrases =>
+  phrases.every(([verb]) => verb.startsWith("sends ")) ? phrases.toSorted((one, other) => (one.join() < other.join() ? -1 : 1)) : phrases
+
+const phrasesMax = 6
+
+/** A step that handles a batch would fill its lines with repetitions, and lose its results. */
+const counted = (texts: readonly string[]): readonly string[] =>
+  texts.length <= phrasesMax
+    ? texts
+    : [...new Set(texts)].map((text) => {
+        const { length } = texts.filter((one) => one === text)
+        return length === 1 ? text : `${text} (${length} times)`
+      })
+
+export const effectTexts = (step: Step): readonly string[] => {
   const phrases: string[][] = []
-  for (const [verb, object] of step.after.effects.map(phraseOf).filter((phrase) => phrase !== undefined)) {
+  for (const [verb, object] of ordered(step.after.effects.map(phraseOf).filter((phrase) => phrase !== undefined))) {
     const last = phrases.at(-1)
     if (last?.[0] !== verb) phrases.push([verb, object])
     else if (verb === "DELIVERS" || !last.includes(object)) last.push(object)
   }
   const actor = actorOf(step)
   const open = actor === undefined ? "" : filesOf(unflushed(serverIn(step.after, actor).disk))
-  return [...phrases.map((words) => words.join(" ")), ...(open === "" ? [] : [`not durable: ${open}`])]
+  return [...counted(phrases.map((words) => words.join(" "))), ...(open === "" ? [] : [`not durable: ${open}`])]
 }
 
-const eventText = (step: Step): string => {
+const logLineMax = 200
+
+/** While all clocks advance, any server can log. */
+export const logTexts = (step: Step): readonly string[] =>
+  step.after.logged.map(({ server, text }) => {
+    const line = stripVTControlCharacters(text)
+      .replaceAll(/[\p{Cc}\s]+/gu, " ")
+      .trim()
+    return `${server === actorOf(step) ? "" : `${server} `}«${line.length > logLineMax ? `${line.slice(0, logLineMax)}…` : line}»`
+  })
+
+export const eventText = (step: Step): string => {
   const { event, before, after } = step
   const [first] = after.effects
   if (first !== undefined && "packet" in first) return `${first.server} from ${first.packet.from}: ${first.packet.text}`
@@ -109,7 +135,7 @@ export const lines = (steps: readonly Step[]): readonly string[] =>
   linesOf(steps.map((step) => ({ action: step.action, event: eventText(step), changed: effectTexts(step) })))
 
 /** The steps at the end of a stalled run in which its repetitions are counted, and the most lines of each sort that a report shows. */
-const stall = { steps: 300, lines: 16 }
+export const stall = { steps: 300, lines: 16 }
 
 /** A refusal often has the same first word as the reply to a heartbeat, so all words count. */
 const kindOfStep = (step: Step): string => {
@@ -141,7 +167,16 @@ export const view = (world: World): View => ({
   text: (at) => serverText(world, world.servers[at]!),
 })
 
-const faults: ReadonlySet<Event["_tag"]> = new Set(["Duplicate", "Lose", "Break", "Cut", "PowerLoss", "Reboot", "FailDisk", "LoseDisk"])
+export const faults: ReadonlySet<Event["_tag"]> = new Set([
+  "Duplicate",
+  "Lose",
+  "Break",
+  "Cut",
+  "PowerLoss",
+  "Reboot",
+  "FailDisk",
+  "LoseDisk",
+])
 
 export const picture = runOf<World, Step>({
   lanesOf: ({ servers }) => servers.map(({ id }) => ({ name: `server ${id}` })),
@@ -163,47 +198,9 @@ export const picture = runOf<World, Step>({
     const actor = actorOf(step)
     return {
       lanes: actor === undefined ? [] : [actor - 1],
-      detail: [eventText(step), ...effectTexts(step)].join(", "),
+      detail: [eventText(step), ...effectTexts(step), ...logTexts(step)].join(", "),
       isFault: faults.has(event._tag),
       ...(event._tag === "Receive" && { delivers: (event.from - 1) * after.servers.length + event.server - 1 }),
     }
   },
 })
-
-/** The state of another implementation is unknown, so the diagram has its outputs. */
-export const story = (first: World, steps: readonly Step[]): Story => {
-  const last = steps.at(-1)?.after ?? first
-  const rows = steps.map((step, at) => {
-    const { event, action, after } = step
-    const [actor, [effect]] = [actorOf(step), after.effects]
-    const packet = effect !== undefined && "packet" in effect ? effect.packet : undefined
-    const cause =
-      packet === undefined
-        ? eventText(step).replace(/^\d+(?:: | (?=after)|$)/, "")
-        : `${event._tag === "Lose" ? "loses" : "gets"} ${packet.text}`
-    const effects = effectTexts(step)
-    const isVisible = effects.some((text) => /^[A-Z]{4}/.test(text)) || ["Propose", "Read", "Reconfigure"].includes(event._tag)
-    return {
-      label: String(at + 1),
-      action,
-      lanes: actor === undefined ? [] : [actor - 1],
-      from: packet && packet.from - 1,
-      isFault: faults.has(event._tag),
-      text: [cause, ...effects].filter((text) => text !== "").join("; "),
-      ...(isVisible && { weight: weights.fault }),
-    }
-  })
-  return {
-    lanes: first.servers.map(({ id }) => String(id)),
-    unit: "step",
-    start: [],
-    rows,
-    end: last.servers.map((server) => `${server.id}: ${serverText(last, server)}`),
-    hasZxids: false,
-    terms: [
-      [/DELIVERS/, "DELIVERS: applies a committed value"],
-      [/RESTORES/, "RESTORES: replaces its applied values, as from a snapshot"],
-      [/not durable/, "not durable: files with unsynced changes"],
-    ],
-  }
-}

@@ -12,16 +12,19 @@ import { log } from "../../worlds/log/peer.ts"
 import { unflushed } from "../../worlds/log/disk.ts"
 import { hasFailure, missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
 import { causeOf, judges } from "../../worlds/log/promises.ts"
-import { actorOf, lines, picture, repetitions, story, view } from "./report.ts"
+import { actorOf, lines, picture, repetitions, view } from "./report.ts"
+import { isCommand, story } from "./story.ts"
 import { addFailovers, countFailover, type Failovers, failoverLines } from "./coverage.ts"
 import { tags } from "./draws.ts"
 import { logScenarios } from "./scenarios.ts"
 import { firstWorld, take } from "../../worlds/log/step.ts"
-import { type Constants, type Event, kindOfEvent, type Server, serverIn, type World } from "../../worlds/log/world.ts"
+import { type Constants, type Event, kindOfEvent, runningIn, type Server, serverIn, type World } from "../../worlds/log/world.ts"
 
 export type LogOptions = RunOptions & { readonly servers: number | undefined; readonly progressMs: number }
 
 export const usualProgressMs = 30_000
+
+const hasTimers = (world: World): boolean => runningIn(world).some(({ process }) => process!.timers.length > 0)
 
 const situations = {
   Leaders: "a server led a new epoch",
@@ -117,7 +120,8 @@ export const logWalk = defineWalk<World, Event, Constants, LogOptions, LogTally>
   // The seed alone selects the combination of a failover.
   runsOfSeed: () => 1,
   beginning: (constants, { subject }) => firstWorld(subject ?? "the peer", partFor(subject), constants),
-  faultFree: () => (_, world) => nextWork(world),
+  // `settle` chooses its own events. This tells a report whether a stalled run is at rest.
+  faultFree: () => (_, world) => nextWork(world) ?? (hasTimers(world) ? { _tag: "Elapse", ms: usualProgressMs } : undefined),
   step: (world, event) => ({ world: take(world, event) ?? world, action: event._tag }),
   judges,
   settle,
@@ -142,6 +146,7 @@ export const logWalk = defineWalk<World, Event, Constants, LogOptions, LogTally>
     about: ({ servers, variant, progressMs }) => `${servers} servers, variant ${variant}, ${count(progressMs)} ms for Progress`,
     section: "replicated log",
     causeOf,
+    isCommand,
     repetitions,
     missedGoal,
     view,
