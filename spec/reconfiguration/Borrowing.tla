@@ -44,7 +44,7 @@ vars == <<disk, epoch, changes, running, loan, leader, chosen, isQuiet>>
 (* The rules, which the code must equal. A view v has `self`, its `epoch`, *)
 (* `last` and `loan`, and `isUnlisted` if only its own files list it. A    *)
 (* notification n has its sender's last `configuration`, and its `epoch`   *)
-(* if it proposes itself, or else 0.                                       *)
+(* if it proposes itself, or else 0. `follows` is the sender's leader.     *)
 (***************************************************************************)
 None   == [version |-> 0, voters |-> {}]
 NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |-> 0]
@@ -63,7 +63,7 @@ LacksChange(v, n)   == n.configuration.version < v.last.version /\ HasLaterEpoch
 \* That candidate does not borrow in return, or both would be guests in each attempt.
 MayConcern(v, n) == v.self \in n.configuration.voters \/ n.epoch >= v.epoch
 
-\* A server takes the configurations in turn, from the newest to the oldest.
+\* A server takes the configurations in turn, from the newest to the oldest. Only a newer one ends an attempt.
 IsDue(c, tried) == c.version < tried
 Replaces(offered, kept, tried) ==
     \/ kept = None
@@ -71,7 +71,8 @@ Replaces(offered, kept, tried) ==
 
 AfterNotification(v, n) ==
     LET field == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
-    IN  IF /\ HasOtherVoters(v, n)
+    IN  IF /\ HasOtherVoters(v, n) /\ n.follows # v.self
+           /\ n.configuration.version >= v.loan.borrowed.version
            /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
            /\ Replaces(n.configuration, v.loan[field], v.loan.tried)
         THEN [v.loan EXCEPT ![field] = n.configuration]
@@ -160,7 +161,8 @@ Elected  == {l \in running : chosen[l] = l}
 Reaches(t, s) == IF t \in Looking THEN s \in Voters(View(t)) ELSE t \in Voters(View(s))
 
 Heard(s, t) ==
-    AfterNotification(View(s), [from |-> t, isLooking |-> chosen[t] = Nobody, configuration |-> disk[t].last,
+    AfterNotification(View(s), [from |-> t, isLooking |-> chosen[t] = Nobody, follows |-> chosen[t],
+                                configuration |-> disk[t].last,
                                 epoch |-> IF Stands(View(t)) THEN disk[t].epoch ELSE 0])
 
 HasNews(s, t) == s # t /\ disk[s].last # disk[t].last /\ Reaches(t, s) /\ Heard(s, t) # loan[s]

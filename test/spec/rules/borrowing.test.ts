@@ -79,13 +79,24 @@ it("a server borrows the configuration in a notification of server 3 by AfterNot
       members: known,
       epoch: [1, 2],
       offered: all,
-      vote: [["FOLLOWING", 2, 1], ["LOOKING", 2, 3], ...([1, 2, 3] as const).map((peerEpoch) => ["LOOKING", 3, peerEpoch] as const)],
+      vote: [
+        ["FOLLOWING", 2, 1],
+        ["FOLLOWING", 1, 1],
+        ["LOOKING", 2, 3],
+        ...([1, 2, 3] as const).map((peerEpoch) => ["LOOKING", 3, peerEpoch] as const),
+      ],
     }).map(({ members, epoch, offered, vote: [role, leader, peerEpoch] }) => {
       const notification = { ...says(role, { leader, peerEpoch, zxid: at(1, 0) }, 1), configuration: offered.text }
       const { state } = peer.step(started(members, epoch), { _tag: "Notified", notification: { _tag: "Received", from: 3, notification } })
       return {
         view: viewOf(members, epoch),
-        sent: { from: 3, isLooking: role === "LOOKING", configuration: specified(offered), epoch: leader === 3 ? peerEpoch : 0 },
+        sent: {
+          from: 3,
+          isLooking: role === "LOOKING",
+          follows: role === "LOOKING" ? 0 : leader,
+          configuration: specified(offered),
+          epoch: leader === 3 ? peerEpoch : 0,
+        },
         answer: loanOf(state.members!),
       }
     }),

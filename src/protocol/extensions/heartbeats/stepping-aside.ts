@@ -14,7 +14,7 @@ import { mayLead } from "../../zookeeper/election/vote.ts"
 import { hasEnded, servesInRole } from "../../zookeeper/peer/roles.ts"
 import type { Phase } from "../../zookeeper/zab/state.ts"
 import { otherVoters, peerOf } from "../peers.ts"
-import { hasAnnounced, haveAllHeartbeats, isBroken, statusOf } from "./links.ts"
+import { hasAnnounced, haveAllHeartbeats, isBroken, statusOf, toldStatus } from "./links.ts"
 import { isQuorumWith, leads, voterWith } from "./reach.ts"
 import { failuresOf, noteFailures, type State, type Step } from "./state.ts"
 import { isIntact, type PeerStatus } from "./status.ts"
@@ -32,8 +32,11 @@ export const abstains = (state: State): boolean => failuresOf(state).asideBeats 
 const hasRival = (state: State): boolean => {
   const { ensemble, self } = state.election.settings
   const { failedTerms } = failuresOf(state)
+  // Servers without files could found an ensemble without this one, so they count only if it has no data either.
+  const isEmpty = toldStatus(state)?.availability === "new" && Zxid.equal(state.zab.processed, Zxid.zero)
+  const canLead = (one: PeerStatus): boolean => isIntact(one) || (isEmpty && one.availability === "new")
   const isRival = (one: PeerStatus, id: ServerId): boolean =>
-    mayLead(ensemble, id) && isIntact(one) && (one.isElectable || one.isAside) && (one.failedTerms ?? 0) < failedTerms
+    mayLead(ensemble, id) && canLead(one) && (one.isElectable || one.isAside) && (one.failedTerms ?? 0) < failedTerms
   if (haveAllHeartbeats(state)) return voterWith(state, isRival) !== undefined
   // Beside Apache's servers, a candidate needs a quorum of votes, which must not depend on this server.
   const canVote = (id: ServerId): boolean => {

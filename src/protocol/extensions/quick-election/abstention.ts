@@ -13,6 +13,7 @@
  */
 import { isQuorum } from "../../../base/ensemble.ts"
 import type { Input as ElectionInput, State as Election } from "../../zookeeper/election/election.ts"
+import { hasOtherMembers } from "../../zookeeper/reconfiguration/membership.ts"
 import { limitsOf } from "../border.ts"
 import type { Step } from "./quick-election.ts"
 
@@ -38,6 +39,14 @@ const wasElectedInVain = (before: Election, after: Election, wasAbstaining: bool
   return after.clock > before.clock && isOutOfReach(before) && (isSupported || wasAbstaining)
 }
 
+/** True if a connected server has other members. It begins a round with each attempt as a guest, and needs this server's notifications. */
+const hasGuests = ({ state: { members, reader, peers } }: Step): boolean =>
+  members !== undefined &&
+  Object.values(peers).some(({ last, connection }) => {
+    const configuration = last !== undefined && connection === "open" ? reader?.inText(last.configuration) : undefined
+    return configuration !== undefined && hasOtherMembers(members, configuration)
+  })
+
 /** Ends an abstention. The worse votes of the others make this server send its own again. */
 export const end = (step: Step): void => {
   if (step.state.abstainsMs > 0) step.set({ abstainsMs: 0 })
@@ -50,7 +59,7 @@ export const review = (step: Step, before: Election, input: ElectionInput): void
   // A server under repair begins a round to fill the quorum. Without this server's vote, it would
   // elect a worse one, whose epoch cannot be established.
   if (input._tag !== "Received" || step.originOf(input.from)?.files === "lost") return
-  if (wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum())
+  if (wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum() && !hasGuests(step))
     step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
 }
 

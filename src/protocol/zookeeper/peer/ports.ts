@@ -19,9 +19,11 @@ import { addZabOutputs, changeMembers, elect, endRole, nameSuccessor, runZab } f
 export const hearConfiguration = (step: Draft, from: ServerId, notification: Notification): void => {
   const { members, reader, election, zab } = step.state
   if (members === undefined || election.state !== "LOOKING" || notification.configuration === members.last.text) return
+  const { state, leader, peerEpoch } = notification
+  // A follower can decide before its leader does, and then has no other leader to offer.
+  if (state === "FOLLOWING" && leader === election.settings.self) return
   const configuration = reader?.inText(notification.configuration)
   if (configuration === undefined) return
-  const { state, leader, peerEpoch } = notification
   const epochs = { ownEpoch: zab.currentEpoch, candidateEpoch: leader === from ? peerEpoch : undefined }
   changeMembers(step, { _tag: "NotificationReceived", from, state, configuration, ...epochs })
 }

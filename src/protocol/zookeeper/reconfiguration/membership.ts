@@ -201,6 +201,10 @@ export const membersAtStart = (
  */
 const membersText = ({ members }: Ensemble): string => JSON.stringify(members)
 
+/** True if a configuration has other members than the last one of this server. */
+export const hasOtherMembers = ({ last }: Members, { ensemble }: Configuration): boolean =>
+  membersText(ensemble) !== membersText(last.ensemble)
+
 const roleIn = ({ ensemble }: Pick<VersionedConfiguration, "ensemble">, id: ServerId): Member["role"] | undefined =>
   ensemble.members[positionOf(ensemble, id) ?? -1]?.role
 
@@ -318,8 +322,10 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       const { from, state, configuration } = input
       if (!members.isUnlisted && isVoter(last.ensemble, from) && omits(configuration, members))
         return membersStep({ ...members, isUnlisted: true }, input)
-      if (membersText(configuration.ensemble) === membersText(last.ensemble)) return members
+      if (!hasOtherMembers(members, configuration)) return members
       if (state === "LOOKING" && !mayNeedVote(members, input)) return members
+      // An older configuration does not end an attempt: another guest announces its own as soon as it follows.
+      if (borrowed !== undefined && orderOf(configuration) < orderOf(borrowed)) return members
       const previous = borrowed ?? postponed
       if (previous !== undefined && !replaces(configuration, previous, members.tried)) return members
       return members.isPausing ? { ...members, postponed: configuration } : { ...members, borrowed: configuration }
