@@ -4,9 +4,10 @@ import { majority } from "../../../src/base/ensemble.ts"
 import { zero } from "../../../src/base/zxid.ts"
 import { server } from "../../../src/protocol/server/server.ts"
 import type { Input } from "../../../src/protocol/server/state.ts"
+import { membersAtStart } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import { says, settingsOf, voteFor } from "../zookeeper/election/conversation.ts"
 import { halfTicks, heartbeat, type Run, run } from "./leading.ts"
-import { roleSettings } from "./role-settings.ts"
+import { readerOf, roleSettings } from "./role-settings.ts"
 
 const ensemble = majority([1, 2, 3, 4, 5], [])
 const { state: looking } = server.start(
@@ -42,6 +43,16 @@ it("a server that nobody has voted for joins a later round as usual", () => {
 it("a server whose heartbeats reach a quorum does not abstain", () => {
   const linked = run(supported, { _tag: "Beat", busyMs: 0 }, ...[1, 2].map((from) => heartbeat(from, { state: "LOOKING" }))).state
   expect(receivers(run(linked, notified(1, voteFor(1), 2)))).toEqual([1, 2, 3, 4])
+})
+
+it("a server does not abstain for the rounds of a connected server with other members", () => {
+  const receiversBeside = (voters: readonly number[]): readonly number[] => {
+    const other = { version: 0n, text: says("LOOKING", voteFor(1), 1).configuration, ensemble: majority(voters) }
+    const last = { version: 5n, text: "five", ensemble }
+    const members = membersAtStart({ id: 5, role: "participant" }, other, last)
+    return receivers(run({ ...supported, members, reader: readerOf([other, last]) }, notified(1, voteFor(1), 2)))
+  }
+  expect([receiversBeside([1, 2, 3]), receiversBeside([1, 2, 3, 4, 5])]).toEqual([[1, 2, 3, 4], []])
 })
 
 it("an abstention ends when the server hears from a quorum", () => {

@@ -60,7 +60,9 @@ export const run = (first: State, ...inputs: readonly Input[]): Run => {
   return { state, outputs, lines }
 }
 
-export const looking = start(settings, recovered).state
+export const lookingWith = (files: Partial<Parameters<typeof start>[1]>): State => start(settings, { ...recovered, ...files }).state
+
+export const looking = lookingWith({})
 const [connected, info, promise] = joins(2) as readonly [Input, Input, Input]
 export const leading = run(
   looking,

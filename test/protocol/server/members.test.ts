@@ -123,6 +123,11 @@ describe("a server that looks for a leader", () => {
     expect(after(second, { _tag: "LeaderServes" })).toEqual(start())
   })
 
+  it("keeps an attempt if an older configuration arrives, although that one is next", () => {
+    const second = after(start(), received(five), ended, received(five), ended)
+    expect(after(second, received(four)).borrowed).toBe(five)
+  })
+
   it("takes the configurations in turn", () => {
     const next = (members: Members): Members => after(members, ended, received(four), received(five), ended)
     const first = after(start(), received(four), received(five))

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
 import type { Input, State } from "../../../src/protocol/server/state.ts"
 import { says, voteFor } from "../zookeeper/election/conversation.ts"
-import { at, heartbeat, joins, looking, type Run, run, tags } from "./leading.ts"
+import { at, heartbeat, joins, looking, lookingWith, type Run, run, tags } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const initLimit: Input = { _tag: "TimePassed", timer: "role" }
@@ -46,6 +46,22 @@ it.each([
   ["are under repair", { failedTerms: 0, isIntact: false }],
 ])("it keeps standing if the others %s", (_, fields) => {
   expect(sendsVotes(failsTwice(fields))).toBe(true)
+})
+
+it.each([
+  ["steps aside for new servers if it has no data either", at(0, 0), true],
+  ["keeps standing beside new servers if it has the data of a standalone server", at(0, 7), false],
+])("a new server %s", (_, lastZxid, isAside) => {
+  const fields = { failedTerms: 0, isIntact: false, availability: "new" } as const
+  const first = lookingWith({ currentEpoch: 0, acceptedEpoch: 0, lastZxid, base: lastZxid, loss: "possible" })
+  const fails = (state: State): Run => {
+    const notification = { ...says("LOOKING", state.election.own, state.election.clock), version: heartbeatVersion }
+    const votes = [2, 3].map((from): Input => ({ _tag: "Notified", notification: { _tag: "Received", from, notification } }))
+    const leading = run(state, beat, ...votes, ...both(fields), { _tag: "TimePassed", timer: "founding" }, { _tag: "TimerEnded" }).state
+    expect(leading.zab.role).toBe("LEADING")
+    return run(leading, initLimit)
+  }
+  expect(status(fails(fails(first).state))).toMatchObject({ failedTerms: 2, isAside, availability: "new" })
 })
 
 it("it catches up with the counts of the others, so that these stand again", () => {
