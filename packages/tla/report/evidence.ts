@@ -1,6 +1,9 @@
 /** The values that violate a property. A `Cause` names the innermost false part, while this names the part that still speaks of the state. */
 import type { SourceLocation } from "../src/error.ts"
 import type { CauseFinder, NamedValue, Passage, Subject } from "../src/explanation/cause.ts"
+import { type Disabled, disabledIn, type FalseFormula, missedGoalIn } from "../src/explanation/disabled.ts"
+import { definitionNamed } from "../src/model/binding.ts"
+import type { NativeState, PlainState } from "../src/oracle.ts"
 import { type Refinement, refinementOf } from "../src/explanation/refinement.ts"
 import { operandsOf, termsOf, variablesIn } from "../src/explanation/terms.ts"
 import { searchCause, type Violated } from "../src/explanation/violation.ts"
@@ -9,7 +12,7 @@ import { modelOf, type Spec } from "../src/spec.ts"
 import { dividedText } from "../src/syntax/print.ts"
 import { toText } from "../src/value/runtime.ts"
 
-export type { Refinement }
+export type { Disabled, FalseFormula, Refinement }
 
 export type Evidence = {
   readonly at: SourceLocation
@@ -71,3 +74,24 @@ export const evidenceOf = (spec: Spec, violated: Violated): Evidence | null => {
     refinement: finder.attempt(() => refinementOf(finder), null),
   }
 }
+
+/** The actions that a false condition disables in a state. Those with the most true conditions come first. */
+export const disabledOf = (spec: Spec, state: PlainState): readonly Disabled[] =>
+  disabledIn(modelOf(spec), spec.oracle.state(state)).toSorted((one, other) => other.passed - one.passed)
+
+/** The goal of a temporal property that is false in a state, followed by its false part in each definition that it uses. */
+export const missedGoalOf = (spec: Spec, property: string, state: PlainState): readonly FalseFormula[] =>
+  missedGoalIn(modelOf(spec), property, spec.oracle.state(state))
+
+/** The values of all quantified names and parameters on the way to the false part of a property, from the outside to the inside. */
+export const witnessesOf = (spec: Spec, violated: Violated): readonly NamedValue[] => {
+  const { finder } = searchCause(modelOf(spec), violated) ?? {}
+  return finder === undefined ? [] : [...new Set(continued(finder).flatMap(({ bindings }) => bindings))]
+}
+
+/** The file that contains a definition of the specification. */
+export const fileOfDefinition = (spec: Spec, name: Parameters<typeof definitionNamed>[1]): string =>
+  definitionNamed(modelOf(spec).spec, name).at.file
+
+/** The values of a state as TLA+ text, in the order of the variables. */
+export const textsOf = (state: NativeState): readonly string[] => state.map((value) => toText(value))

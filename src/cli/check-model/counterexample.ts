@@ -15,8 +15,13 @@ import { violationsOf } from "../../page/manual.ts"
 import { evidenceLines } from "../report/evidence.ts"
 import { reportLines, type Style, testedBy } from "../report/layout.ts"
 import { endLines, focused } from "../report/story.ts"
+import { type Deviation, deviationOf, withDeviation } from "./deviation.ts"
+import { type Standstill, standstillLines, standstillOf } from "./standstill.ts"
 import { specFolder } from "../spec/files.ts"
 import { variableTerms } from "../spec/variable-terms.ts"
+
+/** A result with the first effect of its mutant, and the reason why its run makes no progress. */
+export type Explained = RunResult & { readonly deviation?: Deviation | undefined; readonly standstill?: Standstill }
 
 const filesOf = ({ specDirectory, model, library }: Job) => ({
   module: join(specDirectory, model.spec),
@@ -28,7 +33,7 @@ const filesOf = ({ specDirectory, model, library }: Job) => ({
  * TLC reports neither the parameters of actions nor the false part of a formula, and no search names the action inside a wrapper. The embedded
  * engine finds them in the states.
  */
-export const explained = async (job: Job, result: RunResult): Promise<RunResult> => {
+export const explained = async (job: Job, result: RunResult): Promise<Explained> => {
   if (result.trace.length === 0) return result
   try {
     const spec = await loadFiles(filesOf(job))
@@ -44,9 +49,13 @@ export const explained = async (job: Job, result: RunResult): Promise<RunResult>
       const { action, parameters } = spec.oracle.innerAction(outer.action ?? "", from, to) ?? outer
       return { ...step, action, parameters }
     })
-    if (result.property === null || data.length < trace.length) return { cause: null, ...result, trace }
+    const isEndless = data.length < trace.length
+    const run = { ...result, trace, deviation: await deviationOf(spec, filesOf(job), job.model.mutant, trace, data) }
+    if (isEndless || result.property === "Deadlock")
+      return { cause: null, ...run, standstill: standstillOf(spec, result.property, trace, data) }
+    if (result.property === null) return { cause: null, ...run }
     const violated = violatedIn(spec, result.property, data)
-    return { ...result, trace, cause: result.cause ?? spec.causeOf(violated), evidence: evidenceOf(spec, violated) }
+    return { ...run, cause: result.cause ?? spec.causeOf(violated), evidence: evidenceOf(spec, violated) }
   } catch (error) {
     // The counterexample is still valid if only TLC can evaluate the model.
     if (error instanceof TlaError) return result
@@ -55,13 +64,14 @@ export const explained = async (job: Job, result: RunResult): Promise<RunResult>
 }
 
 /** `command` repeats the check. */
-export const counterexampleLines = (job: Job, result: RunResult, command: string, style: Style): readonly string[] => {
-  const { trace, cause, evidence, detail, property } = result
+export const counterexampleLines = (job: Job, result: Explained, command: string, style: Style): readonly string[] => {
+  const { trace, cause, evidence, detail, property, deviation, standstill } = result
   const { module, searchPath, configText } = filesOf(job)
   const modules = [...modulesOf(module, searchPath).values()]
   const short = shortValues(trace, counterLimitIn(modules, configText))
-  const story = traceStory(trace, short, variableTerms(modules))
-  const values = evidence == null ? [...causeText(cause), ...endLines(story)] : evidenceLines(evidence, short)
+  const story = withDeviation(traceStory(trace, short, variableTerms(modules), standstill?.closing), deviation, short)
+  const stall = standstill === undefined ? [] : standstillLines(standstill, short)
+  const values = evidence == null ? [...causeText(cause), ...stall, ...endLines(story)] : evidenceLines(evidence, short)
   // A refinement reads all variables, so those of its last step say more.
   const variables = evidence?.refinement == null ? evidence?.variables.map(({ text }) => text) : story.rows.at(-1)?.touches
   // The search is breadth-first, so only a counterexample with a loop can be longer than necessary.

@@ -41,7 +41,7 @@ export const outcomesPage = (outcomes: readonly Outcome[], judgement: Judgement,
   return pageOf(
     {
       title: `${model.module}: ${model.model}`,
-      summary: [`${bounds}${mutant === null ? "" : `, with the fault ${mutant}`}.`, ...(outcomes.length > 1 ? [verdict ?? ""] : [])],
+      summary: [`${bounds}${mutant === null ? "" : `, with the mutant ${mutant}`}.`, ...(outcomes.length > 1 ? [verdict ?? ""] : [])],
       violations: violationsOf([result.property ?? "A property"], model.module).map((violation) => withCause(violation, cause)),
       command: reproduce({ model, engine }),
       ...picture,

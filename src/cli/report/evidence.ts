@@ -1,6 +1,6 @@
 /** Prints the values that violate a formula of the specification. */
 import { basename } from "node:path"
-import type { Evidence, Refinement } from "../../../packages/tla/report/evidence.ts"
+import type { Evidence, FalseFormula, Refinement } from "../../../packages/tla/report/evidence.ts"
 import { type Difference, differences, partsOf } from "../../../packages/tla/report/value-text.ts"
 import type { NamedValue } from "../../../packages/tla/src/index.ts"
 import type { Short } from "../spec/short-values.ts"
@@ -123,3 +123,17 @@ export const evidenceLines = (evidence: Evidence, short: Short): readonly string
     ...packed([...values, ...read].map((value) => valueText(value, short))),
   ]
 }
+
+/** A false formula with its values, in one line. */
+export const falseText = ({ text, isTrue, values }: FalseFormula, short: Short): string =>
+  `\`${formulaText(text)}\` is ${isTrue}${values.length === 0 ? "" : `, with ${values.map((value) => valueText(value, short)).join(", ")}`}`
+
+/** A false formula, and its false part in each definition below it. */
+export const falseLines = (formulas: readonly FalseFormula[], short: Short): readonly string[] =>
+  formulas.flatMap((formula) => {
+    const { name, definition } = formula
+    return [
+      `  ${name === null ? "" : `in ${name}: `}${falseText(formula, short)}`,
+      ...(definition === undefined ? [] : [`  ${formulaText(definition)}`]),
+    ]
+  })

@@ -29,7 +29,8 @@ const addedTo = (before: string, after: string): readonly string[] => {
   return isExtended ? is.entries.slice(was.entries.length).map(([, one]) => one) : []
 }
 
-export const traceStory = (trace: readonly Step[], short: Short, terms: readonly Term[] = []): Story => {
+/** `closing` is the step from the last state back into a loop. */
+export const traceStory = (trace: readonly Step[], short: Short, terms: readonly Term[] = [], closing = "the next step"): Story => {
   const picture = pictureOf(trace)
   const hidden = [...networkVariables(trace), ...budgets]
   const changeText = ({ path, before, after }: ReturnType<typeof differences>[number]): string => {
@@ -45,12 +46,12 @@ export const traceStory = (trace: readonly Step[], short: Short, terms: readonly
   const rows = story.rows.map((row, at) => {
     const step = trace[at + 1]!
     const action = actionText({ ...step, parameters: step.parameters.map(({ name, value }) => ({ name, value: short(value) })) })
-    return { ...row, action, isFault: faults.test(step.action ?? ""), ...(at > repeatsFrom && { weight: weights.value }) }
+    return { ...row, action, isFault: faults.test(step.action ?? ""), ...(at > repeatsFrom && { weight: weights.decisive }) }
   })
   const ending =
     repeatsFrom >= rows.length - 1
       ? "the run stays in this state forever"
-      : `the next step returns to the state before step ${repeatsFrom + 2}, and this loop repeats forever`
+      : `${closing} returns to the state before step ${repeatsFrom + 2}, and this loop repeats forever`
   const loop = Number.isFinite(repeatsFrom) ? [ending] : []
   return withNotes({ ...story, rows, terms: [...(story.terms ?? []), ...terms] }, rows.length - 1, loop)
 }

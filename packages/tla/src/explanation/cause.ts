@@ -57,7 +57,7 @@ const maxSteps = 60
 
 const comparisons = new Set(["=", "/=", "<", ">", "<=", ">=", "\\in", "\\notin", "\\subseteq", "<=>", "\\leq", "\\geq"])
 
-const unwrapped = (expr: Expr): Expr => expr
+export const unwrapped = (expr: Expr): Expr => expr
 
 /** Finds the cause for the value of a formula. */
 export class CauseFinder {

@@ -204,7 +204,7 @@ const predicateNamed = (
 type Behavior = { readonly actions: ReadonlyMap<string, Formula>; readonly fairness: readonly Formula[]; readonly step: Formula | null }
 
 /** The behaviour, from SPECIFICATION or from INIT and NEXT. */
-const behaviorOf = (spec: ResolvedSpec, config: Config, builder: FormulaBuilder): Behavior => {
+export const behaviorOf = (spec: ResolvedSpec, config: Config, builder: FormulaBuilder): Behavior => {
   const { specification, init, next } = config
   if (specification !== null) return specificationBehavior(spec, specification, builder)
   if (init === null && next === null) return { actions: new Map(), fairness: [], step: null }
