@@ -12,9 +12,9 @@ import type { Tried } from "../../worlds/disk/crashes.ts"
 import { type Damaged, damages } from "../../worlds/disk/damage.ts"
 import { harms, randomScript } from "../../worlds/disk/script.ts"
 import { diskMutantNames, distinctMutantNames, recordKills, testsFor } from "./mutants.ts"
-import { fixedTests, kinds, operationsOf, run, scriptNames, simulator, type Test } from "./tests.ts"
+import { attemptOf, fixedTests, kinds, operationsOf, run, scriptNames, simulator, type Test } from "./tests.ts"
 import { properties } from "../../worlds/disk/judging.ts"
-import { storyOf } from "./report.ts"
+import { reportOf } from "./report.ts"
 
 const titleOf = ({ script, kind }: Test): string => `${script === "random" ? "a random sequence" : script}, ${kind}`
 
@@ -105,11 +105,18 @@ A mutant gets only the fixed sequences, with several seeds.`,
       amounts: isRandom ? { sequences: 1, images: "images" in result ? result.images : 0 } : {},
       notes: isRandom ? [] : [resultText(test, result)],
       details: { ...test, ...failure, interrupted: undefined },
-      explain: () => ({
-        lines: [`The database of one server: ${titleOf(test)}, seed ${test.seed}.`],
-        sentence: Object.entries(properties).find(([name]) => name === failure?.property)?.[1],
-        diagram: storyOf(operationsOf(test), failure?.causes ?? [], failure?.interrupted),
-      }),
+      explain: async (correct) => {
+        const lines = [`The database of one server: ${titleOf(test)}, seed ${test.seed}.`]
+        const description = await threadOf(code).call("describe", attemptOf(test))
+        if (failure === undefined || description === undefined) return { lines }
+        const probe = { ...description.start, script: operationsOf(test), seed: test.seed }
+        const behaviours = {
+          own: await threadOf(code).call("behaviour", probe),
+          correct: correct && (await threadOf(correct).call("behaviour", probe)),
+        }
+        const damage = test.kind === "damage" ? failure.causes : []
+        return { lines, sentence: properties[failure.property], ...reportOf(probe.script, { ...failure, damage }, description, behaviours) }
+      },
     }
   },
   summary: ({ amounts: { sequences = 0, images = 0 } }) => [`${count(sequences)} random sequences, ${count(images)} disk images`],

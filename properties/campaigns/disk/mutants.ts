@@ -70,7 +70,7 @@ export const diskMutantTable = (kills: Readonly<Record<string, Kill>>): Listing 
   rows: distinctMutantNames.map((name) => {
     const { issues = [], isInApache, description } = diskMutantNamed(name)
     const { property, kind, script } = kills[name] ?? {}
-    const known = isInApache ? "a fault of version 3.8.0 without an issue" : issuesText(issues)
+    const known = isInApache ? "a bug of version 3.8.0 without an issue" : issuesText(issues)
     return [name, description, known, property === undefined ? "not found" : `${property}, in the sequence ${script} with ${kind}`]
   }),
 })

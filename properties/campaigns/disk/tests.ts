@@ -1,7 +1,7 @@
 /** The tests of the campaign `disk`: a sequence of operations, and the kind of harm that it meets. */
 import type { Threads } from "../../engine/threads.ts"
-import type { Tried } from "../../worlds/disk/crashes.ts"
-import type { Damaged, Tests } from "../../worlds/disk/damage.ts"
+import type { Attempt, Tried } from "../../worlds/disk/crashes.ts"
+import type { DamageAttempt, Damaged, Tests } from "../../worlds/disk/damage.ts"
 import { type Operation, randomScript, type ScriptName, scripts } from "../../worlds/disk/script.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 
@@ -27,12 +27,17 @@ export type Test = {
 export const operationsOf = ({ script, seed, operations }: Test): readonly Operation[] =>
   operations ?? (script === "random" ? randomScript(seed) : scripts[script])
 
-export const run = (threads: Pick<Threads<Tests>, "call">, test: Test): Promise<Tried | Damaged> => {
+export const attemptOf = (test: Test): Attempt | DamageAttempt => {
   const { kind, script, seed } = test
-  const operations = operationsOf(test)
+  const given = { script: operationsOf(test), seed }
   return kind === "damage"
-    ? threads.call("damage", { script: operations, seed, stride: script === "random" ? strideRandom : strideUsual })
-    : threads.call("crashes", { script: operations, crashes: kind === "one crash" ? 1 : 2, seed })
+    ? { ...given, stride: script === "random" ? strideRandom : strideUsual }
+    : { ...given, crashes: kind === "one crash" ? 1 : 2 }
+}
+
+export const run = (threads: Pick<Threads<Tests>, "call">, test: Test): Promise<Tried | Damaged> => {
+  const given = attemptOf(test)
+  return "stride" in given ? threads.call("damage", given) : threads.call("crashes", given)
 }
 
 /** All tests of the fixed sequences with a seed. The slow kinds alternate, so that a bug that needs two crashes does not wait for all other tests. */

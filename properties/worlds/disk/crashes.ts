@@ -10,7 +10,7 @@ import { contentKey, copyOf, directoriesOf, digestOf, filesIn, type Image, image
 import { type Machine, machineOf, Stuck } from "./machine.ts"
 import { type Changed, type Moment, recorderOf } from "./recording.ts"
 import { continuations, type Operation, operationText } from "./script.ts"
-import { Failed, recover, type RunOptions, serverRun, type Situation } from "./server.ts"
+import { Failed, recover, type RunOptions, serverRun, type Situation, type States } from "./server.ts"
 import { afterCrash, type Survivor } from "./survivors.ts"
 
 /** A violation, with the crashes or the damage that cause it. */
@@ -19,6 +19,17 @@ export type Failure = Violation & {
   /** The position of the operation that the last crash has interrupted; outside of the script for its recovery and its shutdown. */
   readonly interrupted?: number
 }
+
+/** One process of the server, which begins with the operation `from`, and ends at its last moment. */
+export type Leg = {
+  readonly from: number
+  readonly moments: readonly Moment<Situation>[]
+  readonly states: States
+  readonly crash?: string
+}
+
+/** The processes that lead to a violation. If a start shows it, `image` has its files, of which one can be unreadable. */
+export type Trail = { readonly legs: readonly Leg[]; readonly image?: Image | undefined; readonly unreadable?: string | undefined }
 
 export type Tried = {
   /** The number of possible points of the first and of the second crash. */
@@ -43,7 +54,7 @@ export const recorded = async (
   image: Image,
   given: RunOptions,
   changed?: Changed,
-): Promise<{ readonly moments: readonly Moment<Situation>[]; readonly violation: Violation | undefined }> => {
+): Promise<Leg & { readonly violation: Violation | undefined }> => {
   const run = serverRun(machine, given)
   let recorder: ReturnType<typeof recorderOf<Situation>> | undefined
   const observe = (): void => {
@@ -58,7 +69,7 @@ export const recorded = async (
     else if (error instanceof Stuck) violation = { property: "Continues", what: error.message }
     else throw error
   }
-  return { moments: recorder?.moments() ?? [], violation }
+  return { from: given.from, moments: recorder?.moments() ?? [], states: run.states, violation }
 }
 
 /**
@@ -93,11 +104,12 @@ export const recoveries = (machine: Machine): ((image: Image, unreadable?: strin
   }
 }
 
-/** Tries all crash points of a script, until the first violation. `onRecovery` gets each recovery, also the violating one. */
+/** Tries all crash points of a script, until the first violation. `onRecovery` gets each recovery, also the violating one, and `onFailure` the way to it. */
 export const attempt = async (
   enterWorld: EnterWorld,
   { script, crashes: most, seed }: Attempt,
   onRecovery?: (recovery: Recovery, expected: Expectation, crashes: readonly string[]) => void,
+  onFailure?: (trail: Trail) => void,
 ): Promise<Tried> => {
   const machine = machineOf(enterWorld, seed)
   const recoveryOf = recoveries(machine)
@@ -106,6 +118,9 @@ export const attempt = async (
     const { size } = seen
     return seen.add(key).size === size
   }
+  /** The way to the first violation. Each process adds itself when its search has failed, so the last one comes first. */
+  const legs: Leg[] = []
+  let started: Image | undefined
   let points = 0
   let images = 0
 
@@ -146,20 +161,28 @@ export const attempt = async (
 
   /** Executes the script from an operation on, and tries all crashes. */
   const runFrom = async (image: Image, from: number, before: Expectation, crashes: readonly string[]): Promise<Failure | undefined> => {
-    const { moments, violation } = await recorded(machine, image, { script, from, before })
-    for (const moment of moments) {
+    const { violation, ...leg } = await recorded(machine, image, { script, from, before })
+    for (const [at, moment] of leg.moments.entries()) {
       points += 1
       // After different first crashes, servers often reach the same state, which is tried only once.
       if (crashes.length > 0 && isKnown(`${imageKey(moment.image)} ${moment.next?.text} ${expectationKey(moment.situation.expected)}`))
         continue
       for (const survivor of afterCrash(moment, machine.random, crashes.length === 0 ? drawsAtFirst : "lean")) {
         const failure = await crashed(moment, survivor, crashes)
-        if (failure !== undefined) return failure
+        if (failure === undefined) continue
+        if (legs.length === 0) started = survivor.image
+        const prevented = moment.next === undefined ? "" : ` before "${moment.next.text}"`
+        legs.unshift({ ...leg, moments: leg.moments.slice(0, at + 1), crash: `crashes${prevented}: ${survivor.how}` })
+        return failure
       }
     }
-    return violation && { ...violation, causes: crashes }
+    if (violation === undefined) return undefined
+    legs.unshift(leg)
+    if (crashes.length > 0 && leg.states.size === 0) started = image
+    return { ...violation, causes: crashes }
   }
 
   const failure = await runFrom(copyOf(machine.root), 0, nothing, [])
+  if (failure !== undefined) onFailure?.({ legs, image: started })
   return { points, images, failure }
 }

@@ -16,7 +16,7 @@ import { isZero, lastUsed, sectorBytes } from "../../../src/store/storage/torn-t
 import { write } from "../server/system/disk.ts"
 import type { EnterWorld } from "../server/system/install.ts"
 import { logs } from "./files.ts"
-import { type Attempt, attempt, recorded, recoveries, type Tried } from "./crashes.ts"
+import { type Attempt, attempt, type Leg, recorded, recoveries, type Trail, type Tried } from "./crashes.ts"
 import { expectationKey, judge, judgeCrash, nothing, type Property, type Verdict, type Violation } from "./judging.ts"
 import { isKept } from "./harm.ts"
 import { contentKey, copyOf, directoriesOf, fileIn, filesIn, type Image, withFile } from "./images.ts"
@@ -25,6 +25,7 @@ import type { Moment, Write, Changed } from "./recording.ts"
 import { recoveriesIn } from "./recoveries.ts"
 import { continuations, type Operation } from "./script.ts"
 import type { Situation } from "./server.ts"
+import { behaviourOf, type Description, descriptionOf, type Probe } from "./trail.ts"
 import { afterPowerLoss } from "./survivors.ts"
 
 /** A damaged disk, and the properties that the server may violate because it cannot detect this damage. */
@@ -201,7 +202,7 @@ export type DamageAttempt = {
 type WrongWrite = "lost" | "shifted" | Named
 
 /** The result of a check. The server may violate the properties in `unseeable`, because it cannot detect this damage. */
-type Case = Pick<DamagedFile, "what" | "unseeable"> & { readonly damage: Damage; readonly verdict: Verdict }
+type Case = Pick<DamagedFile, "what" | "unseeable"> & { readonly damage: Damage; readonly verdict: Verdict; readonly trail: Trail }
 
 type Cases<Result = void> = AsyncGenerator<Case, Result, undefined>
 
@@ -223,31 +224,32 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
 
   const run = async (image = empty, from = 0, before = nothing, changed?: Changed) => {
     const isFaulty = changed !== undefined || disk.fault !== undefined
-    const { moments, violation } = await recorded(machine, image, { script, from, before, isFaulty }, changed)
-    const last = moments.at(-1) ?? { image, situation: { expected: before, operation: 0 }, next: undefined }
-    return { moments, last, violation }
+    const { violation, ...leg } = await recorded(machine, image, { script, from, before, isFaulty }, changed)
+    const last = leg.moments.at(-1) ?? { image, situation: { expected: before, operation: 0 }, next: undefined }
+    return { leg, moments: leg.moments, last, violation }
   }
 
-  async function* withDamagedFiles(moments: Moments, distance: number): Cases {
+  async function* withDamagedFiles(legs: readonly Leg[], moments: Moments, distance: number): Cases {
     const last = moments.at(-1)
     if (last === undefined) return
     for (const { image, unreadable, ...one } of damagedFiles(last.image, moments, random, distance))
-      yield { ...one, verdict: judge(await recoveryOf(image, unreadable), last.situation.expected) }
+      yield { ...one, verdict: judge(await recoveryOf(image, unreadable), last.situation.expected), trail: { legs, image, unreadable } }
   }
 
   async function* withMissingFiles(
+    legs: readonly Leg[],
     { image: whole, situation }: Pick<Moment<Situation>, "image" | "situation">,
     subsets: ReturnType<typeof subsetsOf>,
   ): Cases {
     for (const { image, ...one } of subsets.map((subset) => without(whole, subset)))
-      yield { ...one, verdict: judge(await recoveryOf(image), situation.expected) }
+      yield { ...one, verdict: judge(await recoveryOf(image), situation.expected), trail: { legs, image } }
   }
 
   /** Repeats the script with a wrong effect of one write, if this is possible. */
   async function* withWrongWrite(place: number, how: WrongWrite): Cases {
     let what: string | undefined
     let replacesFirstLog = false
-    const { moments, last, violation } = await run(empty, 0, nothing, (number, { text, write: done }, before) => {
+    const { leg, moments, last, violation } = await run(empty, 0, nothing, (number, { text, write: done }, before) => {
       if (number !== place || done === undefined) return
       undo(root, before, done.folder, done.name)
       const target = typeof how === "string" ? done : how
@@ -265,39 +267,47 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
     // The log that the write was meant for shows the error, unless the script loses it. The first log has no link, and these transactions no digests.
     const hidesGap = replacesFirstLog && script.some((one) => one._tag === "Lose" && one.what === "newest log")
     const unseeable = [...(isUnseen ? losses : []), ...(hidesGap ? (["RecoveryIsPrefix"] as const) : [])]
-    yield { damage: how === "lost" ? "lost write" : "misdirected write", what, verdict, unseeable }
+    yield {
+      damage: how === "lost" ? "lost write" : "misdirected write",
+      what,
+      verdict,
+      unseeable,
+      trail: { legs: [leg], image: violation ? undefined : last.image },
+    }
   }
 
   /** Repeats the script with an error in one system call, or from that call on. Returns false if the script has too few calls. */
   async function* withError(code: "EIO" | "ENOSPC", call: number): Cases<boolean> {
     disk.fault = { code, concerns: /./, calls: /./, callsLeft: call, isLasting: random.chance(0.3) }
-    const { last, violation } = await run()
+    const { leg, last, violation } = await run()
     const hasOccurred = disk.fault === undefined || disk.fault.callsLeft < 0
     disk.fault = undefined
     if (!hasOccurred) return false
     const { image, situation } = last
     const about = { damage: "disk error", what: `system call ${call + 1} failed with ${code}`, unseeable: [] } as const
-    if (violation !== undefined) yield { ...about, verdict: verdictOf(violation) }
+    if (violation !== undefined) yield { ...about, verdict: verdictOf(violation), trail: { legs: [leg] } }
     for (const left of [image, ...afterPowerLoss(image, random, "lean").map((survivor) => survivor.image)])
-      yield { ...about, verdict: judgeCrash(await recoveryOf(left), situation.expected) }
+      yield { ...about, verdict: judgeCrash(await recoveryOf(left), situation.expected), trail: { legs: [leg], image: left } }
     return true
   }
 
-  const { moments, last: stopped, violation } = await run()
+  const { leg: whole, moments, last: stopped, violation } = await run()
+  const crashedAt = (index: number, crash: string): Leg => ({ ...whole, moments: moments.slice(0, index + 1), crash })
   if (violation !== undefined)
     yield {
       damage: "disk error",
       what: "none; the violation occurs without any damage",
       verdict: { _tag: "Violated", violation },
       unseeable: [],
+      trail: { legs: [whole] },
     }
-  yield* withDamagedFiles(moments, stride)
-  yield* withMissingFiles(stopped, subsetsOf(usedFiles(stopped.image), random))
+  yield* withDamagedFiles([whole], moments, stride)
+  yield* withMissingFiles([whole], stopped, subsetsOf(usedFiles(stopped.image), random))
   // A volume can also disappear in a crash at any moment.
-  for (const { image: killed, situation } of moments)
+  for (const [index, { image: killed, situation }] of moments.entries())
     for (const image of [killed, ...afterPowerLoss(killed, random, "lean").map((survivor) => survivor.image)]) {
       const files = usedFiles(image)
-      yield* withMissingFiles({ image, situation }, [
+      yield* withMissingFiles([crashedAt(index, image === killed ? "is killed" : "loses power")], { image, situation }, [
         files.filter(({ folder }) => folder === "log"),
         files.filter(() => random.chance(0.3)),
       ])
@@ -310,7 +320,11 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
     const end = `${contentKey(after.last.image)} ${expectationKey(after.last.situation.expected)}`
     if (ends.has(end)) continue
     ends.add(end)
-    for await (const one of withDamagedFiles([...moments.slice(0, index), ...after.moments], neverRot))
+    for await (const one of withDamagedFiles(
+      [crashedAt(index, "is killed"), after.leg],
+      [...moments.slice(0, index), ...after.moments],
+      neverRot,
+    ))
       if (one.damage !== "bit rot") yield one
   }
   for (const [place, { image, next }] of moments.entries()) {
@@ -323,14 +337,17 @@ async function* cases(enterWorld: EnterWorld, { script, seed, stride }: DamageAt
 }
 
 /** Tries all damage until the first violation. */
-const damage = async (enterWorld: EnterWorld, given: DamageAttempt): Promise<Damaged> => {
+const damage = async (enterWorld: EnterWorld, given: DamageAttempt, onFailure?: (trail: Trail) => void): Promise<Damaged> => {
   const tried = Object.fromEntries(damages.map((kind) => [kind, { all: 0, refused: 0, unseen: 0 }])) as Record<Damage, Tally>
-  for await (const { damage: kind, what, verdict, unseeable } of cases(enterWorld, given)) {
+  for await (const { damage: kind, what, verdict, unseeable, trail } of cases(enterWorld, given)) {
     const tally = tried[kind]
     tally.all += 1
     if (verdict._tag === "Refuses" || verdict._tag === "Lost") tally.refused += 1
     if (verdict._tag !== "Violated") continue
-    if (!unseeable.includes(verdict.violation.property)) return { tried, failure: { ...verdict.violation, causes: [`${kind}: ${what}`] } }
+    if (!unseeable.includes(verdict.violation.property)) {
+      onFailure?.(trail)
+      return { tried, failure: { ...verdict.violation, causes: [`${kind}: ${what}`] } }
+    }
     tally.unseen += 1
   }
   return { tried, failure: undefined }
@@ -341,6 +358,14 @@ export const functionsOf = (enterWorld: EnterWorld) => ({
   crashes: (given: Attempt) => attempt(enterWorld, given),
   recoveries: (given: Omit<Attempt, "crashes">) => recoveriesIn(enterWorld, given),
   damage: (given: DamageAttempt) => damage(enterWorld, given),
+  /** Repeats a test. Undefined if it has no violation. */
+  describe: async (given: Attempt | DamageAttempt): Promise<Description | undefined> => {
+    let description: Description | undefined
+    const onFailure = (trail: Trail): void => void (description = descriptionOf(given.script, trail))
+    await ("stride" in given ? damage(enterWorld, given, onFailure) : attempt(enterWorld, given, undefined, onFailure))
+    return description
+  },
+  behaviour: (given: Probe) => behaviourOf(enterWorld, given),
 })
 
 export type Tests = ReturnType<typeof functionsOf>

@@ -98,6 +98,9 @@ const runSteps = async (system: System, steps: readonly FileStep[]): Promise<voi
 /** The possible recoveries after a crash at this moment. The operation is -1 at the start, and the length of the script at the end. */
 export type Situation = { readonly expected: Expectation; readonly operation: number }
 
+/** The history after each finished operation, its last transaction that the server knows as committed, and the accepted epoch. */
+export type States = Map<number, { readonly history: History; readonly committed: Zxid.Zxid; readonly epoch: number }>
+
 /** The zxid of the next transaction of an epoch. */
 export const nextZxid = (last: Zxid.Zxid, epoch: number): Zxid.Zxid => ({ epoch, counter: last.epoch === epoch ? last.counter + 1 : 1 })
 
@@ -468,16 +471,20 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     return start(operation + 1)
   }
 
+  const states: States = new Map()
+
   /** Starts the server, executes the script, and stops the server. Rejects with `Failed` if a property is violated. */
   const play = async (): Promise<void> => {
     if (script[from - 1]?._tag === "Lose" && before.loss === "either") await runSteps(system, lastingSteps(root))
     let database = await start(from)
+    states.set(-1, { history, committed, epoch: accepted.told })
     for (const [index, task] of script.entries()) {
       if (index < from || database === undefined) continue
       operation = index
       if (task._tag === "Lose") database = await lose(database, task.what)
       else if (task._tag === "Restart") database = await restart(database)
       else await execute(database, task)
+      states.set(index, { history, committed, epoch: accepted.told })
     }
     operation = script.length
     if (database !== undefined) await stop(database)
@@ -493,5 +500,5 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     },
     operation,
   })
-  return { situation, play }
+  return { situation, play, states }
 }
