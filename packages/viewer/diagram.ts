@@ -29,6 +29,8 @@ export type Diagram = {
   /** The state before the first step. */
   readonly start: readonly Pick<Row, "lanes" | "text">[]
   readonly rows: readonly Row[]
+  /** True if the labels are times, which show the gaps. Folded steps then get a line only if they change a role. */
+  readonly isTimed?: boolean
 }
 
 /** Breaks a text into at most `most` lines. */
@@ -45,8 +47,8 @@ const candidatesMax = 300
 /** A longer action continues in the text of its step. */
 const actionMax = 26
 
-/** The indexes of the essential rows, and of the heaviest others that fit into `height` lines. Each gap between them takes one line. */
-const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: number): ReadonlySet<number> => {
+/** The indexes of the essential rows, and of the heaviest others that fit into `height` lines. Each gap between them takes `gapLines`. */
+const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: number, gapLines: number): ReadonlySet<number> => {
   if (rows.length <= height && rows.reduce((sum, row) => sum + heightOf(row), 0) <= height) return new Set(rows.keys())
   const chosen = new Set<number>()
   const isFolded = (at: number): boolean => at >= 0 && at < rows.length && !chosen.has(at)
@@ -58,14 +60,15 @@ const chosenOf = (rows: readonly Row[], heightOf: (row: Row) => number, height: 
   for (const [rank, at] of candidates.entries()) {
     const isEssential = weightAt(at) >= essential
     if (!isEssential && rank >= candidatesMax) break
-    const more = heightOf(rows[at]!) + Number(isFolded(at - 1)) + Number(isFolded(at + 1)) - 1
+    const more = heightOf(rows[at]!) + gapLines * (Number(isFolded(at - 1)) + Number(isFolded(at + 1)) - 1)
     if (!isEssential && used + more > available) continue
     chosen.add(at)
     used += more
     if (isEssential) available = Math.max(available, used + contextLinesMin)
   }
   // Folding a single line saves nothing.
-  for (const [at, row] of rows.entries()) if (isFolded(at) && !isFolded(at - 1) && !isFolded(at + 1) && heightOf(row) === 1) chosen.add(at)
+  for (const [at, row] of rows.entries())
+    if (gapLines > 0 && isFolded(at) && !isFolded(at - 1) && !isFolded(at + 1) && heightOf(row) === 1) chosen.add(at)
   return chosen
 }
 
@@ -80,7 +83,7 @@ const foldText = (rows: readonly Row[], lanes: readonly string[]): string => {
 }
 
 /** The lines of a diagram, and the meanings of the signs in them. The steps take at most `height` lines, unless the essential ones need more. */
-export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, height = Number.POSITIVE_INFINITY) => {
+export const drawn = ({ lanes, unit, start, rows, isTimed = false }: Diagram, width: number, height = Number.POSITIVE_INFINITY) => {
   const widest = (texts: readonly string[]): number => texts.reduce((most, { length }) => Math.max(most, length), 0)
   const labelWidth = widest([unit, ...rows.map(({ label }) => label)])
   const fitted = (action: string): string => (action.length <= actionMax ? action : action.replace(/\(.*/, ""))
@@ -115,14 +118,16 @@ export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, heig
     return [lineOf(row.label, action, marksOf(row), first), ...[...others, ...notes].map((text) => lineOf("", "", lifelines("│"), text))]
   }
 
-  const chosen = chosenOf(rows, (row) => linesOf(row).length, height)
+  const chosen = chosenOf(rows, (row) => linesOf(row).length, height, isTimed ? 0 : 1)
   const lines = [
     lineOf(unit, "", lanes.map((name) => name.padEnd(pitch)).join(""), ""),
     ...start.flatMap((row, at) => linesOf({ ...row, label: "", action: at === 0 ? "at the start" : "" })),
   ]
   let next = 0
   for (const at of [...chosen, rows.length].toSorted((one, other) => one - other)) {
-    if (at > next) lines.push(lineOf("⋮", "", lifelines("┆"), clipped(foldText(rows.slice(next, at), lanes), textWidth, 1).join("")))
+    const folded = rows.slice(next, at)
+    if (isTimed ? folded.some(({ roles = [] }) => roles.length > 0) : at > next)
+      lines.push(lineOf("⋮", "", lifelines("┆"), clipped(foldText(folded, lanes), textWidth, 1).join("")))
     if (at < rows.length) lines.push(...linesOf(rows[at]!))
     next = at + 1
   }
@@ -132,5 +137,6 @@ export const drawn = ({ lanes, unit, start, rows }: Diagram, width: number, heig
     [/✗/, "✗ a fault"],
     [/⋮/, "⋮ folded steps (--verbose shows all)"],
   ] as const
-  return { lines, legend: signs.flatMap(([sign, meaning]): string[] => (lines.some((line) => sign.test(line)) ? [meaning] : [])) }
+  const legend = signs.flatMap(([sign, meaning]): string[] => (lines.some((line) => sign.test(line)) ? [meaning] : []))
+  return { lines, legend: isTimed && chosen.size < rows.length ? [...legend, `${chosen.size} of ${rows.length} events are shown`] : legend }
 }

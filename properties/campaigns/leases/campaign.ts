@@ -1,5 +1,5 @@
 /** The campaign `leases`: short runs of complete servers, whose leases, holds and syncs the specification judges. */
-import { threadsOf } from "../../engine/scenarios/code.ts"
+import { type Code, threadsOf } from "../../engine/scenarios/code.ts"
 import { defineCampaign } from "../../engine/scenarios/definition.ts"
 import { violation } from "../../engine/violation.ts"
 import { leasesMutants } from "../../worlds/mutants/leases.ts"
@@ -31,13 +31,14 @@ files. The specification checks each step of leases and holds, and the replies t
   scenarios: () => scenarios,
   read: readScenario,
   play: async (scenario, { code, only }) => {
-    const playing = withSignsOfLife((signs) => threadOf(code).call("play", { scenario, signs }))
-    const [recording, judged] = await Promise.all([playing, (judge ??= openJudge())])
+    const playWith = (some: Code, isRecorded: boolean) =>
+      withSignsOfLife((signs) => threadOf(some).call("play", { scenario, signs, isRecorded }))
+    const [recording, judged] = await Promise.all([playWith(code, false), (judge ??= openJudge())])
     const verdict = await judged(scenario, recording, only)
     return {
       violations: verdict === undefined ? [] : [violation(verdict.property, verdict.message)],
       ...coverageOf(recording),
-      explain: () => explanationOf(scenario, recording, verdict),
+      explain: async (correct) => explanationOf(scenario, verdict, await playWith(code, true), correct && (await playWith(correct, true))),
     }
   },
   reseeded: (scenario, seed) => ({ ...scenario, seed }),

@@ -23,6 +23,31 @@ export const isIntact = ({ folder }: { readonly folder: string }): boolean =>
 /** Enough time for a write to reach the logs of all servers. */
 const proposingMs = 60
 
+/** The side of a deposed leader. */
+const deposedWith = (server: number, leader: number, voters: number): readonly number[] =>
+  voters > 3 || server > voters ? [leader, server] : [leader]
+
+/** The effect of a fault, with all its victims. */
+export const faultText = ({ kind, direction }: Fault, server: number, leader: number, voters: number): string => {
+  const ways = `${{ both: "to and from", in: "to", out: "from" }[direction]} server ${server}`
+  const companion = deposedWith(server, leader, voters).some((id) => id !== leader) ? ` and server ${server}` : ""
+  const deposed = `the others lose leader ${leader}${companion}, which notice${companion === "" ? "s" : ""} nothing`
+  return {
+    late: `the packets ${ways} wait, while heartbeats pass`,
+    slow: `the links of server ${server} are slow`,
+    isolate: `nothing passes ${ways}`,
+    depose: deposed,
+    "depose in commit": `ACKs are held back, and after ${proposingMs} ms ${deposed}`,
+    reset: `the connections of server ${server} to the others are reset`,
+    pause: `server ${server} is frozen`,
+    hang: `the logs of all servers but ${server} hang`,
+    stall: `the log of server ${server} hangs`,
+    restart: `server ${server} loses power, and starts again`,
+    "lose files": `server ${server} is killed, and starts without its files if the others can spare them`,
+    "hand over": `leader ${leader} is asked for a handover`,
+  }[kind]
+}
+
 /** Lets a fault hit a server, and resolves at its end. `leader` is the newest one. */
 export const inject = async (surroundings: Surroundings, { kind, direction, ms }: Fault, server: number, leader: number): Promise<void> => {
   const { world, tree, ensemble, voters, quorumEndpoints } = surroundings
@@ -56,7 +81,7 @@ export const inject = async (surroundings: Surroundings, { kind, direction, ms }
     // A quorum loses its connections, and so elects at once. The leader notices nothing, nor does the server if the quorum can spare it.
     case "depose":
     case "depose in commit": {
-      const side = voters > 3 || server > voters ? [leader, server] : [leader]
+      const side = deposedWith(server, leader, voters)
       // The quorum still logs some proposals. Its ACKs arrive at the end of the fault.
       if (kind === "depose in commit") {
         const hosts = outside(side).map(hostOf)

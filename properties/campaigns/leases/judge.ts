@@ -1,7 +1,8 @@
 /** Lets the specification judge a recording: FailOverTrace the steps of each server, and ClientOutcomes the replies to the clients. */
 import { readFileSync } from "node:fs"
-import { loadFiles, parseConfig, type Spec } from "../../../packages/tla/src/index.ts"
-import { causeIn } from "../../../src/cli/spec/cause.ts"
+import { loadFiles, type NamedValue, parseConfig, type Spec } from "../../../packages/tla/src/index.ts"
+import { witnessesOf } from "../../../packages/tla/report/evidence.ts"
+import { causeIn, violatedIn } from "../../../src/cli/spec/cause.ts"
 import { stateOf } from "../../engine/formulas.ts"
 import { countJudged, countOmitted, countTraced } from "../../engine/exemptions.ts"
 import { type Violation, violation } from "../../engine/violation.ts"
@@ -26,8 +27,14 @@ export const propertyNames: readonly string[] = [
   "RequestsAreAnswered",
 ]
 
-/** A violated property. `rejected` is the step that the specification does not allow: a line in the trace of a process of this server. */
-export type Verdict = Violation & { readonly rejected?: { readonly server: number | null; readonly trace: string; readonly line: string } }
+/**
+ * A violated property. `rejected` is the step that the specification does not allow: the trace of a process of this server, and the number of
+ * its earlier steps. `bindings` has the values for which a formula about the replies is false.
+ */
+export type Verdict = Violation & {
+  readonly rejected?: { readonly server: number; readonly trace: string; readonly steps: number }
+  readonly bindings?: readonly NamedValue[]
+}
 
 /** A compiled specification never frees its values, so it is replaced after this number of runs. */
 const runsPerCompilation = 200
@@ -46,7 +53,12 @@ export const openJudge = async () => {
     else if (inspector.inspections.some(({ check }) => isChecked(check))) countJudged("ClientOutcomes", replies)
     const { value } = stateOf(inspector.variables, (name) => state[name])
     const broken = inspector.inspections.find((one) => isChecked(one.check) && !inspector.inspect(one, value).holds)
-    return broken && violation(broken.check, causeIn(spec, broken.check, [state])?.explain().lines.join("\n") ?? "")
+    if (broken === undefined) return undefined
+    const cause = causeIn(spec, broken.check, [state])
+    return {
+      ...violation(broken.check, cause?.explain().lines.join("\n") ?? ""),
+      bindings: witnessesOf(spec, violatedIn(spec, broken.check, [state])),
+    }
   }
 
   return async (scenario: Scenario, recording: Recording, only?: string): Promise<Verdict | undefined> => {
@@ -61,7 +73,7 @@ export const openJudge = async () => {
       if (rejected !== undefined)
         return {
           ...violation("FailOverTrace", `the module does not allow this step of server ${trace.observed}: ${rejected}`),
-          rejected: { server: trace.observed, trace: text, line: rejected },
+          rejected: { server: trace.observed!, trace: text, steps },
         }
     }
     const verdict = judgeOutcomes(scenario, recording, isChecked)

@@ -1,92 +1,175 @@
-/** The texts of the campaign `leases`. */
+/** The report of the campaign `leases`: the requests of its clients and the traced steps, among the events of any full-server simulation. */
+import { dataOf } from "../../../packages/tla/report/value-text.ts"
+import { numberOf } from "../../../src/audit/live/clients/history.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
+import { falseLines } from "../../../src/cli/report/evidence.ts"
+import { weights } from "../../../src/cli/report/story.ts"
+import { shortValues } from "../../../src/cli/spec/short-values.ts"
+import type { FailOverEvent } from "../../../src/server/tracing/fail-over-event.ts"
+import { briefText, isComposite } from "../../engine/report/brief-text.ts"
+import type { Explanation } from "../../engine/scenarios/definition.ts"
+import type { Violation } from "../../engine/violation.ts"
+import { recordOf } from "../../worlds/server/checks/log.ts"
+import { falseConditionsOf } from "../../worlds/traces/embedded.ts"
+import { openFailOverTrace } from "../../worlds/traces/fail-over.ts"
+import { momentsOf } from "../server/moments.ts"
+import { storyOf, type Told, type Weighed } from "../server/story.ts"
 import type { Conversation } from "./client.ts"
+import type { Verdict } from "./judge.ts"
 import { nameOf } from "./observation.ts"
 import type { Recording } from "./run.ts"
 import type { Scenario } from "./scenarios.ts"
-import { weights } from "../../../src/cli/report/story.ts"
-import { type TimedEvent, timelineStory } from "../../engine/report/timeline.ts"
-import type { Explanation } from "../../engine/scenarios/definition.ts"
-import type { Verdict } from "./judge.ts"
 import { stepsIn } from "./situations.ts"
-import { type LogRecord, recordOf } from "../../worlds/server/checks/log.ts"
+import { sentences, terms } from "./words.ts"
 
 const endings = { client: "leaves", server: "loses its connection to", refusal: "is told that its session has ended by" }
 
-function* eventsOf({ client, server, session, sentAt, acceptedAt, ending, exchanges }: Conversation): Generator<TimedEvent> {
-  const event = (atMs: number, text: string, weight: number): TimedEvent => ({ atMs, client: `client ${client}`, text, weight })
-  if (acceptedAt === undefined) yield event(sentAt, `connects to server ${server}`, weights.causal)
-  else yield event(acceptedAt, `has session ${nameOf(session)} at server ${server}`, weights.value)
+/** The index of a reply is the time of its request, by which a formula names it. */
+function* momentsOfClient({ client, server, session, sentAt, acceptedAt, ending, exchanges }: Conversation): Generator<Weighed> {
+  const own = { client: `client ${client}`, sessions: [nameOf(session)] }
+  yield { ...own, atMs: sentAt, text: `connects to server ${server}` }
+  if (acceptedAt !== undefined) yield { ...own, atMs: acceptedAt, text: `has session ${nameOf(session)} at server ${server}` }
   for (const { operation, xid, sentAt: at, reply } of exchanges) {
-    const result =
-      reply && `reply at ${Math.round(reply.at)} ms with zxid ${Zxid.format(reply.zxid)}${reply.err === 0 ? "" : `, error ${reply.err}`}`
-    yield event(at, `sends ${operation} (xid ${xid}) to server ${server}: ${result ?? "no reply"}`, weights.context)
+    const request = operation === "ping" ? operation : `${operation} (xid ${xid})`
+    const facts = { ...own, index: Math.floor(at), isRoutine: operation === "ping" }
+    yield { ...facts, atMs: at, text: `sends ${request} to server ${server}`, ...(reply === undefined && { remark: "never answered" }) }
+    if (reply === undefined) continue
+    const version = operation === "read" ? `version ${reply.version}, ` : ""
+    const result = `${reply.err === 0 ? version : `error ${reply.err}, `}zxid ${Zxid.format(reply.zxid)}, after ${reply.events} watch events`
+    yield { ...facts, atMs: reply.at, zxids: [numberOf(reply.zxid)], text: `gets the reply to ${request} from server ${server}: ${result}` }
   }
-  if (ending !== undefined) yield event(ending.at, `${endings[ending.by]} server ${server}`, weights.context)
+  if (ending !== undefined) yield { ...own, atMs: ending.at, text: `${endings[ending.by]} server ${server}` }
 }
 
-/** Keeps the faults, roles, epochs and warnings. */
-const eventsOfLog = ({ atMs, server, servers, text, level, fault, newRole, established }: LogRecord): readonly TimedEvent[] => {
-  const isFault = fault === "begins"
-  if (server === undefined) return [{ atMs, server: isFault ? servers?.[0] : undefined, text, isFault, weight: weights.value }]
-  const isImportant = level === "WARN" || level === "ERROR" || newRole?.role === "LEADING"
-  if (!isImportant && (newRole ?? established) === undefined) return []
-  return [{ atMs, server, text, role: newRole?.role, weight: isImportant ? weights.value : weights.causal }]
+const sessionsOf = (step: FailOverEvent): readonly string[] =>
+  "session" in step ? [step.session] : "sessions" in step ? step.sessions : []
+
+const momentOfStep = (server: number, step: FailOverEvent, atMs: number): Weighed => {
+  const { action, from: _, to: __, ...fields } = step
+  // The number of a process is random.
+  const listed = Object.entries(fields).flatMap(([name, value]) => (name === "process" ? [] : `${name} ${briefText(value)}`))
+  return { atMs, server, sessions: sessionsOf(step), text: `${action} ${listed.join(", ")}`.trimEnd(), isTraced: true }
 }
 
-/** The properties that spec/properties.md does not describe for this campaign. */
-const sentences: Readonly<Record<string, string>> = {
-  ServersKeepRunning: "No server ends by itself",
-  FailOverTrace: "The specification of leases, held connections and sync allows each step of a server",
-  RequestsAreAnswered: "After the last fault, all servers serve, and all requests get a reply",
-  SyncIsLatest: "After a sync, a client sees every transaction that any client had seen before the sync was sent",
-}
-
-/** The number of a server's own steps that are shown before a rejected one. */
+/** The number of steps before a rejected one that are shown: those of its session, and those that concern no single session. */
 const tracedMax = 10
 
-/** The last recorded steps of a server, up to the rejected one. */
-const tracedUpTo = ({ server, trace, line }: NonNullable<Verdict["rejected"]>): readonly TimedEvent[] =>
-  stepsIn(trace)
-    .slice(0, trace.split("\n").indexOf(line))
-    .slice(-tracedMax)
-    .map((step, at, { length }) => {
-      const { action, from: _, to: atMs, ...fields } = step
-      return {
-        atMs,
-        server: server ?? undefined,
-        text: `${action} ${JSON.stringify(fields).slice(1, -1)}`,
-        weight: weights.direct,
-        ...(at === length - 1 && { notes: ["the specification does not allow this step"] }),
-      }
-    })
+/** The simulated times of the steps in a trace. */
+const timesOf = ({ traces, tracedAtMs = [] }: Recording, trace: string): readonly number[] =>
+  tracedAtMs.slice(traces.slice(0, traces.indexOf(trace)).reduce((lines, one) => lines + 1 + stepsIn(one).length, 1))
 
-/** The faults, log lines, transactions and requests of a run. Those after a rejected step are folded. */
-export const explanationOf = (scenario: Scenario, recording: Recording, verdict: Verdict | undefined): Explanation => {
-  const { log, history = [], conversations } = recording
-  const traced = verdict?.rejected === undefined ? [] : tracedUpTo(verdict.rejected)
-  const endMs = (traced.at(-1)?.atMs ?? Number.POSITIVE_INFINITY) + 1
-  const events: readonly TimedEvent[] = [
-    ...log.map(recordOf).flatMap(eventsOfLog),
-    ...history.map(({ at, header, txn }, index) => ({
-      atMs: at,
-      text: `transaction ${index + 1} is proposed: ${Zxid.format(header.zxid)}, ${txn._tag} of ${nameOf(header.clientId)} (xid ${header.cxid})`,
-      weight: weights.context,
-    })),
-    ...conversations.flatMap((one) => [...eventsOf(one)]),
-    ...traced,
-  ]
-  const story = timelineStory(
-    events.map((one) => (one.atMs > endMs ? { ...one, weight: 0 } : one)).toSorted((one, other) => one.atMs - other.atMs),
+/** The steps of a process. Those that lead to a rejected step have a weight. */
+const momentsOfTrace = (trace: string, times: readonly number[], rejected: Verdict["rejected"]): readonly Weighed[] => {
+  const [server, steps] = [openFailOverTrace("trace", Buffer.from(trace)).observed!, stepsIn(trace)]
+  const moments = steps.map((step, at) => momentOfStep(server, step, times[at] ?? 0))
+  if (trace !== rejected?.trace) return moments
+  const last = steps[rejected.steps]!
+  const earlier = [...steps.keys()].slice(0, rejected.steps)
+  const own = earlier.filter((at) => sessionsOf(steps[at]!).some((session) => sessionsOf(last).includes(session)))
+  // A leader's steps for its learners matter only to such steps.
+  const isOfLeader = (step: FailOverEvent): boolean => "learner" in step || step.action === "AnswerProbe" || step.action === "ProposeEnd"
+  const general = earlier.filter((at) => {
+    const step = steps[at]!
+    return step.action !== "Start" && !("session" in step) && !("sessions" in step) && (isOfLeader(last) || !isOfLeader(step))
+  })
+  // The last step of each action has set a part of the state, however long ago.
+  const latest = [...new Map([...own, ...general].map((at) => [steps[at]!.action, at])).values()]
+  const shown = new Set([...own.slice(-tracedMax), ...general.slice(-tracedMax), ...earlier.slice(-3), ...latest])
+  return moments.map((moment, at) =>
+    at === rejected.steps
+      ? { ...moment, weight: weights.decisive, notes: ["the specification does not allow this step"] }
+      : { ...moment, weight: shown.has(at) ? weights.direct + 1 : 0 },
   )
+}
+
+const toldOf = (recording: Recording, wrong: readonly Violation[], rejected?: Verdict["rejected"]): Told => {
+  const run = { ...recording, wrong, records: recording.log.map(recordOf) }
+  const moments = [
+    ...momentsOf(run),
+    ...recording.conversations.flatMap((one) => [...momentsOfClient(one)]),
+    ...recording.traces.flatMap((trace) => momentsOfTrace(trace, timesOf(recording, trace), rejected)),
+  ]
+  return { ...run, moments: moments.toSorted((one, other) => one.atMs - other.atMs) }
+}
+
+/** The quantified names of module ClientOutcomes whose values are positions in the log. */
+const positions: ReadonlySet<string> = new Set(["known", "end", "i"])
+
+/** Adds the servers, sessions, transactions and replies that a verdict concerns. */
+const located = (verdict: Verdict, recording: Recording): Violation => {
+  const { conversations, history = [] } = recording
+  const { rejected, bindings = [] } = verdict
+  if (rejected !== undefined) {
+    const step = stepsIn(rejected.trace)[rejected.steps]!
+    const clients = conversations.flatMap(({ client, session }) => (sessionsOf(step).includes(nameOf(session)) ? `client ${client}` : []))
+    return {
+      ...verdict,
+      servers: [rejected.server],
+      sessions: sessionsOf(step),
+      clients,
+      atMs: timesOf(recording, rejected.trace)[rejected.steps]!,
+    }
+  }
+  const values = bindings.map(({ text, value }) => [text, dataOf(value)] as const)
+  const records = values.flatMap(([, value]) => (isComposite(value) ? [value as Readonly<Record<string, unknown>>] : []))
+  const replies = conversations.flatMap((one) =>
+    one.exchanges.flatMap(({ sentAt, reply }) => {
+      const isNamed = reply && records.some((record) => record["sentAt"] === Math.floor(sentAt) && record["at"] === Math.ceil(reply.at))
+      return isNamed === true ? { one, index: Math.floor(sentAt), reply } : []
+    }),
+  )
+  const isUnanswered = ({ ending, exchanges }: Conversation): boolean =>
+    ending === undefined && exchanges[0]?.reply !== undefined && exchanges.at(-2)?.reply === undefined
+  const isBound = ({ session, sentAt }: Conversation): boolean =>
+    values.some(([, value]) => value === nameOf(session)) ||
+    records.some((one) => one["session"] === nameOf(session) && one["sentAt"] === Math.floor(sentAt))
+  const named = [
+    ...replies.map(({ one }) => one),
+    ...conversations.filter(verdict.property === "RequestsAreAnswered" ? isUnanswered : isBound),
+  ]
+  const logged = values.flatMap(([name, value]) => (positions.has(name) ? (history[Number(value) - 1] ?? []) : []))
+  const times = [...replies.map(({ reply }) => reply.at), ...logged.map(({ at }) => at)]
   return {
-    lines: [
-      `${scenario.voters} voters, ${scenario.observers} observers; session timeout ${scenario.timeoutMs} ms; latency ${scenario.latencyMs} ms.`,
-    ],
+    ...verdict,
+    servers: [...new Set(named.map(({ server }) => server))],
+    clients: named.map(({ client }) => `client ${client}`),
+    sessions: replies.length > 0 ? [] : [...new Set(named.map(({ session }) => nameOf(session)))],
+    zxids: [...logged.map(({ header }) => header.zxid), ...replies.map(({ reply }) => reply.zxid)].map(numberOf),
+    evidence: replies.map(({ one, index }) => ({ client: `client ${one.client}`, index })),
+    ...(times.length > 0 && { atMs: Math.max(...times) }),
+  }
+}
+
+const rejectionLines = async ({ trace }: NonNullable<Verdict["rejected"]>): Promise<readonly string[]> => {
+  const conditions = await falseConditionsOf(openFailOverTrace("trace", Buffer.from(trace)))
+  return conditions.length === 0
+    ? []
+    : ["The specification requires a condition that is false:", ...falseLines(conditions, shortValues([]))]
+}
+
+/** Formulas name transactions by their positions in the log. */
+const logLines = ({ history = [] }: Recording, { zxids = [] }: Violation): readonly string[] => {
+  const named = history.flatMap(({ header, txn }, at) =>
+    zxids.includes(numberOf(header.zxid))
+      ? `${at + 1} is ${header.zxid.epoch}.${header.zxid.counter} (${txn._tag} of ${nameOf(header.clientId)})`
+      : [],
+  )
+  return named.length === 0 ? [] : [`Times are in ms, and a zxid is a position in the log: ${named.join(", ")}`]
+}
+
+/** `correct` is the same run without its mutant. */
+export const explanationOf = async (
+  { voters, observers, timeoutMs, latencyMs }: Scenario,
+  verdict: Verdict | undefined,
+  recording: Recording,
+  correct: Recording | undefined,
+): Promise<Explanation> => {
+  const wrong = verdict === undefined ? [] : [located(verdict, recording)]
+  const { lines, diagram } = storyOf(toldOf(recording, wrong, verdict?.rejected), correct && toldOf(correct, []))
+  return {
+    lines: [`${voters} voters, ${observers} observers; session timeout ${timeoutMs} ms; latency ${latencyMs} ms.`, ...lines],
     sentence: verdict && sentences[verdict.property],
-    diagram: {
-      ...story,
-      terms: [...(story.terms ?? []), [/This part is/, "in the formula, zxid N is transaction N, and times are milliseconds"]],
-    },
+    values: verdict?.rejected === undefined ? wrong.flatMap((one) => logLines(recording, one)) : await rejectionLines(verdict.rejected),
+    diagram: { ...diagram, terms: [...(diagram.terms ?? []), ...terms] },
   }
 }

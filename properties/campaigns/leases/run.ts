@@ -10,6 +10,10 @@ import { isMalformed } from "../../../src/wire/jute.ts"
 import { keepFailOverTraces } from "../../worlds/server/checks/core-steps.ts"
 import { isBetweenServers, isQuorumPort, routeIn } from "../../worlds/server/addresses.ts"
 import { type Listener, openSimulated, type SimulatedEnsemble } from "../../worlds/server/ensemble.ts"
+import { wireChecks } from "../../worlds/server/checks/wire-checks.ts"
+import { detailsOf } from "../../worlds/server/details.ts"
+import type { Outcome } from "../../worlds/server/outcome.ts"
+import { packetLog } from "../../worlds/server/packet-log.ts"
 import { beginRun } from "../../worlds/server/running.ts"
 import type { LogEntry } from "../../worlds/server/log-entries.ts"
 import { serverSizesOf } from "../../worlds/server/system/constants.ts"
@@ -21,7 +25,7 @@ import { simulatedSystem } from "../../worlds/server/system/services.ts"
 import { phases } from "../../worlds/server/system/event-queue.ts"
 import { type Conversation, startClient } from "./client.ts"
 import { becomes } from "../../worlds/server/events.ts"
-import { inject, isIntact, type Surroundings } from "./faults.ts"
+import { faultText, inject, isIntact, type Surroundings } from "./faults.ts"
 import { type Act, type Change, samplingMs, type Scenario, tickMs } from "./scenarios.ts"
 import { takePoints } from "../../worlds/server/points.ts"
 
@@ -46,14 +50,16 @@ export type Recording = {
   readonly hasSettled: boolean
   /** The trace of leases and holds of each process. */
   readonly traces: readonly string[]
+  /** In a recorded run, the simulated time of each line in `traces`. The clock of a server begins at another time. */
+  readonly tracedAtMs?: readonly number[]
   /** The coverage points of the servers and the faults. */
   readonly points: Readonly<Record<string, number>>
   readonly unexpectedEnds: readonly string[]
   readonly log: readonly LogEntry[]
-}
+} & Pick<Outcome, "packets" | "details" | "troubles">
 
-/** The run increases the counter in `signs` while its simulated time advances. */
-type Run = { readonly scenario: Scenario; readonly signs: Int32Array }
+/** The run increases the counter in `signs` while its simulated time advances. `isRecorded` adds what only a report needs. */
+type Run = { readonly scenario: Scenario; readonly signs: Int32Array; readonly isRecorded?: boolean }
 
 export type Runs = { readonly play: (run: Run) => Promise<Recording> }
 
@@ -103,7 +109,7 @@ const historyOf = (members: SimulatedEnsemble["members"]): Recording["history"] 
 }
 
 const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<Omit<Recording, "traces" | "points">> => {
-  const { world, ensemble } = surroundings
+  const { world, ensemble, voters } = surroundings
   const { members } = ensemble
   const { timeoutMs } = scenario
   const conversations: Conversation[] = []
@@ -158,11 +164,9 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
     if (act._tag === "Fault") {
       const { target } = act
       const server = typeof target === "number" ? clients[target % clients.length]!.server() : ({ leader, changed }[target] ?? leader)
+      const [what, servers] = [faultText(act, server, leader, voters), [server]]
       const note = (fault: "begins" | "ends"): void => {
-        ensemble.note(`${fault === "begins" ? "fault" : "end of"} "${act.kind}" at server ${server} (${act.direction}, ${act.ms} ms)`, {
-          fault,
-          servers: [server],
-        })
+        ensemble.note(fault === "begins" ? `fault "${act.kind}" for ${act.ms} ms: ${what}` : `end of "${act.kind}"`, { fault, servers })
         changes.push(world.now())
       }
       note("begins")
@@ -207,29 +211,56 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   }
 }
 
-const play = async (enterWorld: EnterWorld, { scenario, signs }: Run): Promise<Recording> => {
+const play = async (enterWorld: EnterWorld, { scenario, signs, isRecorded = false }: Run): Promise<Recording> => {
   const { seed, voters, observers, latencyMs } = scenario
   let ensemble: SimulatedEnsemble | undefined
   let recording: Omit<Recording, "traces" | "points"> | undefined
   const { world, runUntil } = beginRun(seed, signs, () => ensemble?.members ?? [])
   const traces = keepFailOverTraces(world)
   const quorumEndpoints = new Set<Endpoint>()
+  const tree = fileTree()
+  const recorded = isRecorded
+    ? {
+        packets: packetLog(world.now, () => 0),
+        details: detailsOf({ world, tree }),
+        wire: wireChecks({
+          participants: voters,
+          skipsFlushes: false,
+          acknowledgesEarly: false,
+          firstCounter: undefined,
+          isUnderRepair: () => false,
+          isVoter: (id) => id <= voters,
+        }),
+      }
+    : undefined
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes) => {
-      if (isQuorumPort(endpoint)) quorumEndpoints.add(endpoint)
+      if (!isQuorumPort(endpoint)) return bytes
+      quorumEndpoints.add(endpoint)
+      recorded?.wire.sent(endpoint, bytes, (packet, end) => recorded.packets.sent(endpoint, packet, end))
       return bytes
     },
+    arrived: (from, bytes) => (isQuorumPort(from) ? recorded?.packets.arrived(from, bytes) : undefined),
+    closed: recorded?.details.closed,
     latencyMsOf: (link) => (isBetweenServers(link) ? latencyMs : 0),
   })
-  const simulation = { world, tree: fileTree(), network }
+  const simulation = { world, tree, network }
   const system = simulatedSystem(enterWorld(world, simulation.tree, network), serverSizesOf())
   const settings = [`tickTime=${tickMs}`, "preAllocSize=16"]
   world.spawn(world.machineAt("clients"), () => {
-    ensemble = openSimulated(simulation, { system, participants: voters, observers, skipsFlushes: false, clientGroups: 0, settings })
+    const options = { system, participants: voters, observers, skipsFlushes: false, clientGroups: 0, settings }
+    ensemble = openSimulated(simulation, { ...options, stepped: recorded?.details.stepped })
+    recorded?.details.install(ensemble)
     void follow({ ...simulation, ensemble, voters, quorumEndpoints }, scenario).then((result) => (recording = result))
   })
   await runUntil(() => recording !== undefined)
-  return { ...recording!, traces: traces(), points: takePoints() }
+  const more = recorded && {
+    packets: recorded.packets.events,
+    details: recorded.details.all,
+    troubles: ensemble!.troubles.all,
+    tracedAtMs: traces.times(),
+  }
+  return { ...recording!, ...more, traces: traces.texts(), points: takePoints() }
 }
 
 /** Creates the functions of a thread. */

@@ -9,7 +9,6 @@ import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { mutantNamesOf } from "../../worlds/mutants/sources.ts"
 import type { Observation, Outcome } from "../../worlds/server/outcome.ts"
 import type { Runs } from "../../worlds/server/runs.ts"
-import type { Scenario } from "../../worlds/server/scenario.ts"
 import { sometimes, workloadPoints } from "../../worlds/server/service/sometimes.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { causesOf } from "./causes.ts"
@@ -17,7 +16,7 @@ import { findingFieldOf, planOf, replayFieldsOf } from "./former-runs.ts"
 import { pictureOf } from "./pages.ts"
 import { scenarioOf, scenariosOf } from "./scenarios.ts"
 import { readScenario } from "./stored.ts"
-import { storyOf } from "./story.ts"
+import { storyOf, withMoments } from "./story.ts"
 import { sentenceOf } from "./sentences.ts"
 
 const about: Readonly<Record<CampaignName, string>> = {
@@ -52,12 +51,12 @@ const summary = ({ runs, processorSeconds: seconds, amounts }: Totals): readonly
 }
 
 /** Both outcomes are recorded. `correct` is that of the code without the mutant. */
-const explanationOf = ({ faults }: Scenario, outcome: Outcome, correct: Outcome | undefined): Explanation => {
-  const names = [...new Set(faults.map((fault) => fault.name))].join(", ")
+const explanationOf = (outcome: Outcome, correct: Outcome | undefined): Explanation => {
+  const { lines, diagram } = storyOf(withMoments(outcome), correct && withMoments(correct))
   return {
-    lines: [`Full-server simulation of ${count(outcome.simulatedMs / 1000)} s. Faults: ${names || "none"}.`],
+    lines: [`Full-server simulation of ${count(outcome.simulatedMs / 1000)} s.`, ...lines],
     sentence: sentenceOf(outcome.wrong[0]?.property),
-    diagram: storyOf(outcome, correct),
+    diagram,
     picture: () => pictureOf(outcome),
     json: { causes: causesOf(outcome, correct) },
   }
@@ -97,7 +96,6 @@ ${about[name]}`,
         witness: scenario.skipsSyncs === true ? null : undefined,
         explain: async (correct) =>
           explanationOf(
-            scenario,
             checked(await playWith(code, { without, isRecorded: true })),
             correct && (await playWith(correct, { isRecorded: true })),
           ),

@@ -6,15 +6,18 @@ import { leveledText, type LogRecord } from "../../worlds/server/checks/log.ts"
 import type { Outcome } from "../../worlds/server/outcome.ts"
 import type { PacketEvent } from "../../worlds/server/packet-log.ts"
 
-export type RecordedRun = Pick<Outcome, "wrong" | "records" | "packets" | "histories">
+export type RecordedRun = Pick<Outcome, "wrong" | "records" | "packets" | "histories" | "details" | "troubles">
 
 /** An entry in the log, a packet, or an entry in the history of a client. Notes of the simulation have neither a server nor a client. */
-export type Moment = Pick<LogRecord, "atMs" | "text" | "fault" | "violation" | "level" | "isRoutine" | "newRole"> &
+export type Moment = Pick<LogRecord, "atMs" | "text" | "fault" | "violation" | "level" | "isRoutine" | "newRole" | "form"> &
   Involved & {
     readonly server?: number | undefined
     readonly client?: string
     /** The sender of a received packet. */
     readonly from?: number
+    /** The index of a client's entry in its history, and for a reply, its request with the time at which it was sent. */
+    readonly index?: number
+    readonly asked?: { readonly atMs: number; readonly text: string }
   }
 
 export const placeOf = ({ server, client }: Moment): string | undefined => (server === undefined ? client : `server ${server}`)
@@ -46,7 +49,8 @@ const momentsOfClient = (history: History): readonly Moment[] =>
     const { client } = history
     const shown = evidenceOf({ guarantee: "ValidReplies", what: "", evidence: [{ client, index }] }, [history])
     return shown.map(({ from, to = from, request, reply }, at): Moment => {
-      return { ...involvedIn(entry, at), atMs: to, client, text: reply === "" ? request : `${request} ⇒ ${reply}` }
+      const moment = { ...involvedIn(entry, at), atMs: to, client, index, text: request }
+      return reply === "" ? moment : { ...moment, text: `${request} ⇒ ${reply}`, asked: { atMs: from, text: `sends ${request}` } }
     })
   })
 
@@ -68,7 +72,7 @@ export const momentsOf = ({ records = [], packets = [], histories = [] }: Record
     (one, other) => one.atMs - other.atMs || Number("violation" in one) - Number("violation" in other),
   )
 
-export const isAlike = (one: Moment, other: Moment): boolean =>
+const isAlike = (one: Moment, other: Moment): boolean =>
   one.server === other.server && one.client === other.client && one.text === other.text
 
 /** The index of the first event that a mutant changes; -1 if there is none. */

@@ -41,6 +41,7 @@ export const timelineStory = (events: readonly TimedEvent[]): Story => {
   return {
     lanes,
     unit: "time",
+    isTimed: true,
     start: [],
     rows,
     terms: [

@@ -156,7 +156,7 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
     violationOf: ({ property, origin, scenario, result, explanation, mutant }, options) => {
       const isDirected = typeof origin === "string" && Object.hasOwn(options.own.directed(options), origin)
       const command = replayCommandOf(campaign.name, origin, { mutant }, options.only)
-      const { lines, sentence, diagram } = explanation
+      const { lines, sentence, values = [], diagram } = explanation
       const what = [...new Set(result.violations.map(textOf))]
       const again = [command, ...(isDirected ? [`--seed ${options.seed}`] : []), ...ownArguments(campaign, options.own)].join(" ")
       return {
@@ -169,8 +169,13 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
             [label, ...lanes.map((lane) => diagram?.lanes[lane]), action, text].join("  "),
           ),
         ],
-        report: { sentence, values: (options.verbose === true ? what : valuesOf(property, result)).map(plainText), about: lines, diagram },
-        explanation: [],
+        report: {
+          sentence,
+          values: [...(options.verbose === true ? what : valuesOf(property, result)).map(plainText), ...values],
+          about: lines,
+          diagram,
+        },
+        explanation: values,
         picture: explanation.picture ?? (() => noPicture),
         json: { scenario, ...result.details },
         entries: result.violations.map((one) => ({ property: one.property, what: textOf(one) })),

@@ -63,6 +63,8 @@ export type Explanation = {
   readonly lines: readonly string[]
   /** The violated property in one sentence, if spec/properties.md does not have it. */
   readonly sentence?: string | undefined
+  /** Further lines about the values that violate the property. */
+  readonly values?: readonly string[]
   /** The way to the violation. */
   readonly diagram?: Report["diagram"]
   readonly picture?: () => Pick<Run, "lanes" | "initial" | "steps" | "messages">

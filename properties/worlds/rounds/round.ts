@@ -31,7 +31,12 @@ export const usualClients = (options: PopulationOptions): Clients => {
   }
   const verdict: Clients["verdict"] = (members, last) => {
     const { wrong, ...rest } = clients.verdict(members, last)
-    return { ...rest, wrong: wrong.map(({ property, message }) => violation(property, message, namedIn(message, clients.histories()))) }
+    return {
+      ...rest,
+      wrong: wrong.map(({ property, message, ...place }) =>
+        violation(property, message, { ...namedIn(message, clients.histories()), ...place }),
+      ),
+    }
   }
   return { ...clients, pause, verdict }
 }

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
 import { type Observer, type ServerOptions, startServer } from "../../../src/cli/zk-server/start.ts"
+import type { Step } from "../../../src/protocol/server/state.ts"
 import type { Environment } from "../../../src/server/config/java-properties.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
@@ -104,6 +105,7 @@ export const serverProcessOf = (
   onBlockingCall: (call: string, path: string) => void,
   setTrouble: (cause: "down" | "frozen", isActive: boolean) => void,
   onOpen: NonNullable<Observer["onOpen"]> = () => undefined,
+  stepped?: (step: Step) => void,
 ): SimulatedServer => {
   const observer = world.current()
   let process: SimulatedProcess | undefined
@@ -122,7 +124,11 @@ export const serverProcessOf = (
     if (process !== undefined && event._tag === "Stopped") process.atBlockingCall = undefined
     onEvent(event)
   }
-  const onStep = stepObserver(happened)
+  const observe = stepObserver(happened)
+  const onStep = (step: Step): void => {
+    stepped?.(step)
+    observe(step)
+  }
 
   const over = (code: number | string): void => {
     const ended = process
@@ -223,6 +229,8 @@ export type SimulatedOptions = EnsembleOptions & {
   readonly configuredHost?: ((id: number) => string) | undefined
   /** Lines for zoo.cfg. */
   readonly settings: readonly string[]
+  /** Gets each step of a state machine. */
+  readonly stepped?: ((server: number, step: Step) => void) | undefined
 }
 
 /** Prepares an ensemble without starting it. Must be called by the process of the clients. */
@@ -241,6 +249,7 @@ export const openSimulated = (
     tls,
     hasLogDir = false,
     configuredHost = hostOf,
+    stepped,
   }: SimulatedOptions,
 ): SimulatedEnsemble => {
   const { world, tree, network } = simulation
@@ -306,6 +315,7 @@ export const openSimulated = (
       ({ database }) => {
         for (const { opened } of listeners) opened?.(member, () => database.state().tree)
       },
+      stepped && ((step) => stepped(id, step)),
     )
     const member: SimulatedMember = {
       id,
@@ -341,7 +351,7 @@ export const openSimulated = (
     lineOf,
     setLink,
     cut: (one, other) => {
-      troubles.add([one, other])
+      troubles.add([one, other], 0, "reset")
       network.cut(between(one, other))
       network.cut(between(other, one))
     },
@@ -358,7 +368,7 @@ export const openSimulated = (
       }
     },
     stall: (one, other) => {
-      troubles.add([one, other])
+      troubles.add([one, other], 0, "stall")
       network.stall(between(one, other))
       network.stall(between(other, one))
     },

@@ -3,6 +3,8 @@ import type { History } from "../../../src/audit/live/clients/history.ts"
 import { countHistories } from "../../../src/audit/live/clients/population.ts"
 import { type Coverage, type ExemptionName, noCoverage } from "../../engine/exemptions.ts"
 import type { Round } from "../rounds/round.ts"
+import type { Detail } from "./details.ts"
+import type { Trouble } from "./troubles.ts"
 import type { PacketEvent } from "./packet-log.ts"
 import type { LogRecord } from "./checks/log.ts"
 
@@ -31,6 +33,9 @@ export type Outcome = Omit<Round, "counts" | "kept"> & {
   readonly records?: readonly LogRecord[]
   /** The packets between leaders and learners, if they are asked for. */
   readonly packets?: readonly PacketEvent[]
+  /** The other actions of the servers, and the effects of the faults, if they are asked for. */
+  readonly details?: readonly Detail[]
+  readonly troubles?: readonly Trouble[]
   /** The replies and events of all clients, if they are asked for. */
   readonly histories?: readonly History[]
   /** The trace of leases and holds of each process, if they are asked for. */

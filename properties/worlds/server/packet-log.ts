@@ -2,6 +2,8 @@
 import { packetText } from "../../../src/audit/wire/observed-connection.ts"
 import { numberOf } from "../../../src/audit/live/clients/history.ts"
 import { sessionText } from "../../../src/audit/live/clients/recorder.ts"
+import { opCode } from "../../../src/request/request.ts"
+import { firstReserved } from "../../../src/service/registry/session-id.ts"
 import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { SubTxn, Txn } from "../../../src/store/tree/txn.ts"
 import { isMalformed } from "../../../src/wire/jute.ts"
@@ -44,6 +46,16 @@ export const factsOf = (packet: WirePacket): Involved & Pick<PacketEvent, "conte
   }
 }
 
+const operationNames = new Map<number, string>(Object.entries(opCode).map(([name, code]) => [code, name]))
+
+/** Extensions ask their questions with reserved session IDs. */
+const textOf = (packet: WirePacket): string => {
+  if (packet._tag === "REVALIDATE" && packet.body.sessionId - firstReserved < 2n ** 32n)
+    return "REVALIDATE (for a lease or another extension)"
+  if (packet._tag !== "REQUEST") return packetText(packet)
+  return `REQUEST ${operationNames.get(packet.body.opcode) ?? packet.body.opcode} of session ${sessionText(packet.body.sessionId)}`
+}
+
 /** One direction of a connection: the packets under way, with their ends as positions in the stream, and the number of arrived bytes. */
 type Way = { readonly underWay: { readonly sentAs: number; readonly end: number }[]; arrived: number }
 
@@ -63,7 +75,7 @@ export const packetLog = (now: () => number, logged: () => number) => {
       // A PING only shows that a server is alive.
       if (packet._tag === "PING") return
       const [from, to] = [idOf(endpoint.process.machine.host), idOf(endpoint.remote.address)]
-      events.push({ atMs: now(), logged: logged(), from, to, text: packetText(packet), packet: packet._tag, ...factsOf(packet) })
+      events.push({ atMs: now(), logged: logged(), from, to, text: textOf(packet), packet: packet._tag, ...factsOf(packet) })
       wayOf(endpoint).underWay.push({ end, sentAs: events.length - 1 })
     },
     /** Must be called when bytes of an endpoint arrive at the other side. */

@@ -1,5 +1,6 @@
 /** The parts that all simulated runs share: uncaught errors, signs of life, and the lines of the report. */
 import { leveledText, type LogRecord, recordOf } from "./checks/log.ts"
+import { timeViolations } from "../../engine/violation.ts"
 import type { LogEntry } from "./log-entries.ts"
 import type { SimulatedServer } from "./ensemble.ts"
 import type { Observation, Outcome } from "./outcome.ts"
@@ -45,6 +46,7 @@ export const beginRun = (seed: number, signs: Int32Array, servers: () => readonl
         }
         return broken !== undefined || isOver()
       })
+      timeViolations()
       if (broken !== undefined) throw broken.error
     },
   }

@@ -11,6 +11,7 @@ import { warningCounterOf } from "./checks/log.ts"
 import type { Violation } from "./checks/properties.ts"
 import { afterEffectTicks, standardChecks } from "./checks/standard.ts"
 import type { Part, Run } from "./condition.ts"
+import { detailsOf } from "./details.ts"
 import { drawRun } from "./drawing.ts"
 import { openSimulated, type SimulatedEnsemble } from "./ensemble.ts"
 import { counterOf, epochsIn, leaderIn } from "./events.ts"
@@ -80,11 +81,13 @@ const play = async (
   const checks = standardChecks({ world, tree }, scenario, shape, faults)
   const failOverTraces = tracesFailOver === true ? keepFailOverTraces(world) : undefined
   const recorded = isRecorded === true ? packetLog(world.now, () => ensemble?.entries.length ?? 0) : undefined
+  const details = isRecorded === true ? detailsOf({ world, tree }) : undefined
 
   const latencies = new Random(seed * 10_000 + 2)
   const network = networkOf(world, routeIn(world.machineAt), {
     sent: (endpoint, bytes, sendLater): Uint8Array => {
       if (endpoint.local.address === visitorHost || endpoint.remote.address === visitorHost) return bytes
+      details?.sent(endpoint, bytes)
       checks.sent(endpoint, bytes)
       for (const part of parts) part.sent?.(endpoint, bytes)
       if (!isQuorumPort(endpoint)) return bytes
@@ -97,6 +100,7 @@ const play = async (
     },
     arrived: (from, bytes) => (isQuorumPort(from) ? recorded?.arrived(from, bytes) : undefined),
     read: checks.read,
+    closed: details?.closed,
     latencyMsOf: (link) => {
       if (!isBetweenServers(link)) return 0
       if (shape.slowLinks === true) return latencies.skewed(0, latencyMaxMs)
@@ -126,7 +130,9 @@ const play = async (
       skipsFlushes: skipsSyncs,
       open: async (options) => {
         const settings = [...shape.settings, `tickTime=${shape.tickTimeMs}`]
-        ensemble = openSimulated(simulation, { ...shape, ...options, system, settings, configuredHost: first("configuredHost") })
+        const hooks = { configuredHost: first("configuredHost"), stepped: details?.stepped }
+        ensemble = openSimulated(simulation, { ...shape, ...options, system, settings, ...hooks })
+        details?.install(ensemble)
         for (const { id, machine } of ensemble.members) {
           machine.speed = speedOf(seed, id, "usual")
           drawDisk(tree.diskOf(machine.host), seed, id)
@@ -181,8 +187,9 @@ const play = async (
     steps: world.events(),
     simulatedMs: Math.round(world.now()),
     ...logOf(ensemble?.entries ?? [], wrong.length > 0, isRecorded),
-    ...(failOverTraces === undefined ? {} : { failOverTraces: failOverTraces() }),
+    ...(failOverTraces === undefined ? {} : { failOverTraces: failOverTraces.texts() }),
     ...(recorded === undefined ? {} : { packets: recorded.events, histories: population?.histories() ?? [] }),
+    ...(details === undefined ? {} : { details: details.all, troubles: ensemble?.troubles.all ?? [] }),
   }
 }
 

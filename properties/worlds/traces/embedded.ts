@@ -1,5 +1,6 @@
 /** Checks traces with the embedded engine. It calculates the set of possible states after each event. The trace is rejected when that set is empty. */
 import { loadFiles, type NativeState, type Oracle, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
+import { disabledOf, type FalseFormula } from "../../../packages/tla/report/evidence.ts"
 import type { Recorded, TraceFile } from "./reading.ts"
 import { moduleFile, specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 import { configurationText } from "../../../src/cli/spec/configuration.ts"
@@ -30,7 +31,7 @@ export const traceInput = ({ replacements = "" }: TraceFile, module: string, nam
   return { module: moduleFile(module), config, configText: configurationText(config) + replacements, searchPath: specSearchPath() }
 }
 
-type Compiled = { readonly oracle: Oracle; readonly position: number }
+type Compiled = { readonly spec: Spec; readonly oracle: Oracle; readonly position: number }
 
 /** Returns a function that prepares the specification for a part of a trace. */
 const compilerOf = async (trace: TraceFile, missing: number): Promise<(events: readonly Recorded[]) => Compiled> => {
@@ -57,7 +58,7 @@ const compilerOf = async (trace: TraceFile, missing: number): Promise<(events: r
     const compiled = isReusable ? last.spec.withSimilarConstants(withTrace) : spec.withConstants(withTrace)
     if (last === undefined && recent.size === recentMax) recent.clear()
     recent.set(key, { spec: compiled, events: (isReusable ? last.events : 0) + events.length })
-    return { oracle: compiled.oracle, position: compiled.variables.indexOf("position") }
+    return { spec: compiled, oracle: compiled.oracle, position: compiled.variables.indexOf("position") }
   }
 }
 
@@ -122,6 +123,14 @@ export const checkEmbedded = async (trace: TraceFile, missing = 0): Promise<Outc
     states = candidates.map((state) => oracle.plain(state))
   }
   return { _tag: "Allowed", events: done }
+}
+
+/** The false condition of the action that comes closest to the rejected event of a trace, and its false parts. Empty if no event is rejected. */
+export const falseConditionsOf = async (trace: TraceFile): Promise<readonly FalseFormula[]> => {
+  const outcome = await checkEmbedded(trace)
+  if (outcome._tag !== "Rejected") return []
+  const { spec } = (await compilerOf(trace, 0))([outcome.event])
+  return disabledOf(spec, { ...outcome.states[0], position: 1 })[0]?.explain() ?? []
 }
 
 /** Limit of the states in a search with missing events. */

@@ -30,7 +30,8 @@ const originLines = (readings: readonly Reading[], world: World, moments: readon
   const last = [...written].toSorted(([one], [other]) => one - other).slice(-originsMax)
   return last.map(([index, its]) => {
     const { after, taken, action } = moments[index]!
-    const cause = taken[0]?.input === undefined ? action : briefText(taken[0].input)
+    const input = taken.findLast(({ state }) => its[0]!.owner === `server ${state.zab.settings.self}`)?.input
+    const cause = input === undefined ? action : briefText(input)
     return `  ${its[0]!.owner} has set ${its.map(({ text }) => text).join(", ")} at ${timeOf(after).trim()}, on ${cause}`
   })
 }

@@ -62,13 +62,23 @@ export const compareWithCore = (
 /** The file for `--trace-zab`; null if the steps are not compared. */
 export const traceFileIn = (world: World): string | null => (comparisons.has(world) ? traceDevice : null)
 
-const failOverTraces = new WeakMap<World, Map<Machine, string>>()
+/** The lines of each machine, with the simulated times at which they were written. */
+const failOverTraces = new WeakMap<World, Map<Machine, { readonly line: string; readonly atMs: number }[]>>()
 
-/** Keeps the traces of leases and holds, on a second device. Returns a function that returns the text of each process. */
+/** Keeps the traces of leases and holds, on a second device. `texts` has one for each process, and `times` one for each of their lines. */
 export const keepFailOverTraces = (world: World) => {
-  const traces = new Map<Machine, string>()
+  const traces = new Map<Machine, { readonly line: string; readonly atMs: number }[]>()
   failOverTraces.set(world, traces)
-  return () => [...traces.values()].flatMap((text) => text.split(/^(?=\{"trace")/m))
+  return {
+    texts: () =>
+      [...traces.values()].flatMap((lines) =>
+        lines
+          .map(({ line }) => line)
+          .join("")
+          .split(/^(?=\{"trace")/m),
+      ),
+    times: () => [...traces.values()].flatMap((lines) => lines.map(({ atMs }) => atMs)),
+  }
 }
 
 /** The file for `--trace-failover`; null if these traces are not kept. */
@@ -102,7 +112,8 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
   const keep = (bytes: Buffer): number => {
     const traces = failOverTraces.get(world)!
     const { machine } = world.current()!
-    traces.set(machine, (traces.get(machine) ?? "") + bytes.toString("latin1"))
+    if (!traces.has(machine)) traces.set(machine, [])
+    for (const line of bytes.toString("latin1").split(/(?<=\n)/)) traces.get(machine)!.push({ line, atMs: world.now() })
     return bytes.length
   }
   const forDevice =

@@ -18,7 +18,10 @@ export const leaderProblems = (events: readonly Observed[]): readonly Violation[
     const other = leaders.get(event.epoch) ?? server
     if (other !== server)
       wrong.push(
-        violation("OneLeaderPerEpoch", `servers ${other} and ${server} have both led epoch ${event.epoch}`, { servers: [other, server] }),
+        violation("OneLeaderPerEpoch", `servers ${other} and ${server} have both led epoch ${event.epoch}`, {
+          servers: [other, server],
+          atMs: event.atMs,
+        }),
       )
     leaders.set(event.epoch, server)
   }
@@ -55,7 +58,7 @@ export const refusalProblems = (events: readonly Observed[], requestLimits: read
       violation(
         "PacketsAreLegal",
         `server ${server} has closed the connection with server ${peer}, because it refuses a packet: ${event.detail}`,
-        { servers: [server, peer] },
+        { servers: [server, peer], atMs: event.atMs },
       ),
     ]
   })
@@ -96,7 +99,7 @@ export const silenceProblems = (
         violation(
           "LinksStay",
           `server ${server} has received nothing from server ${peer} for ${silentMs} ms, although nothing was faulty`,
-          { servers: [server, peer] },
+          { servers: [server, peer], atMs },
         ),
       )
   }

@@ -46,6 +46,7 @@ export const logProblems = (log: readonly LogEntry[], givenUpAtMs: number): read
         violation("PacketsAreLegal", `server ${server} refuses the fingerprint of its leader: ${text}`, {
           ...namedIn(text),
           servers: [server],
+          atMs,
         }),
       ]
     return atMs < givenUpAtMs && says(entry, "committedLost")
@@ -53,6 +54,7 @@ export const logProblems = (log: readonly LogEntry[], givenUpAtMs: number): read
           violation("WarnsOfLoss", `server ${server} reports lost writes, although nobody has given up data: ${text}`, {
             ...namedIn(text),
             servers: [server],
+            atMs,
           }),
         ]
       : []
@@ -72,17 +74,25 @@ export const markLine = (entries: LogEntry[], server: number, event: ServerEvent
   if (event._tag === "Established") mark("established", `epoch ${event.epoch}`, { established: event.epoch })
 }
 
-/** An entry for reports. The text of a server lacks the time, the level and the source. A routine line seldom explains a violation. */
-export type LogRecord = LogEntry & { readonly level?: string; readonly isRoutine?: boolean }
+/**
+ * An entry for reports. The text of a server lacks the time, the level and the source. A routine line seldom explains a violation.
+ * Lines that differ only in their numbers have the same `form`.
+ */
+export type LogRecord = LogEntry & { readonly level?: string; readonly isRoutine?: boolean; readonly form?: string }
 
 const routine =
   /^(?:clients are served|memory budget|binding to port|ZooKeeper audit|server \d+, |listening for|connected to server|(?:election|quorum|client) port: |wrote snapshot|stopped)/
+
+/** Each start repeats these warnings. */
+const aboutSetting = /^\S+\/zoo\.cfg:\d+: /
 
 /** Decodes ZooKeeper's log format. Other output, such as the reason for a failed start, has no level. */
 export const recordOf = (entry: LogEntry): LogRecord => {
   if (entry.server === undefined) return entry
   const [, level, text = entry.text] = /^.* - ([A-Z]+) +\[\S+\] - (.*)$/.exec(entry.text) ?? []
-  return { ...entry, ...namedIn(text), text, ...(level !== undefined && { level, isRoutine: level === "INFO" && routine.test(text) }) }
+  const isRoutine = level === "INFO" ? routine.test(text) : level === "WARN" && aboutSetting.test(text)
+  const form = text.replaceAll(/0x[\da-f]+|\d+/g, "")
+  return { ...entry, ...namedIn(text), text, form, ...(level !== undefined && { level, isRoutine }) }
 }
 
 /** The text of an entry, after its level. */

@@ -112,6 +112,7 @@ export const stopProblems = (
       : [
           violation("StopIsBrief", `server ${server} is stopped, and refuses writes from ${seconds(atMs)} to ${seconds(endMs)}`, {
             servers: [server],
+            atMs: endMs,
           }),
         ]
   })

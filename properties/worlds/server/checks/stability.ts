@@ -108,7 +108,7 @@ export const stabilityProblems = (
       server === leader
         ? `stops leading epoch ${epoch} at ${seconds(untilMs)}, although it and a quorum of followers are healthy`
         : `leaves server ${leader} in epoch ${epoch} at ${seconds(untilMs)}, although both and their link are healthy`
-    return [violation("LeaderStays", `server ${server} ${what}: ${ending}`, { servers: [server, leader] })]
+    return [violation("LeaderStays", `server ${server} ${what}: ${ending}`, { servers: [server, leader], atMs: untilMs })]
   })
   for (const server of servers) {
     const times = elections.filter((one) => one.server === server).map(({ atMs }) => atMs)
@@ -118,7 +118,7 @@ export const stabilityProblems = (
         violation(
           "LeaderStays",
           `server ${server} begins ${electionsMax + 1} elections from ${seconds(first)} on, while all servers are healthy`,
-          { servers: [server] },
+          { servers: [server], atMs: times[times.indexOf(first) + electionsMax]! },
         ),
       )
   }
@@ -150,7 +150,7 @@ export const synchronizationProblems = (events: readonly Observed[], troubles: r
         violation(
           "LinksStay",
           `server ${learner} follows server ${server} from ${seconds(join.fromMs)} on, and falls silent during its synchronization`,
-          { servers: [learner, server] },
+          { servers: [learner, server], atMs },
         ),
       ]
   }

@@ -3,7 +3,7 @@ import type { ConditionDefinition } from "../condition.ts"
 import { aimsOf } from "../faults/aims.ts"
 
 export const aimed = {
-  about: "a second fault begins at an event to which the first one leads, such as a promise, a truncation or a hand-over",
+  about: "a second fault begins at an event to which the first one leads, such as a promise, a truncation or a handover",
   campaigns: ["server", "service", "soak", "members"],
   share: 0.4,
   open: ({ simulation, shape, isUnderRepair }) => {

@@ -97,7 +97,7 @@ export const playOperator = async (
     ...emptyOutcome(),
     ...checks.totals,
     coverage: takeCoverage(),
-    wrong: wrong.map((one) => ({ ...one, message: `${one.message} (procedure: ${doing})` })),
+    wrong: wrong.map((one) => ({ atMs: world.now(), ...one, message: `${one.message} (procedure: ${doing})` })),
     counts: { ...counts, ...takePoints(), ...eventCountsIn(site.servers.flatMap(({ events }) => events)) },
     faults,
     fingerprint: world.fingerprint(),

@@ -64,7 +64,9 @@ export const checkRun = (
     hasLeases: isStrict,
   })
   return {
-    wrong: firstOfEach(violations).map(({ guarantee, what }) => violation(guarantee, what, namedIn(what, histories))),
+    wrong: firstOfEach(violations).map(({ guarantee, what, evidence, atEnd }) =>
+      violation(guarantee, what, { ...namedIn(what, histories), evidence, ...(atEnd !== undefined && { atEnd }) }),
+    ),
     seen: records === undefined ? { "run without a complete log": 1 } : situationsIn(histories, records),
   }
 }

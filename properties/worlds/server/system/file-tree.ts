@@ -76,6 +76,8 @@ export type DiskState = {
   hangs: readonly { readonly calls: RegExp; readonly concerns: RegExp; readonly untilMs: number }[]
   /** Called with the path of each file that a process closes. */
   closed?: ((path: string) => void) | undefined
+  /** Called at the beginning of each call, and with "synced" at the end of a sync. */
+  called?: (call: string, path: string) => void
 }
 
 export type FileTree = ReturnType<typeof fileTree>

@@ -52,9 +52,10 @@ export const filesOf = (world: World, tree: FileTree) => {
         (ms, { calls, concerns, untilMs }) => (calls.test(name) && concerns.test(path) ? Math.max(ms, untilMs - world.now()) : ms),
         0,
       )
-  /** The time for which a call waits. Writes go to the cache, and a sync waits for those of all files that its usual time does not cover. */
+  /** Announces a call, and returns the time for which it waits. Writes go to the cache, and a sync waits for those of all files that its usual time does not cover. */
   const waitMs = (process: SimulatedProcess, name: string, path: string): number => {
-    const { busyUntilMs = 0 } = tree.diskOf(process.machine.host)
+    const { busyUntilMs = 0, called } = tree.diskOf(process.machine.host)
+    called?.(name, path)
     return Math.max(hangMs(process, name, path), name.endsWith("sync") ? busyUntilMs - world.now() - syncMs : 0)
   }
   /** The path of a descriptor, or the path itself. */
@@ -187,6 +188,7 @@ export const filesOf = (world: World, tree: FileTree) => {
         throw error
       }
       complete()
+      tree.diskOf(process.machine.host).called?.("synced", path)
     }
   }
 

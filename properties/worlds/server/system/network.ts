@@ -120,6 +120,8 @@ export type NetworkOptions = {
   readonly arrived?: (from: Endpoint, bytes: Uint8Array) => void
   /** Called when a process reads bytes from this side. */
   readonly read?: (endpoint: Endpoint) => void
+  /** Called when this side is closed. */
+  readonly closed?: ((endpoint: Endpoint) => void) | undefined
   /** Returns the minimum latency of a link. */
   readonly latencyMsOf?: (link: string) => number
 }
@@ -140,7 +142,7 @@ const rateOf = (endpoint: Endpoint): number => {
 export const networkOf = (
   world: World,
   routeOf: (process: SimulatedProcess, host: string, port: number) => Route,
-  { sent = (_, bytes) => bytes, arrived: noteArrival = () => undefined, read, latencyMsOf = () => 0 }: NetworkOptions = {},
+  { sent = (_, bytes) => bytes, arrived: noteArrival = () => undefined, read, closed, latencyMsOf = () => 0 }: NetworkOptions = {},
 ) => {
   const { random } = world
   const links = new Map<string, Link>()
@@ -277,6 +279,7 @@ export const networkOf = (
   }
   const close = (endpoint: Endpoint, isReset = false): void => {
     if (endpoint.isClosed) return
+    closed?.(endpoint)
     endpoint.isClosed = true
     endpoint.isReading = false
     forget(endpoint)

@@ -2,6 +2,7 @@
  * Runs a number of clients. Each client sends requests for some time, and sometimes changes its server. Then it closes its session, or
  * disappears without closing it, and another client takes its place.
  */
+import type { Violation } from "../judging/violation.ts"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Client } from "../../../client/client.ts"
 import { unlessAborted } from "../../../client/clock.ts"
@@ -99,7 +100,7 @@ export type Population = {
     members: readonly { readonly folder: string }[],
     last: LastTree,
   ) => {
-    readonly wrong: readonly { readonly property: string; readonly message: string }[]
+    readonly wrong: readonly ({ readonly property: string; readonly message: string } & Partial<Pick<Violation, "evidence" | "atEnd">>)[]
     readonly seen?: Readonly<Record<string, number>>
   }
 }
@@ -316,7 +317,12 @@ export const populate = ({
     verdict: (_, last) => {
       const { violations, undecided } = judge(histories(), last, { living, linearizableSync: isStrict, hasLeases: isStrict })
       return {
-        wrong: violations.map(({ guarantee, what }) => ({ property: guarantee, message: what })),
+        wrong: violations.map(({ guarantee, what, evidence, atEnd }) => ({
+          property: guarantee,
+          message: what,
+          evidence,
+          ...(atEnd !== undefined && { atEnd }),
+        })),
         ...(undecided.length > 0 && { seen: { "undecided searches for an order": undecided.length } }),
       }
     },
