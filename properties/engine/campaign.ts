@@ -31,6 +31,7 @@ import {
 import { findingLine } from "./report/log-line.ts"
 import { type Search, search, type SearchOptions } from "./search.ts"
 import { type Report, reportLines, type Style, styleOf, testedBy } from "../../src/cli/report/layout.ts"
+import { withPresentTerms } from "../../src/cli/report/words.ts"
 import { differenceValues } from "./report/difference.ts"
 
 /** The fields that all simulated campaigns print with `--json`. Most print others as well. */
@@ -220,11 +221,12 @@ export const violationText = (
 
 type Missing = string | { readonly kind: string; readonly name: string }
 
-// Scripts compare the values of `--json`, so only the texts for people say "coverage point".
-const forPeople = (sentence: string): string => sentence.replace("situations", "coverage points")
+// Scripts compare the values of `--json`, so only the texts for people have the present terms.
+const forPeople = (text: string): string =>
+  withPresentTerms(text.replace("situations", "coverage points").replace("without the fault", "without the mutant"))
 
 const nameOfMissing = (one: Missing): string =>
-  typeof one === "string" ? one : `${one.kind === "sometimes" ? "coverage point" : one.kind} ${one.name}`
+  withPresentTerms(typeof one === "string" ? one : `${one.kind === "sometimes" ? "coverage point" : one.kind} ${one.name}`)
 
 const missingText = (missing: readonly Missing[]): readonly string[] =>
   missing.length === 0 ? [] : ["", "never happened:", ...missing.map((one) => `  ${nameOfMissing(one)}`)]
@@ -272,7 +274,7 @@ const page = (
   const { property, violation } = first
   const picture = violation.picture()
   const run = {
-    summary: [...violation.about, ...[...(violation.violators ?? []), ...violation.explanation].map((line) => line.trim())],
+    summary: [...violation.about, ...[...(violation.violators ?? []), ...violation.explanation].map((line) => forPeople(line.trim()))],
     violations: violatedIn(property, violation.section).map((one) => withCause(one, violation.cause)),
     command: violation.again,
   }
@@ -347,7 +349,12 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
     return
   }
-  const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
+  const tables = Object.entries(summary.tables).flatMap(([title, rows]) =>
+    table(
+      title,
+      rows.map(([name, ...rest]) => [withPresentTerms(name), ...rest] as const),
+    ),
+  )
   const statistics = repeated === undefined ? ["", ...summary.lines, ...tables, ...missingText(missing)] : []
   const differing = differences.flatMap(differingText)
   const [first] = violations

@@ -47,9 +47,9 @@ const runOne = async (program: string, campaign: string, seed: number, options: 
     return { campaign, seed, summary: "", processorSeconds: 0, violations: [{ property: reason.join("\n").trimEnd(), again }] }
   }
   const { summary, processorSeconds, violations } = result
-  // A campaign also fails if an expected situation never occurred. Its complete report lists them.
+  // A campaign also fails if it misses an expected coverage point. Its complete report lists them.
   const isIncomplete = exitCode === 1 && violations.length === 0
-  const problems = isIncomplete ? [{ property: "an expected situation never occurred", again }] : violations
+  const problems = isIncomplete ? [{ property: "an expected coverage point was never reached", again }] : violations
   return { campaign, seed, summary, processorSeconds, violations: problems.map((one) => ({ property: one.property, again: one.again })) }
 }
 

@@ -26,7 +26,7 @@ const entry = ({ name, file, section, description, issues, properties, picture }
 export const indexPage = (exhibits: readonly Exhibit[]): string => {
   const chapters = [...new Set(exhibits.map(({ chapter }) => chapter))]
   const body = `<h1>Bugs of ZooKeeper's protocol</h1>
-<p>Each page shows the shortest run in which one fault breaks a promise of the protocol, beside the same run without the fault. Many of these faults were bugs of Apache ZooKeeper.</p>
+<p>Each page shows the shortest run in which one mutant violates a property of the protocol, beside the same run without the mutant. Many of these mutants were bugs of Apache ZooKeeper.</p>
 <a class="first" href="introduction.html"><b>Begin here: the protocol in one run</b><span>An election, a write, a failover, and the return of the old leader</span></a>
 ${chapters
   .map(

@@ -38,7 +38,7 @@ const write = async (output: string): Promise<number> => {
     add(file, {
       title: name,
       summary: [
-        `The fault: ${description}.${known === "" ? "" : ` Apache ZooKeeper had this bug: ${known}.`}`,
+        `The mutant: ${description}.${known === "" ? "" : ` Apache ZooKeeper had this bug: ${known}.`}`,
         ...(consequence === undefined ? [] : [`Effect for users: ${consequence}.`]),
       ],
       violations: violationsOf(properties, section),

@@ -11,7 +11,7 @@ import { zab } from "./zab.ts"
 const help = helpOf({
   usage: "npm run campaign -- faults [NAME ...]",
   about: `Lists the mutants of the code, or those with these names. Many of them are historic bugs of ZooKeeper. Each one shows that a check works. The
-exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations adds a fault.`,
+exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations injects one.`,
   options: {},
   notes: "Exit codes: 0 listed; 2 invalid usage.",
 })
@@ -34,7 +34,7 @@ export const listFaults = (args: readonly string[]): Promise<number> =>
     const { words } = readWords(args, {})
     const all = listings()
     const names = all.flatMap(({ rows }) => rows.map(([name = ""]) => name))
-    for (const word of words) known("fault", word, names)
+    for (const word of words) known("mutant", word, names)
     // One write, so that a reader such as `head` can end early.
     say(all.flatMap((listing) => linesOf(listing, words)).join("\n"))
     return 0
