@@ -35,26 +35,33 @@ it.each([
   ["exploration", "explore elections --mutant MarkerEarly"],
   ["trace", "check:trace test/reports/runs/rejected.ndjson"],
   ["model-invariant", model("mutant-reconfig-any-change")],
+  ["model-liveness", model("mutant-partition-no-appointment")],
   ["model-refinement", model("mutant-sync-refines-zab-epoch-before-history")],
 ])("%s", async (name, command) => {
   const report = reportOf(command)
-  expect(report.split("\n").length).toBeLessThanOrEqual(60)
+  expect(report.split("\n").length).toBeLessThanOrEqual(80)
   await expect(report).toMatchFileSnapshot(`snapshots/${name}.txt`)
 })
 
 // The times in these runs change with the server's code, so they have no snapshots.
 it.each([
-  ["server --replay properties/corpus/server/mutant-LogUnsynced.json", /sends ACK \d+\.\d+ to server/],
-  ["leases --replay properties/corpus/leases/mutant-WriteMadeTwice.json", /Forward session.*\n.*! the specification does not allow/],
+  [
+    "server --replay properties/corpus/server/mutant-LogUnsynced.json",
+    /correct would be: file: the sync of [^]*sends ACK \d+\.\d+ to server[^]*! AdvertisedIsDurable is violated here/,
+  ],
+  [
+    "leases --replay properties/corpus/leases/mutant-WriteMadeTwice.json",
+    /in Forward: `.*client\.unsent.*` is false[^]*Forward session.*\n.*! the specification does not allow/,
+  ],
   [
     "service --replay properties/corpus/server/mutant-LostSyncHidesWrite.json",
     /setData \/\S+ with version \d+ of session 0x\w+ gets badVersion instead of ok/,
   ],
 ])("campaign %s", (args, step) => {
   const output = outputOf(`campaign ${args}`)
-  expect(output).toMatch(/^\nVIOLATED: .*\n {2}Property: [^]*⋮[^]*\nLegend: [^]*\nRepeat with: .*\n$/)
+  expect(output).toMatch(/^\nVIOLATED: .*\n {2}Property: [^]*\nLegend: [^]*\nRepeat with: .*\n$/)
   expect(output).toMatch(step)
-  expect(output.split("\n").length).toBeLessThanOrEqual(60)
+  expect(output.split("\n").length).toBeLessThanOrEqual(80)
 })
 
 it("shows the definitions of a LET whose body is false", () => {

@@ -72,8 +72,9 @@ const searching =
 
 it("the reports of full-server simulations get their facts as data", () => {
   const reports = [
-    ...["moments", "causes", "story", "pages", "campaign"].map((name) => `campaigns/server/${name}.ts`),
+    ...["moments", "causes", "story", "troubles", "pages", "campaign"].map((name) => `campaigns/server/${name}.ts`),
     "campaigns/leases/report.ts",
+    "campaigns/disk/report.ts",
     "engine/report/log-page.ts",
     "engine/report/timeline.ts",
   ]

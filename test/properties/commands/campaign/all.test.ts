@@ -63,7 +63,7 @@ it("ends with the commands that repeat the violations", async () => {
   const { code, text } = await run(["lost", "incomplete", "broken"], ["quiet"], "--seconds", "3", "--seed", "7")
   expect(code).toBe(1)
   expect(text).toContain("VIOLATED: SessionsEndInTime")
-  expect(text).toContain("an expected situation never occurred")
+  expect(text).toContain("an expected coverage point was never reached")
   expect(text).toContain("the disk is full")
   const commands = text.slice(text.indexOf("repeat with:")).trimEnd().split("\n").slice(1)
   expect(commands).toEqual([
