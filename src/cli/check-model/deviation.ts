@@ -3,7 +3,7 @@ import { basename } from "node:path"
 import { type FalseFormula, fileOfDefinition, textsOf } from "../../../packages/tla/report/evidence.ts"
 import type { Step } from "../../../packages/tla/report/steps.ts"
 import { type Difference, differences } from "../../../packages/tla/report/value-text.ts"
-import { loadFiles, type PlainState, type Spec } from "../../../packages/tla/src/index.ts"
+import { loadFiles, type PlainState, type Spec, TlaError } from "../../../packages/tla/src/index.ts"
 import { type Story, withNotes } from "../report/story.ts"
 import type { Short } from "../spec/short-values.ts"
 import { pictureOf } from "../spec/story.ts"
@@ -30,8 +30,7 @@ const withoutMutant = async (spec: Spec, files: Files, mutant: string): Promise<
   return removed.length === 0 ? undefined : loadFiles({ ...files, configText: lines.join("\n") })
 }
 
-/** Undefined for a model without a mutant, and if the mutant changes only what the properties say. */
-export const deviationOf = async (
+const firstDeviation = async (
   spec: Spec,
   files: Files,
   mutant: string | null,
@@ -65,6 +64,10 @@ export const deviationOf = async (
   }
   return undefined
 }
+
+/** Undefined for a model without a mutant, and if the specification without it takes the same steps, or cannot be evaluated in these states. */
+export const deviationOf: typeof firstDeviation = (...args) =>
+  firstDeviation(...args).catch((error: unknown) => (error instanceof TlaError ? undefined : Promise.reject(error)))
 
 const notesMax = 3
 
