@@ -222,8 +222,8 @@ export const violationText = (
 type Missing = string | { readonly kind: string; readonly name: string }
 
 // Scripts compare the values of `--json`, so only the texts for people have the present terms.
-const forPeople = (text: string): string =>
-  withPresentTerms(text.replace("situations", "coverage points").replace("without the fault", "without the mutant"))
+const forPeople = (line: string): string =>
+  withPresentTerms(line.replace("situations", "coverage points").replace("without the fault", "without the mutant"))
 
 const nameOfMissing = (one: Missing): string =>
   withPresentTerms(typeof one === "string" ? one : `${one.kind === "sometimes" ? "coverage point" : one.kind} ${one.name}`)

@@ -92,7 +92,7 @@ const rowsOf = (script: readonly Operation[], process: Process, effect: ReturnTy
     )
     const step = operation === undefined ? {} : { label: String(at + 1), action: operationText(operation) }
     const all = [rowOf(text, Math.max(weight, weights.direct), step), ...changes]
-    return isEffect ? all.with(-1, { ...all.at(-1)!, notes: [effect.note] }) : all
+    return isEffect ? all.with(all.length - 1, { ...all.at(-1)!, notes: [effect.note] }) : all
   })
   return crash === undefined ? rows : [...rows, rowOf(crash, weights.decisive, { isFault: true })]
 }
@@ -127,6 +127,12 @@ export const reportOf = (
   ]
   return {
     values: own.start === undefined ? [] : values,
-    diagram: { lanes: [""], unit: "step", start: [], rows: rows.with(-1, { ...last, notes, weight: weights.decisive }), terms },
+    diagram: {
+      lanes: [""],
+      unit: "step",
+      start: [],
+      rows: rows.with(rows.length - 1, { ...last, notes, weight: weights.decisive }),
+      terms,
+    },
   }
 }

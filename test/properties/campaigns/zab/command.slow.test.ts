@@ -104,7 +104,7 @@ describe("npm run campaign", () => {
     expect(code).toBe(1)
     expect(out).toContain(`VIOLATED: ${record.property} by the mutant AckBeforeFlush`)
     expect(out).toContain(`Repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
-    expect(out).toMatch(new RegExp(`Shrunk\\s+from\\s+\\d+\\s+steps\\s+to\\s+${record.length}\\.`))
+    expect(out).toMatch(new RegExp(`Shrunk\\s+to\\s+${record.length}\\s+steps\\.`))
     expect(out).toMatch(/1 {2}Lead +[●│]/)
   })
 

@@ -42,7 +42,10 @@ describe("the result for a subject", () => {
     expect(broken.out).toMatch(
       /unshortened run: .*\n {2}stored in \S+-long\.json[^]*VIOLATED: JoinsOnlyLeaders[^]*This is a supporting rule/,
     )
-    expect(broken.out).toMatch(/Shrunk\s+from\s+(\d+)\s+steps\s+to\s+\1\./)
+    const long = JSON.parse(readFileSync(/stored in (\S+-long\.json)/.exec(broken.out)![1]!, "utf8")) as {
+      readonly events: readonly unknown[]
+    }
+    expect(broken.out).toMatch(new RegExp(`Shrunk\\s+to\\s+${long.events.length}\\s+steps`))
     expect([broken.code, JSON.parse(readFileSync(accepted, "utf8"))]).toMatchObject([
       1,
       { differences: [{ id: "elections/JoinsOnlyLeaders" }] },
