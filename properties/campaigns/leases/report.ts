@@ -70,7 +70,8 @@ const momentsOfTrace = (trace: string, times: readonly number[], rejected: Verdi
   const isOfLeader = (step: FailOverEvent): boolean => "learner" in step || step.action === "AnswerProbe" || step.action === "ProposeEnd"
   const general = earlier.filter((at) => {
     const step = steps[at]!
-    return step.action !== "Start" && !("session" in step) && !("sessions" in step) && (isOfLeader(last) || !isOfLeader(step))
+    const isEmpty = step.action === "Start" || (step.action === "Report" && step.sessions.length === 0)
+    return !isEmpty && !("session" in step) && (isOfLeader(last) || !isOfLeader(step))
   })
   // The last step of each action has set a part of the state, however long ago.
   const latest = [...new Map([...own, ...general].map((at) => [steps[at]!.action, at])).values()]

@@ -15,7 +15,8 @@ export const extensionText = (zxid: Zxid): string | undefined => {
 /** A value in one line, such as `[Append 2.1, Flush]`. */
 export const briefText = (value: unknown): string => {
   if (value === undefined) return "none"
-  if (!isComposite(value)) return withNobody(String(value as string | number | bigint | boolean | null))
+  if (typeof value === "string") return value
+  if (!isComposite(value)) return withNobody(typeof value === "bigint" || typeof value === "number" ? String(value) : JSON.stringify(value))
   if (Array.isArray(value)) return `[${value.map(briefText).join(", ")}]`
   if (value instanceof Uint8Array) return `${value.length} bytes`
   if (value instanceof Set || value instanceof Map) return briefText([...value])

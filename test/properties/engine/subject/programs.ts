@@ -10,14 +10,14 @@ import { executable } from "../../../cli/zk-server/process.ts"
 export type Ran = { readonly code: number | null; readonly out: string; readonly err: string }
 
 /** Runs zoocheck in an empty folder. */
-export const zoocheck = (...args: readonly string[]): Promise<Ran> =>
+export const zoocheck = (...args: readonly string[]): Promise<Ran & { readonly folder: string }> =>
   new Promise((resolve) => {
     const folder = mkdtempSync(join(tmpdir(), "zoocheck-run-"))
     const child = spawn(executable, args, { cwd: folder, stdio: ["ignore", "pipe", "pipe"] })
     let [out, err] = ["", ""]
     child.stdout.on("data", (piece) => (out += String(piece)))
     child.stderr.on("data", (piece) => (err += String(piece)))
-    child.on("close", (code) => resolve({ code, out, err }))
+    child.on("close", (code) => resolve({ code, out, err, folder }))
   })
 
 const source = (path: string): string => JSON.stringify(fileURLToPath(new URL(`../../../../src/${path}`, import.meta.url)))

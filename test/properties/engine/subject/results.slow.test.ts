@@ -42,7 +42,7 @@ describe("the result for a subject", () => {
     expect(broken.out).toMatch(
       /unshortened run: .*\n {2}stored in \S+-long\.json[^]*VIOLATED: JoinsOnlyLeaders[^]*This is a supporting rule/,
     )
-    const long = JSON.parse(readFileSync(/stored in (\S+-long\.json)/.exec(broken.out)![1]!, "utf8")) as {
+    const long = JSON.parse(readFileSync(join(broken.folder, /stored in (\S+-long\.json)/.exec(broken.out)![1]!), "utf8")) as {
       readonly events: readonly unknown[]
     }
     expect(broken.out).toMatch(new RegExp(`Shrunk\\s+to\\s+${long.events.length}\\s+steps`))
