@@ -80,7 +80,11 @@ AfterNotification(v, n) ==
 
 Pause(l) == [NoLoan EXCEPT !.isPausing = TRUE, !.tried = l.borrowed.version]
 
-AfterTimer(l)    == IF l.borrowed # None THEN Pause(l) ELSE [NoLoan EXCEPT !.borrowed = l.postponed, !.tried = l.tried]
+\* A pause ends only after an offer, so the server's own election always comes first.
+AfterTimer(l) ==
+    IF l.borrowed # None THEN Pause(l)
+    ELSE IF l.postponed = None THEN l ELSE [NoLoan EXCEPT !.borrowed = l.postponed, !.tried = l.tried]
+
 AfterDecision(l) == IF l.borrowed # None THEN Pause(l) ELSE [l EXCEPT !.postponed = None]
 
 Voters(v)  == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters

@@ -115,11 +115,16 @@ describe("a server that looks for a leader", () => {
       { afterMs: 1000, randomMs: 0 },
       { afterMs: 1000, randomMs: 2000 },
     ]
-    expect([start(), after(start(), received(five)), first].map(phaseOf)).toEqual([undefined, attempt, pause])
+    expect([start(), after(start(), received(five)), first, after(first, received(four))].map(phaseOf)).toEqual([
+      undefined,
+      attempt,
+      undefined,
+      pause,
+    ])
     expect(effectiveConfiguration(after(first, received(four)))).toBe(inFiles)
     const second = after(first, received(four), ended)
-    expect([second.borrowed, phaseOf(second), phaseOf(after(second, ended))]).toEqual([four, pause, pause])
-    expect(phaseOf(after(first, ended))).toBeUndefined()
+    expect([second.borrowed, phaseOf(second), phaseOf(after(second, ended))]).toEqual([four, pause, undefined])
+    expect(after(first, ended, received(four)).borrowed).toBeUndefined()
     expect(after(second, { _tag: "LeaderServes" })).toEqual(start())
   })
 

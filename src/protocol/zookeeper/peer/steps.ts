@@ -267,8 +267,8 @@ const adoptMembers = (step: Draft, after: Membership.Members): void => {
   assert(before !== undefined, "members change only with reconfigEnabled")
   if (after === before) return
   update(step, { members: after })
-  const phase =
-    after.borrowed !== before.borrowed || after.isPausing !== before.isPausing ? Membership.phaseOf(after) : undefined
+  const isNewPhase = after.borrowed !== before.borrowed || Membership.phaseOf(before) === undefined
+  const phase = isNewPhase ? Membership.phaseOf(after) : undefined
   if (phase !== undefined) step.outputs.push(setTimer("members", phase.afterMs, phase.randomMs))
   if (!Membership.changesConfiguration(before, after)) return
   step.outputs.push({ _tag: "MembersChanged" })

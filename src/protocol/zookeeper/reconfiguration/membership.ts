@@ -104,7 +104,7 @@ export type Members = {
    * established leader.
    */
   readonly tried?: bigint | undefined
-  /** True during the pause between two attempts, in which the server uses its own configuration. */
+  /** True between two attempts. The server then uses its own configuration. */
   readonly isPausing: boolean
   /**
    * The configuration that was received during the pause, and is borrowed next. Its members may not
@@ -353,9 +353,10 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
             },
       )
     case "TimerEnded":
-      return borrowed === undefined
-        ? { ...members, borrowed: postponed, isPausing: false, postponed: undefined }
-        : pausing(members, borrowed)
+      if (borrowed !== undefined) return pausing(members, borrowed)
+      return postponed === undefined
+        ? members
+        : { ...members, borrowed: postponed, isPausing: false, postponed: undefined }
   }
 }
 
@@ -368,12 +369,15 @@ const pausing = (members: Members, borrowed: VersionedConfiguration): Members =>
 })
 
 /**
- * The length of the current attempt or pause; undefined if there is neither. A candidate may need
- * the attempts of several servers at once, and the pauses of others. With random lengths, each
- * such combination occurs. The first attempt is short, because it can delay an election that needs none.
+ * The length of the current attempt, or of the wait for the next one; undefined if there is neither.
+ * That wait begins with an offer, whose sender may be about to vote for this server.
+ *
+ * A candidate may need the attempts of several servers at once, and the pauses of others. With random
+ * lengths, each such combination occurs. The first attempt is short, because it can delay an election
+ * that needs none.
  */
-export const phaseOf = ({ borrowed, isPausing, tried }: Members): { afterMs: number; randomMs: number } | undefined =>
-  borrowed === undefined && !isPausing ? undefined : { afterMs: 1000, randomMs: tried === undefined ? 0 : 2000 }
+export const phaseOf = ({ borrowed, postponed, tried }: Members): { afterMs: number; randomMs: number } | undefined =>
+  (borrowed ?? postponed) && { afterMs: 1000, randomMs: tried === undefined ? 0 : 2000 }
 
 /**
  * The events in a step of Zab. The initial configuration gets a version when the leader has chosen
