@@ -25,6 +25,9 @@ const defaultSeconds = 15 * 60
 /** Number of lines of the error output that explain a campaign without a result. */
 const errorLines = 12
 
+/** Scripts compare this value of `--json`, so it keeps the former term for a coverage point. */
+const incomplete = "an expected situation never occurred"
+
 /** Runs a campaign as a process. On a terminal, its progress is visible. */
 const runOne = async (program: string, campaign: string, seed: number, options: readonly string[]): Promise<CampaignResult> => {
   const isShown = process.stderr.isTTY
@@ -49,12 +52,14 @@ const runOne = async (program: string, campaign: string, seed: number, options: 
   const { summary, processorSeconds, violations } = result
   // A campaign also fails if it misses an expected coverage point. Its complete report lists them.
   const isIncomplete = exitCode === 1 && violations.length === 0
-  const problems = isIncomplete ? [{ property: "an expected coverage point was never reached", again }] : violations
+  const problems = isIncomplete ? [{ property: incomplete, again }] : violations
   return { campaign, seed, summary, processorSeconds, violations: problems.map((one) => ({ property: one.property, again: one.again })) }
 }
 
 const rowOf = ({ campaign, processorSeconds, summary, violations }: CampaignResult): string => {
-  const properties = [...new Set(violations.map(({ property }) => property))]
+  const properties = [
+    ...new Set(violations.map(({ property }) => (property === incomplete ? "an expected coverage point was never reached" : property))),
+  ]
   const result = properties.length === 0 ? "no violation" : `VIOLATED: ${properties.join(", ")}`
   const row = `${campaign.padEnd(14)}${count(processorSeconds).padStart(6)} s  ${[result, summary].filter((part) => part !== "").join("; ")}`
   return properties.length === 0 ? row : findingLine(row, ...properties)
