@@ -69,23 +69,25 @@ Replaces(offered, kept, tried) ==
     \/ kept = None
     \/ IF IsDue(offered, tried) = IsDue(kept, tried) THEN offered.version > kept.version ELSE IsDue(offered, tried)
 
+\* An attempt that gets answers is repeated, because servers that have found a leader make no new offer.
 AfterNotification(v, n) ==
-    LET field == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
+    LET answers == v.loan.borrowed # None /\ n.configuration.version = v.loan.borrowed.version
+        field   == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
     IN  IF /\ HasOtherVoters(v, n) /\ n.follows # v.self
            /\ n.configuration.version >= v.loan.borrowed.version
            /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
-           /\ Replaces(n.configuration, v.loan[field], v.loan.tried)
-        THEN [v.loan EXCEPT ![field] = n.configuration]
+           /\ answers \/ Replaces(n.configuration, v.loan[field], v.loan.tried)
+        THEN IF answers THEN [v.loan EXCEPT !.postponed = v.loan.borrowed] ELSE [v.loan EXCEPT ![field] = n.configuration]
         ELSE v.loan
 
-Pause(l) == [NoLoan EXCEPT !.isPausing = TRUE, !.tried = l.borrowed.version]
+Pause(l) == [l EXCEPT !.borrowed = None, !.isPausing = TRUE, !.tried = l.borrowed.version]
 
 \* A pause ends only after an offer, so the server's own election always comes first.
 AfterTimer(l) ==
     IF l.borrowed # None THEN Pause(l)
     ELSE IF l.postponed = None THEN l ELSE [NoLoan EXCEPT !.borrowed = l.postponed, !.tried = l.tried]
 
-AfterDecision(l) == IF l.borrowed # None THEN Pause(l) ELSE [l EXCEPT !.postponed = None]
+AfterDecision(l) == IF l.borrowed # None THEN [Pause(l) EXCEPT !.postponed = l.borrowed] ELSE [l EXCEPT !.postponed = None]
 
 Voters(v)  == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters
 IsGuest(v) == v.loan.borrowed # None \/ v.isUnlisted
@@ -253,7 +255,7 @@ EndAttempts == isQuiet /\ EndTimers(Guests) /\ chosen' = Remaining
 \* Pauses have random lengths, so any servers can make their next attempts together, while the others go on pausing.
 Overlap(set) == set # {}
 EndPauses(set) ==
-    /\ isQuiet /\ Guests = {} /\ Overlap(set) /\ \A s \in set : loan[s].postponed # None
+    /\ isQuiet /\ Guests = {} /\ Overlap(set) /\ \A s \in set : s \in Looking /\ loan[s].postponed # None
     /\ EndTimers(set) /\ chosen' \in {chosen, Remaining}
 
 TryTogether(set, voters) == (\A s \in set : loan[s].postponed.voters = voters) /\ EndPauses(set) /\ chosen' = Remaining

@@ -99,7 +99,7 @@ describe("a server that looks for a leader", () => {
 
   it("does not alternate between two configurations", () => {
     const between = after(start(), received(four), received(five), received(four), received(five))
-    expect(between).toEqual(after(start(), received(five)))
+    expect(between).toEqual(after(start(), received(five), received(five)))
   })
 
   it("returns to the configuration of its log when it has found a leader or the attempt times out", () => {
@@ -131,6 +131,11 @@ describe("a server that looks for a leader", () => {
   it("keeps an attempt if an older configuration arrives, although that one is next", () => {
     const second = after(start(), received(five), ended, received(five), ended)
     expect(after(second, received(four)).borrowed).toBe(five)
+  })
+
+  it("repeats an attempt as long as it gets answers", () => {
+    const second = after(start(), received(five), received(five), ended, ended)
+    expect([second.borrowed, after(second, ended, ended).borrowed]).toEqual([five, undefined])
   })
 
   it("takes the configurations in turn", () => {

@@ -154,6 +154,7 @@ const leave = (step: Draft): void => {
   step.parts.hooks.roleLeft?.(step, before)
   startRound(step, result.action)
   for (const event of applied) changeMembers(step, event)
+  startMembersTimer(step)
   if (end.successor !== undefined) elect(step, { _tag: "Appointed", leader: end.successor })
 }
 
@@ -261,15 +262,20 @@ export const configure = (step: Draft, next: Membership.Configuration): void => 
   nameStep(step, "Configure")
 }
 
+/** Starts the time of an attempt with a borrowed configuration, or of the pause before it. */
+const startMembersTimer = (step: Draft): void => {
+  const { members, zab } = step.state
+  const phase = members && zab.role === "LOOKING" ? Membership.phaseOf(members) : undefined
+  if (phase !== undefined) step.outputs.push(setTimer("members", phase.afterMs, phase.randomMs))
+}
+
 /** Replaces the known configurations, and uses another one if that is necessary. */
 const adoptMembers = (step: Draft, after: Membership.Members): void => {
   const before = step.state.members
   assert(before !== undefined, "members change only with reconfigEnabled")
   if (after === before) return
   update(step, { members: after })
-  const isNewPhase = after.borrowed !== before.borrowed || Membership.phaseOf(before) === undefined
-  const phase = isNewPhase ? Membership.phaseOf(after) : undefined
-  if (phase !== undefined) step.outputs.push(setTimer("members", phase.afterMs, phase.randomMs))
+  if (after.borrowed !== before.borrowed || Membership.phaseOf(before) === undefined) startMembersTimer(step)
   if (!Membership.changesConfiguration(before, after)) return
   step.outputs.push({ _tag: "MembersChanged" })
   configure(step, Membership.effectiveConfiguration(after))

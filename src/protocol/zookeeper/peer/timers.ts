@@ -61,7 +61,7 @@ export const timePassed = (step: Draft, timer: TimerName): void => {
     case "role":
       return phaseEnded(step)
     case "members":
-      return members && Membership.phaseOf(members) !== undefined
+      return members && zab.role === "LOOKING" && Membership.phaseOf(members) !== undefined
         ? changeMembers(step, { _tag: "TimerEnded" })
         : undefined
     case "readOnly":

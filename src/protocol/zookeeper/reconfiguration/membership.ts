@@ -107,8 +107,8 @@ export type Members = {
   /** True between two attempts. The server then uses its own configuration. */
   readonly isPausing: boolean
   /**
-   * The configuration that was received during the pause, and is borrowed next. Its members may not
-   * send it again.
+   * The configuration that is borrowed next. It was received during the pause, or its members have
+   * answered during the last attempt. Once they have a leader, they do not send it again.
    */
   readonly postponed: VersionedConfiguration | undefined
 }
@@ -326,6 +326,8 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       if (state === "LOOKING" && !mayNeedVote(members, input)) return members
       // An older configuration does not end an attempt: another guest announces its own as soon as it follows.
       if (borrowed !== undefined && orderOf(configuration) < orderOf(borrowed)) return members
+      if (borrowed !== undefined && orderOf(configuration) === orderOf(borrowed))
+        return postponed === borrowed ? members : { ...members, postponed: borrowed }
       const previous = borrowed ?? postponed
       if (previous !== undefined && !replaces(configuration, previous, members.tried)) return members
       return members.isPausing ? { ...members, postponed: configuration } : { ...members, borrowed: configuration }
@@ -337,7 +339,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
     case "VersionGiven":
       return { ...members, inFiles: input.configuration, last: isInitial(last) ? input.configuration : last }
     case "LeaderFound":
-      if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed }, borrowed)
+      if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed, postponed: borrowed }, borrowed)
       return postponed === undefined ? members : { ...members, postponed: undefined }
     case "LeaderServes":
       return withCommittedRole(

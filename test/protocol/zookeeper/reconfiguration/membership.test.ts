@@ -229,6 +229,18 @@ describe("a server that looks for a leader", () => {
     expect(answersTo("version=6", 1)).toMatchObject(answer)
   })
 
+  it("borrows a configuration again without a new offer, if it could not connect to the leader that it has found", () => {
+    const decided = (state: "FOLLOWING" | "LEADING") => ({ ...says(state, voteFor(4), 1), configuration: "version=3" })
+    const { state } = take(begin(1), [notified(2, decided("FOLLOWING")), notified(4, decided("LEADING"))])
+    expect(state.zab).toMatchObject({ role: "FOLLOWING", leader: 4 })
+    const lost = take(state, [
+      { _tag: "TimePassed", timer: "members" },
+      { _tag: "ConnectionLost", other: 4, why: "refused" },
+    ])
+    expect(lost.outputs).toContainEqual({ _tag: "SetTimer", timer: "members", afterMs: 1000, randomMs: 2000 })
+    expect(take(lost.state, [{ _tag: "TimePassed", timer: "members" }]).state.members?.borrowed?.text).toBe("version=3")
+  })
+
   it("borrows the newer configuration in a notification for a second, and then pauses", () => {
     const newer = { ...says("LOOKING", voteFor(4), 1), configuration: "version=3" }
     const { state, outputs } = take(begin(1), [notified(2, newer)])
