@@ -99,10 +99,9 @@ export type Members = {
    * epoch is established. It may be the only one with the leader's address.
    */
   readonly foundWith: VersionedConfiguration | undefined
-  /**
-   * The version of the configuration that was borrowed last, since this server last had an
-   * established leader.
-   */
+  /** The number of attempts with a borrowed configuration since this server last had an established leader. */
+  readonly failedAttempts: number
+  /** The version of the configuration in the last of these attempts. */
   readonly tried?: bigint | undefined
   /** True between two attempts. The server then uses its own configuration. */
   readonly isPausing: boolean
@@ -190,6 +189,7 @@ export const membersAtStart = (
   appended: undefined,
   borrowed: undefined,
   foundWith: undefined,
+  failedAttempts: 0,
   tried: undefined,
   isPausing: false,
   postponed: undefined,
@@ -343,12 +343,13 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       return postponed === undefined ? members : { ...members, postponed: undefined }
     case "LeaderServes":
       return withCommittedRole(
-        borrowed === undefined && members.tried === undefined
+        borrowed === undefined && members.failedAttempts === 0
           ? members
           : {
               ...members,
               borrowed: undefined,
               foundWith: undefined,
+              failedAttempts: 0,
               tried: undefined,
               isPausing: false,
               postponed: undefined,
@@ -366,6 +367,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
 const pausing = (members: Members, borrowed: VersionedConfiguration): Members => ({
   ...members,
   borrowed: undefined,
+  failedAttempts: members.failedAttempts + 1,
   tried: orderOf(borrowed),
   isPausing: true,
 })
@@ -378,8 +380,12 @@ const pausing = (members: Members, borrowed: VersionedConfiguration): Members =>
  * lengths, each such combination occurs. The first attempt is short, because it can delay an election
  * that needs none.
  */
-export const phaseOf = ({ borrowed, postponed, tried }: Members): { afterMs: number; randomMs: number } | undefined =>
-  (borrowed ?? postponed) && { afterMs: 1000, randomMs: tried === undefined ? 0 : 2000 }
+export const phaseOf = ({
+  borrowed,
+  postponed,
+  failedAttempts,
+}: Members): { afterMs: number; randomMs: number } | undefined =>
+  (borrowed ?? postponed) && { afterMs: 1000, randomMs: failedAttempts === 0 ? 0 : 2000 }
 
 /**
  * The events in a step of Zab. The initial configuration gets a version when the leader has chosen
