@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { asFromSources, executable } from "../../../cli/zk-server/process.ts"
 import { validate } from "../../../../properties/worlds/elections/checks/validation.ts"
+import { withPresentTerms } from "../../../../src/cli/report/words.ts"
 
 type Ran = { readonly code: number; readonly out: string; readonly err: string }
 
@@ -86,7 +87,7 @@ describe("npm run campaign -- elections", () => {
       expect(same).toEqual(violation)
       const text = await campaign(...args, "--verbose")
       expect(text.code).toBe(1)
-      for (const line of violation?.diagram ?? []) expect(text.out).toContain(line)
+      for (const line of violation?.diagram ?? []) expect(text.out).toContain(withPresentTerms(line))
       const traces = readdirSync(folder)
       expect(traces).toHaveLength(1)
       const { rejected } = await validate(readFileSync(join(folder, traces[0] ?? ""), "utf8"))
