@@ -235,7 +235,7 @@ describe("a server that looks for a leader", () => {
     expect(state.zab).toMatchObject({ role: "FOLLOWING", leader: 4 })
     const lost = take(state, [
       { _tag: "TimePassed", timer: "members" },
-      { _tag: "ConnectionLost", other: 4, why: "refused" },
+      { _tag: "ConnectionLost", other: 4, why: "refused", isReplaced: false },
     ])
     expect(lost.outputs).toContainEqual({ _tag: "SetTimer", timer: "members", afterMs: 1000, randomMs: 2000 })
     expect(take(lost.state, [{ _tag: "TimePassed", timer: "members" }]).state.members?.borrowed?.text).toBe("version=3")
