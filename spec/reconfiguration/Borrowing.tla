@@ -87,7 +87,7 @@ AfterTimer(l) ==
     IF l.borrowed # None THEN Pause(l)
     ELSE IF l.postponed = None THEN l ELSE [NoLoan EXCEPT !.borrowed = l.postponed, !.tried = l.tried]
 
-AfterDecision(l) == IF l.borrowed # None THEN [Pause(l) EXCEPT !.postponed = l.borrowed] ELSE [l EXCEPT !.postponed = None]
+AfterDecision(l) == IF l.borrowed # None THEN [Pause(l) EXCEPT !.postponed = l.borrowed] ELSE l
 
 Voters(v)  == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters
 IsGuest(v) == v.loan.borrowed # None \/ v.isUnlisted

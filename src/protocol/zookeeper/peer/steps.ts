@@ -154,8 +154,8 @@ const leave = (step: Draft): void => {
   step.parts.hooks.roleLeft?.(step, before)
   startRound(step, result.action)
   for (const event of applied) changeMembers(step, event)
-  startMembersTimer(step)
   if (end.successor !== undefined) elect(step, { _tag: "Appointed", leader: end.successor })
+  resumeBorrowing(step)
 }
 
 /** Makes this server take `successor` as its next leader, without an election. */
@@ -267,6 +267,17 @@ const startMembersTimer = (step: Draft): void => {
   const { members, zab } = step.state
   const phase = members && zab.role === "LOOKING" ? Membership.phaseOf(members) : undefined
   if (phase !== undefined) step.outputs.push(setTimer("members", phase.afterMs, phase.randomMs))
+}
+
+/**
+ * Continues after a role without an established epoch. If the server's own configuration has led to
+ * it, a waiting attempt begins at once, or the next such role could come before the end of each pause.
+ */
+const resumeBorrowing = (step: Draft): void => {
+  const { members, zab } = step.state
+  if (members?.postponed === undefined || zab.role !== "LOOKING") return
+  if (members.foundWith === undefined) changeMembers(step, { _tag: "TimerEnded" })
+  else startMembersTimer(step)
 }
 
 /** Replaces the known configurations, and uses another one if that is necessary. */

@@ -340,7 +340,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       return { ...members, inFiles: input.configuration, last: isInitial(last) ? input.configuration : last }
     case "LeaderFound":
       if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed, postponed: borrowed }, borrowed)
-      return postponed === undefined ? members : { ...members, postponed: undefined }
+      return members.foundWith === undefined ? members : { ...members, foundWith: undefined }
     case "LeaderServes":
       return withCommittedRole(
         borrowed === undefined && members.failedAttempts === 0

@@ -17,6 +17,7 @@ it.each([
   ["a lost change removes the only candidate", "restart current,misled,current/removed 1-2,1-3"],
   ["a voter without the change follows before the candidate leads", "restart changed,changed,current,down/added 2-3"],
   ["two servers are elected, and each gets one follower", "restart misled/removed,current,current,current restart:2@11 #3"],
+  ["a server with a lost change keeps following in vain", "restart current,down,misled,current/removed #2"],
 ])("the ensemble serves if %s", async (_, text) => {
   expect(await verdictFor(text)).toMatchObject({ _tag: "Serves" })
 })
