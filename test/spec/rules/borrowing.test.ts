@@ -86,8 +86,7 @@ it("a server borrows the configuration in a notification of server 3 by AfterNot
         ...([1, 2, 3] as const).map((peerEpoch) => ["LOOKING", 3, peerEpoch] as const),
       ],
     }).map(({ members, epoch, offered, vote: [role, leader, peerEpoch] }) => {
-      // In the server's own round, a vote for it could also end the election.
-      const notification = { ...says(role, { leader, peerEpoch, zxid: at(1, 0) }, leader === 1 ? 7 : 1), configuration: offered.text }
+      const notification = { ...says(role, { leader, peerEpoch, zxid: at(1, 0) }, 1), configuration: offered.text }
       const { state } = peer.step(started(members, epoch), { _tag: "Notified", notification: { _tag: "Received", from: 3, notification } })
       return {
         view: viewOf(members, epoch),

@@ -44,6 +44,10 @@ const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notifica
 /** Handles the vote in a notification. */
 export const hearVote = (step: Draft, from: ServerId, notification: Notification): void => {
   if (isIgnoredBySender(step.state, from, notification)) return
+  // A guest counts itself for each leader, so a late follower could otherwise make it lead in vain.
+  const { members, election } = step.state
+  const namesGuest = members?.borrowed !== undefined && notification.leader === election.settings.self
+  if (namesGuest && notification.state === "FOLLOWING") return
   elect(step, { _tag: "Received", from, notification })
 }
 
