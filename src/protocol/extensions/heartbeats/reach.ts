@@ -127,10 +127,16 @@ const isLeaderless = (view: View): boolean => {
     return isUnelectable(state, zab.leader) || (leader?.state === "LEADING" && leader.isLeaderless) || followsAnother
   }
   // A server can also be elected by outdated votes, while the others establish an epoch without it.
-  // It would then wait for followers until initLimit.
+  // It would then wait for followers until initLimit. An epoch that it has promised counts only after
+  // some beats, because the heartbeat may be older than its sender's vote.
+  const isLater = (epoch: number): boolean =>
+    epoch > zab.acceptedEpoch ||
+    (zab.epoch === 0 &&
+      epoch === zab.acceptedEpoch &&
+      epoch > zab.currentEpoch &&
+      beatsInState(state) >= lookingBeatsMax)
   const isOvertaken = (): boolean =>
-    voterWith(state, ({ epoch }, id) => epoch > zab.acceptedEpoch && view.isOwnEnsemble(ensembleIdOf(state, id))) !==
-    undefined
+    voterWith(state, ({ epoch }, id) => isLater(epoch) && view.isOwnEnsemble(ensembleIdOf(state, id))) !== undefined
   if (!isEstablished(zab))
     return (
       isOvertaken() ||

@@ -19,6 +19,7 @@ it.each([
   ["two servers are elected, and each gets one follower", "restart misled/removed,current,current,current restart:2@11 #3"],
   ["a server with a lost change keeps following in vain", "restart current,down,misled,current/removed #2"],
   ["a late follower names a guest as its leader", "restart current,current,misled,current/removed reconnect:4@151 #2"],
+  ["a server is elected late, after it has promised the others' epoch", "restart current,current,changed,current/removed restart:3@28"],
 ])("the ensemble serves if %s", async (_, text) => {
   expect(await verdictFor(text)).toMatchObject({ _tag: "Serves" })
 })
