@@ -58,9 +58,7 @@ const judged = ({ oracle }: Judge, situation: Situation, world: World, plainMs: 
     const isWhole = situation.cuts.length === 0 && servers.every(({ mark }) => mark !== "apache")
     if (isLate && prospect === "due" && (isWhole || haveHeartbeatRules(situation)))
       return violated("ServesBeforeInitLimit", `all disks work, but the ensemble serves only after ${secondsOf(servedMs)}`)
-    // With different configurations, both kinds of servers wait for random times, so a comparison would measure luck.
-    const isRandom = prospect === "due" && world.stage.constants.spares !== undefined
-    if (isRandom || servedMs <= addedMs || servedMs <= (plainMs() ?? limitMs) + addedMs) return { situation, recovery, _tag: "Serves" }
+    if (servedMs <= addedMs || servedMs <= (plainMs() ?? limitMs) + addedMs) return { situation, recovery, _tag: "Serves" }
   }
   // The writes of a deposed leader can have changed the histories.
   const outage = prospect === "due" ? oracle(situation, last) : prospect
