@@ -1,5 +1,6 @@
 /** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
 import * as fc from "fast-check"
+import { ensembleOf, isQuorumOf } from "../../../src/base/ensemble.ts"
 import { needsElection } from "../../../src/protocol/extensions/quick-election/later-epoch.ts"
 import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { notNext } from "../../engine/conformance.ts"
@@ -101,10 +102,13 @@ const ensemblesWith = (conditionsOfRuns: fc.Arbitrary<Partial<Bound>>): fc.Arbit
       const shape = { ...drawn, voters: conditions.voters ?? drawn.voters }
       const { history } = settings
       const log = kind === "behind" ? history.slice(0, -1) : [...history, 16 + history.length + 1]
+      const other = isLast ? shape.voters : 1
+      // A quorum has logged each committed transaction, and with weights, every quorum can include this server.
+      const differs = kind === "ahead" || (kind === "behind" && isQuorumOf(ensembleOf(membersOf(shape)), (id) => id !== other))
       return {
         ...shape,
         ...settings,
-        ...(shape.voters < 3 || kind === "same" ? {} : { logs: { [isLast ? shape.voters : 1]: log } }),
+        ...(shape.voters >= 3 && differs ? { logs: { [other]: log } } : {}),
         maxEpoch: 2 ** 20,
         maxRound: anyRound,
         budget: unbounded,
