@@ -29,7 +29,7 @@ VARIABLES
     \* The servers that run in the second part. The set is empty in the first.
     running,
     \* loan[s]: the `borrowed` configuration, or the one that is `postponed` while s `isPausing`,
-    \* and the version that s has `tried` last.
+    \* and the one that s has `tried` last.
     loan,
     \* The leader of the last epoch, or Nobody if it has lost its role.
     leader,
@@ -47,7 +47,7 @@ vars == <<disk, epoch, changes, running, loan, leader, chosen, isQuiet>>
 (* if it proposes itself, or else 0. `follows` is the sender's leader.     *)
 (***************************************************************************)
 None   == [version |-> 0, voters |-> {}]
-NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |-> 0]
+NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |-> None]
 
 IsQuorum(set, voters) == 2 * Cardinality(set \cap voters) > Cardinality(voters)
 
@@ -63,24 +63,31 @@ LacksChange(v, n)   == n.configuration.version < v.last.version /\ HasLaterEpoch
 \* That candidate does not borrow in return, or both would be guests in each attempt.
 MayConcern(v, n) == v.self \in n.configuration.voters \/ n.epoch >= v.epoch
 
+\* The initial configurations of new servers have the same version, so their voters decide.
+Precedes(c, d) ==
+    IF c.version = d.version THEN \E s \in c.voters \ d.voters : \A t \in d.voters \ c.voters : s < t ELSE c.version < d.version
+
 \* A server takes the configurations in turn, from the newest to the oldest. Only a newer one ends an attempt.
-IsDue(c, tried) == c.version < tried
+IsDue(c, tried) == tried # None /\ Precedes(c, tried)
 Replaces(offered, kept, tried) ==
     \/ kept = None
-    \/ IF IsDue(offered, tried) = IsDue(kept, tried) THEN offered.version > kept.version ELSE IsDue(offered, tried)
+    \/ IF IsDue(offered, tried) = IsDue(kept, tried) THEN Precedes(kept, offered) ELSE IsDue(offered, tried)
 
 \* An attempt that gets answers is repeated, because servers that have found a leader make no new offer.
 AfterNotification(v, n) ==
     LET answers == v.loan.borrowed # None /\ n.configuration.version = v.loan.borrowed.version
-        field   == IF v.loan.isPausing THEN "postponed" ELSE "borrowed"
+        field   == IF v.loan.isPausing \/ answers THEN "postponed" ELSE "borrowed"
+        isNext  == IF answers
+                   THEN v.loan.postponed.version # n.configuration.version \/ Replaces(n.configuration, v.loan.postponed, v.loan.borrowed)
+                   ELSE Replaces(n.configuration, v.loan[field], v.loan.tried)
     IN  IF /\ HasOtherVoters(v, n) /\ n.follows # v.self
            /\ n.configuration.version >= v.loan.borrowed.version
            /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
-           /\ answers \/ Replaces(n.configuration, v.loan[field], v.loan.tried)
-        THEN IF answers THEN [v.loan EXCEPT !.postponed = v.loan.borrowed] ELSE [v.loan EXCEPT ![field] = n.configuration]
+           /\ isNext
+        THEN [v.loan EXCEPT ![field] = n.configuration]
         ELSE v.loan
 
-Pause(l) == [l EXCEPT !.borrowed = None, !.isPausing = TRUE, !.tried = l.borrowed.version]
+Pause(l) == [l EXCEPT !.borrowed = None, !.isPausing = TRUE, !.tried = l.borrowed]
 
 \* A pause ends only after an offer, so the server's own election always comes first.
 AfterTimer(l) ==

@@ -143,6 +143,16 @@ describe("a server that looks for a leader", () => {
     const first = after(start(), received(four), received(five))
     expect([first, next(first), next(next(first))].map(({ borrowed }) => borrowed)).toEqual([five, four, five])
   })
+
+  it("also takes turns with the initial configurations of several new servers, whenever their offers arrive", () => {
+    const [one, two, three] = [version(0n, [2, 4]), version(0n, [2, 5]), version(0n, [2, 3, 6])]
+    const offers = [one, two, three].map((offered) => received(offered))
+    const duringAttempt = (members: Members): Members => after(members, ...offers, ended, ended)
+    const duringPause = (members: Members): Members => after(members, received(members.borrowed!), ended, ...offers, ended)
+    const first = after(start(), received(one))
+    for (const next of [duringAttempt, duringPause])
+      expect([next(first), next(next(first)), next(next(next(first)))].map(({ borrowed }) => borrowed)).toEqual([three, two, one])
+  })
 })
 
 describe("a new server, which only its own files list as a participant", () => {

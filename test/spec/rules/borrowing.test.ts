@@ -27,7 +27,11 @@ const configurationOf = (epoch: number, counter: number, voters: readonly number
 })
 
 const inFiles = configurationOf(0, 0, [1, 2, 3])
+const ofJoiner = { ...configurationOf(0, 0, [2, 4]), text: "joiner" }
 const all = [inFiles, configurationOf(1, 1, [1, 2]), configurationOf(1, 2, [1, 2, 3]), configurationOf(2, 1, [2, 4])]
+
+/** The configurations that other servers can offer. */
+const offers = [...all, ofJoiner]
 
 const versionOf = (version: bigint): number => Number(16n * (version >> 32n) + BigInt.asUintN(32, version))
 
@@ -36,11 +40,11 @@ const specified = (one: VersionedConfiguration | undefined) => ({
   voters: setOf(one?.ensemble.members.map(({ id }) => id) ?? []),
 })
 
-const loanOf = ({ borrowed, postponed, isPausing, tried = 0n }: Members) => ({
+const loanOf = ({ borrowed, postponed, isPausing, tried }: Members) => ({
   borrowed: specified(borrowed),
   postponed: specified(postponed),
   isPausing,
-  tried: versionOf(tried),
+  tried: specified(tried),
 })
 
 const viewOf = (members: Members, epoch: number) => ({
@@ -52,14 +56,14 @@ const viewOf = (members: Members, epoch: number) => ({
 })
 
 /** Server 1 with each configuration in its log: at rest, during an attempt, and during a pause. */
-const known = combinations({ last: all, kept: [undefined, ...all], isPausing: [false, true], tried: [undefined, all[2]!.version] }).map(
-  ({ last, kept, isPausing, tried }): Members => ({
-    ...membersAtStart({ id: 1, role: "participant" }, inFiles, last),
-    isPausing,
-    tried,
-    [isPausing ? "postponed" : "borrowed"]: kept,
-  }),
-)
+const known = combinations({
+  last: all,
+  loan: [
+    ...[undefined, ...offers].flatMap((kept) => [{ borrowed: kept }, { isPausing: true, postponed: kept }]),
+    ...combinations({ borrowed: [inFiles, ofJoiner], postponed: [inFiles, ofJoiner] }),
+  ],
+  tried: [undefined, all[2], ofJoiner],
+}).map(({ last, loan, tried }): Members => ({ ...membersAtStart({ id: 1, role: "participant" }, inFiles, last), tried, ...loan }))
 
 const peer = createPeer(rules)
 
@@ -68,7 +72,7 @@ const started = (members: Members, epoch: number) => {
   const election = { ...settingsOf(1, ensemble), configuration }
   const zab = { ensemble, configuration, self: 1, windowSize: 5, lastCounter: 0xffff_ffff, lastEpoch: 0x7fff_ffff }
   const files = { currentEpoch: epoch, acceptedEpoch: epoch, lastZxid: at(1, 0), base: at(0, 0), window: [] }
-  return peer.start({ election, zab, role: roleSettings, members, reader: readerOf(all) }, files).state
+  return peer.start({ election, zab, role: roleSettings, members, reader: readerOf(offers) }, files).state
 }
 
 it("a server borrows the configuration in a notification of server 3 by AfterNotification", () =>
@@ -78,7 +82,7 @@ it("a server borrows the configuration in a notification of server 3 by AfterNot
     combinations({
       members: known,
       epoch: [1, 2],
-      offered: all,
+      offered: offers,
       vote: [
         ["FOLLOWING", 2, 1],
         ["FOLLOWING", 1, 1],

@@ -101,8 +101,8 @@ export type Members = {
   readonly foundWith: VersionedConfiguration | undefined
   /** The number of attempts with a borrowed configuration since this server last had an established leader. */
   readonly failedAttempts: number
-  /** The version of the configuration in the last of these attempts. */
-  readonly tried?: bigint | undefined
+  /** The configuration in the last of these attempts. */
+  readonly tried?: VersionedConfiguration | undefined
   /** True between two attempts. The server then uses its own configuration. */
   readonly isPausing: boolean
   /**
@@ -286,14 +286,20 @@ const mayNeedVote = (
   return orderOf(configuration) < orderOf(last) && hasLaterEpoch && !isVoter(last.ensemble, from)
 }
 
+/** True if `one` is older. The initial configurations of new servers can differ, so their members decide. */
+const precedes = (one: VersionedConfiguration, other: VersionedConfiguration): boolean =>
+  orderOf(one) === orderOf(other)
+    ? membersText(one.ensemble) < membersText(other.ensemble)
+    : orderOf(one) < orderOf(other)
+
 /**
  * True if a server borrows `offered` instead of `kept`. It takes the configurations in turn, from
  * the newest to the oldest, because only an older one may have a quorum. The order is total, or two
  * senders would make the server switch between them, and start a new election with each notification.
  */
-const replaces = (offered: VersionedConfiguration, kept: VersionedConfiguration, tried = 0n): boolean => {
-  const isDue = (one: VersionedConfiguration): boolean => orderOf(one) < tried
-  return isDue(offered) === isDue(kept) ? orderOf(offered) > orderOf(kept) : isDue(offered)
+const replaces = (offered: VersionedConfiguration, kept: VersionedConfiguration, tried: Members["tried"]): boolean => {
+  const isDue = (one: VersionedConfiguration): boolean => tried !== undefined && precedes(one, tried)
+  return isDue(offered) === isDue(kept) ? precedes(kept, offered) : isDue(offered)
 }
 
 /** Applies an event. (Spec: AfterNotification and AfterTimer in module Borrowing.) */
@@ -326,8 +332,12 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       if (state === "LOOKING" && !mayNeedVote(members, input)) return members
       // An older configuration does not end an attempt: another guest announces its own as soon as it follows.
       if (borrowed !== undefined && orderOf(configuration) < orderOf(borrowed)) return members
-      if (borrowed !== undefined && orderOf(configuration) === orderOf(borrowed))
-        return postponed === borrowed ? members : { ...members, postponed: borrowed }
+      if (borrowed !== undefined && orderOf(configuration) === orderOf(borrowed)) {
+        const hasAnswer = postponed !== undefined && orderOf(postponed) === orderOf(borrowed)
+        return hasAnswer && !replaces(configuration, postponed, borrowed)
+          ? members
+          : { ...members, postponed: configuration }
+      }
       const previous = borrowed ?? postponed
       if (previous !== undefined && !replaces(configuration, previous, members.tried)) return members
       return members.isPausing ? { ...members, postponed: configuration } : { ...members, borrowed: configuration }
@@ -368,7 +378,7 @@ const pausing = (members: Members, borrowed: VersionedConfiguration): Members =>
   ...members,
   borrowed: undefined,
   failedAttempts: members.failedAttempts + 1,
-  tried: orderOf(borrowed),
+  tried: borrowed,
   isPausing: true,
 })
 
