@@ -55,6 +55,12 @@ it("a server does not abstain for the rounds of a connected server with other me
   expect([receiversBeside([1, 2, 3]), receiversBeside([1, 2, 3, 4, 5])]).toEqual([[1, 2, 3, 4], []])
 })
 
+it("a server that is no voter in its last configuration does not abstain, because the voters ignore it anyway", () => {
+  const last = { version: 5n, text: says("LOOKING", voteFor(1), 1).configuration, ensemble: majority([1, 2, 3, 4]) }
+  const members = membersAtStart({ id: 5, role: "participant" }, { version: 0n, text: "files", ensemble }, last)
+  expect(receivers(run({ ...supported, members, reader: readerOf([last]) }, notified(1, voteFor(1), 2)))).toEqual([1, 2, 3, 4])
+})
+
 it("an abstention ends when the server hears from a quorum", () => {
   const heard = run(abstaining.state, notified(2, voteFor(2), 2))
   expect(heard.outputs.at(-1)).toEqual({ _tag: "Election", output: { _tag: "SetTimer", afterMs: 20 } })

@@ -11,7 +11,7 @@
  * this never happens, because one vote besides its own is a quorum. Nor does it happen while
  * heartbeats come from a quorum. (Spec: module Links, which can lose any notification.)
  */
-import { isQuorum } from "../../../base/ensemble.ts"
+import { isQuorum, isVoter } from "../../../base/ensemble.ts"
 import type { Input as ElectionInput, State as Election } from "../../zookeeper/election/election.ts"
 import { hasOtherMembers } from "../../zookeeper/reconfiguration/membership.ts"
 import { limitsOf } from "../border.ts"
@@ -47,6 +47,10 @@ const hasGuests = ({ state: { members, reader, peers } }: Step): boolean =>
     return configuration !== undefined && hasOtherMembers(members, configuration)
   })
 
+/** True if this server's last configuration leaves it out. Its voters then ignore the server, whatever the links do. */
+const isLeftOut = ({ state: { members } }: Step): boolean =>
+  members !== undefined && !isVoter(members.last.ensemble, members.own.id)
+
 /** Ends an abstention. The worse votes of the others make this server send its own again. */
 export const end = (step: Step): void => {
   if (step.state.abstainsMs > 0) step.set({ abstainsMs: 0 })
@@ -59,8 +63,8 @@ export const review = (step: Step, before: Election, input: ElectionInput): void
   // A server under repair begins a round to fill the quorum. Without this server's vote, it would
   // elect a worse one, whose epoch cannot be established.
   if (input._tag !== "Received" || step.originOf(input.from)?.files === "lost") return
-  if (wasElectedInVain(before, election, abstainsMs > 0) && !step.reachesQuorum() && !hasGuests(step))
-    step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
+  if (!wasElectedInVain(before, election, abstainsMs > 0) || step.reachesQuorum()) return
+  if (!hasGuests(step) && !isLeftOut(step)) step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
 }
 
 /**
