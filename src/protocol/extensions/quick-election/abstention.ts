@@ -48,7 +48,7 @@ const hasGuests = ({ state: { members, reader, peers } }: Step): boolean =>
   })
 
 /** True if this server's last configuration leaves it out. Its voters then ignore the server, whatever the links do. */
-const isLeftOut = ({ state: { members } }: Step): boolean =>
+const isNoVoter = ({ state: { members } }: Step): boolean =>
   members !== undefined && !isVoter(members.last.ensemble, members.own.id)
 
 /** Ends an abstention. The worse votes of the others make this server send its own again. */
@@ -64,7 +64,7 @@ export const review = (step: Step, before: Election, input: ElectionInput): void
   // elect a worse one, whose epoch cannot be established.
   if (input._tag !== "Received" || step.originOf(input.from)?.files === "lost") return
   if (!wasElectedInVain(before, election, abstainsMs > 0) || step.reachesQuorum()) return
-  if (!hasGuests(step) && !isLeftOut(step)) step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
+  if (!hasGuests(step) && !isNoVoter(step)) step.set({ abstainsMs: abstentionMs(step.state.end.settings.initLimitMs) })
 }
 
 /**
