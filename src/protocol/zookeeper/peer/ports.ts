@@ -29,15 +29,14 @@ export const hearConfiguration = (step: Draft, from: ServerId, notification: Not
 }
 
 /**
- * True if this server would answer a sender that takes it for an observer, and so answers in return.
- * Within a round, this happens if each takes the other for one: the sender keeps its vote until its
- * configuration is committed. An Apache server also answers from an earlier round, and stays there.
+ * True if this server and the sender take each other for observers. Within a round, each would
+ * answer the other's answers. The sender can vote although its configuration lists it as an
+ * observer, because it keeps its role until that configuration is committed.
  */
 const isIgnoredBySender = ({ election, reader }: State, from: ServerId, notification: Notification): boolean => {
   const { ensemble, self } = election.settings
-  const { state, electionEpoch: round } = notification
-  const isAnswered = isVoter(ensemble, from) ? state === "LOOKING" && round < election.clock : round === election.clock
-  if (election.state !== "LOOKING" || !isAnswered) return false
+  if (election.state !== "LOOKING" || notification.electionEpoch !== election.clock || isVoter(ensemble, from))
+    return false
   const senders = reader?.inText(notification.configuration)
   return senders !== undefined && notification.leader !== nobody && !isVoter(senders.ensemble, self)
 }

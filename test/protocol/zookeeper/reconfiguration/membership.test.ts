@@ -254,14 +254,3 @@ describe("a server that looks for a leader", () => {
     expect(offered.outputs).toContainEqual({ _tag: "SetTimer", timer: "members", afterMs: 1000, randomMs: 2000 })
   })
 })
-
-it("a removed server does not answer the earlier round of a voter that would answer in return, as Apache's do", () => {
-  const { state } = take(begin(1), [notified(3, { ...says("LOOKING", voteFor(3), 5), configuration: three.text })])
-  const later = { ...state, members: { ...state.members!, isPausing: true } }
-  const isAnswered = (leader: number, { text: configuration }: VersionedConfiguration): boolean =>
-    take(later, [notified(2, { ...says("LOOKING", { ...voteFor(2), leader }, 1), configuration })]).outputs.some(
-      (one) => one._tag === "Election" && one.output._tag === "Send" && one.output.to === 2,
-    )
-  const without = all.find(({ text }) => text === "version=2")!
-  expect([isAnswered(2, without), isAnswered(nobody, without), isAnswered(2, three)]).toEqual([false, true, true])
-})
