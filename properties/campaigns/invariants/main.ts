@@ -12,7 +12,7 @@ import type { World } from "../../worlds/machine/world.ts"
 import { machineWalk } from "../machine/walk.ts"
 import { causeOfFormula, hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
-import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally } from "./search.ts"
+import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally, withPresentReason } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { withShortZxids } from "../../../src/cli/report/words.ts"
 
@@ -48,7 +48,8 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
     const { file } = replay
     const stored = { ...replay.stored, mutant: given.mutant ?? replay.stored.mutant }
     tally.steps += stored.events.length
-    const finding = await (hasClock(stored) ? findingsOf(timedWalk).repeated(stored) : findingsOf(machineWalk).repeated(stored))
+    const again = await (hasClock(stored) ? findingsOf(timedWalk).repeated(stored) : findingsOf(machineWalk).repeated(stored))
+    const finding = again !== undefined && hasClock(again) ? await withPresentReason(again) : again
     return { run: file, finding: finding && { invariant: stored.invariant, ...finding } }
   }
   const { names, of = names[0]!, path = "0" } = given

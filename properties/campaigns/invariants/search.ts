@@ -45,7 +45,8 @@ export const counters = countersOf(["runs", "steps", "actions", "validatedSteps"
 
 export type Tally = ReturnType<typeof counters.empty>
 
-type RunFinding = WalkFinding<TimedEvent, Constants> | WalkFinding<UntimedEvent, Bound>
+type TimedFinding = WalkFinding<TimedEvent, Constants>
+type RunFinding = TimedFinding | WalkFinding<UntimedEvent, Bound>
 
 /**
  * A violation in a run of `invariant`. `property` can be a supporting one. For recovery, it can be a formula that belongs
@@ -64,6 +65,14 @@ const ensembleEffort = { others: 30, attempts: 60 }
 /** Limit of the different lists of operations that the last pass tries. Most omitted events do not change the list. */
 const storageTrialsMax = 30
 
+/** Gives a violating run the reason that the judge has for today's code. A stored run has that of the code that it was found with. */
+export const withPresentReason = async (finding: TimedFinding): Promise<TimedFinding> => {
+  if (!propertyNames.includes(finding.property)) return finding
+  const { judge, course } = momentJudge(await loadContract(), findingsOf(timedWalk).beginningOf(finding), finding.property)
+  const { difference: _, ...ended } = endingAtViolation(finding, judge)
+  return course.remark === undefined ? ended : { ...ended, difference: course.remark.split("\n") }
+}
+
 /** Omits events as long as the property is violated. A formula without a twin in TypeScript is evaluated itself. */
 const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<RunFinding> => {
   const { property } = found
@@ -78,9 +87,7 @@ const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun
     holds ? ({ after }) => (isGivenUp(after) ? undefined : ofState(after)) : momentJudge(contract, run.first, property).judge
   const judges = () => () => throughEvents(judgeOf())
   const finding = await findingsOf({ ...timedWalk, judges }).findingOf({ ...found, run }, { mutant })
-  const { judge, course } = momentJudge(contract, run.first, property)
-  const ended = endingAtViolation(finding, holds ? judgeOf() : judge)
-  return course.remark === undefined ? ended : { ...ended, difference: course.remark.split("\n") }
+  return holds ? endingAtViolation(finding, judgeOf()) : withPresentReason(finding)
 }
 
 /** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this promise. */

@@ -2,8 +2,10 @@
 import { describe, expect, it } from "vitest"
 import type { InvariantName } from "../../../../properties/invariants.ts"
 import { optionsIn } from "../../../../properties/campaigns/invariants/options.ts"
-import { situationsOf } from "../../../../properties/campaigns/invariants/search.ts"
+import { situationsOf, withPresentReason } from "../../../../properties/campaigns/invariants/search.ts"
 import { judged } from "../../../../properties/campaigns/invariants/storage.ts"
+import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
+import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { check } from "./invariant-check.ts"
 
 const ofEnsembles = ["observers", "weights", "power loss", "one-way cut", "lost files", "several leaders", "commits in several epochs"]
@@ -67,6 +69,14 @@ describe("the command line", () => {
   it("refuses a path that the seed does not have", async () => {
     await expect(check("PrefixAgreement", { seed: 1, path: "0:99999", runs: 1 })).rejects.toThrow("the seed 1 has no run 0:99999")
   })
+})
+
+it("the replay of a stored run does not repeat the reason that an earlier version had", async () => {
+  const { finding } = findingsOf(timedWalk)
+    .readCorpus()
+    .find(({ file }) => file.includes("StatusIsTrue-148a81e1"))!
+  expect(finding.difference?.join()).toContain("MustBeFree")
+  expect((await withPresentReason(finding)).difference).toBeUndefined()
 })
 
 it("a report expects only the situations of the checked properties", () => {
