@@ -51,8 +51,9 @@ const presentVoters = (view: View): ReadonlyMap<ServerId, Notification> => {
   for (const id of otherVoters(election)) {
     const { last, connection } = peerOf(peers, id)
     // A server under repair polls all the time. After its return, its last notification can stay
-    // one without a vote. So such a notification counts only while it is repeated.
-    const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? 0) > 1
+    // one without a vote. So such a notification counts only while it is repeated, and not if it has
+    // arrived before this server began to poll.
+    const isOutdated = isUnderRepair(repair) && (repair.silentPolls[id] ?? Infinity) > 1
     if (last === undefined || connection !== "open" || view.reportsHung(id)) continue
     if (!(isWithoutVote(last) && isOutdated)) present.set(id, last)
   }

@@ -21,7 +21,7 @@ export type PossiblyNew = { readonly _tag: "Unproven"; readonly atLeast: History
 export type UnderRepair = {
   readonly _tag: "UnderRepair"
   readonly loss: Loss
-  /** The number of polls since the last notification of each server. */
+  /** The number of polls since the last notification of each server that was heard in this wait. */
   readonly silentPolls: Readonly<Record<ServerId, number>>
   /**
    * The number of successive polls that have found no quorum of intact servers, and of those that
