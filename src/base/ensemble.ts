@@ -95,13 +95,6 @@ export const isQuorum = (ensemble: Ensemble, has: (position: number) => boolean)
 export const isQuorumOf = (ensemble: Ensemble, has: (id: ServerId) => boolean): boolean =>
   isQuorum(ensemble, (position) => has(ensemble.members[position]?.id ?? nobody))
 
-/**
- * True if the participants whose ids pass the test are a quorum. A promoted observer has its weight at the leader already (see `withRoles`),
- * but neither votes nor acknowledges a proposal until it reconnects as a participant.
- */
-export const isQuorumOfVoters = (ensemble: Ensemble, has: (id: ServerId) => boolean): boolean =>
-  isQuorumOf(ensemble, (id) => has(id) && isVoter(ensemble, id))
-
 /** True if each quorum has a member whose id passes the test. Of an even number of voters, half are enough for this, but no quorum. */
 export const meetsEveryQuorum = (ensemble: Ensemble, has: (id: ServerId) => boolean): boolean => !isQuorumOf(ensemble, (id) => !has(id))
 

@@ -1,7 +1,7 @@
 /** The modules that judge single decisions. For PartitionsContract, this file translates the state of a server into a view. It has no rule. */
 import type { PlainData } from "../../../packages/tla/src/index.ts"
 import { assert } from "../../../src/base/assert.ts"
-import { type Ensemble, nobody } from "../../../src/base/ensemble.ts"
+import { type Ensemble, nobody, withRoles } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { isBroken, linkOf, statusOf } from "../../../src/protocol/extensions/heartbeats/links.ts"
 import type { SentStatus } from "../../../src/protocol/extensions/messages.ts"
@@ -53,6 +53,15 @@ const startingAnew = {
 }
 
 const weightlessOf = once(({ members }: Ensemble) => setOf(members.filter(({ weight }) => weight === 0).map(({ id }) => id)))
+
+/**
+ * The members of a server's configuration. A leader keeps the role in which a learner has connected, but a promoted observer is a voter: it
+ * counts for the establishment of the epoch, and learns its new role from this leader.
+ */
+const configuredOf = ({ election: { settings } }: State): Ensemble => {
+  const promoted = settings.ensemble.members.filter(({ id, role, weight }) => role === "observer" && weight > 0 && id !== settings.self)
+  return promoted.length === 0 ? settings.ensemble : withRoles(settings.ensemble, new Map(promoted.map(({ id }) => [id, "participant"])))
+}
 
 /** A zxid must fit into the 32 bits of a number in TLA+. */
 const counterLimit = 2 ** 14
@@ -131,9 +140,9 @@ export class Contract {
   #value(variable: string, state: State, other: number): PlainData {
     switch (variable) {
       case "Voter":
-        return votersOf(state.election.settings.ensemble)
+        return votersOf(configuredOf(state))
       case "Quorums":
-        return quorumsOf(state.election.settings.ensemble)
+        return quorumsOf(configuredOf(state))
       case "v":
         if (this.#last?.state !== state) this.#last = { state, view: Object.freeze(viewOf(state)) }
         return this.#last.view

@@ -1,5 +1,5 @@
 /** Tells which followers have the leader's whole log, and which of them can lead next. */
-import { isQuorumOfVoters, type ServerId } from "../../../base/ensemble.ts"
+import { isQuorumOf, type ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
 import { acceptsWrites } from "../../zookeeper/peer/roles.ts"
@@ -74,7 +74,7 @@ export const candidatesOf = (view: View, stays: boolean): readonly ServerId[] =>
   const { ensemble, self } = view.state.zab.settings
   const told = intactLearners(view)
   const follows = (id: ServerId): boolean => told.includes(id) || (stays && id === self)
-  if (!isQuorumOfVoters(ensemble, follows)) return []
+  if (!isQuorumOf(ensemble, follows)) return []
   return told.filter((id) => mayLead(ensemble, id) && id <= successorMax)
 }
 

@@ -10,7 +10,7 @@
  * - It is *electable* if it reaches a quorum whose histories are not newer than its own. Only the
  *   votes for such servers count, so a server that is merely heard cannot win.
  */
-import { isQuorumOf, isQuorumOfVoters, meetsEveryQuorum, type ServerId } from "../../../base/ensemble.ts"
+import { isQuorumOf, meetsEveryQuorum, type ServerId } from "../../../base/ensemble.ts"
 import { compareHistories, type History } from "../../../base/history.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
@@ -25,7 +25,7 @@ import { appointedBeatsMax, hungBeats, lookingBeatsMax, usualBeats } from "./tim
 
 /** True if this server and the other voters for which `has` is true are a quorum. */
 export const isQuorumWith = ({ election: { settings } }: State, has: (id: ServerId) => boolean): boolean =>
-  isQuorumOfVoters(settings.ensemble, (id) => id === settings.self || has(id))
+  isQuorumOf(settings.ensemble, (id) => id === settings.self || has(id))
 
 /** True if heartbeats show that the links to a quorum work now. */
 export const reachesQuorum = (state: State): boolean => isQuorumWith(state, (id) => statusOf(state, id) !== undefined)
@@ -145,7 +145,7 @@ const isLeaderless = (view: View): boolean => {
     )
   const { ensemble, self } = zab.settings
   const isConnected = (id: ServerId): boolean => zab.learners[ensemble.positions.get(id) ?? -1] !== undefined
-  return !isQuorumOfVoters(ensemble, (id) => id === self || (isConnected(id) && !isBroken(state, id)))
+  return !isQuorumOf(ensemble, (id) => id === self || (isConnected(id) && !isBroken(state, id)))
 }
 
 /**

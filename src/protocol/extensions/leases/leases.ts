@@ -8,7 +8,7 @@
  *
  * This extension guards data. (Spec: BeginConfirmation and Echo in module Confirmation.)
  */
-import { isQuorumOf, isQuorumOfVoters, type ServerId } from "../../../base/ensemble.ts"
+import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
 import { leads } from "../../zookeeper/peer/roles.ts"
 import { sendPacket } from "../../zookeeper/peer/state.ts"
 import type { PeerView, SafetyStep, ViewOf } from "../border.ts"
@@ -55,7 +55,7 @@ export const sendPings = (step: Step): void => {
  */
 export const isQuorumWith = ({ zab: { settings } }: PeerView, server: ServerId): boolean => {
   const { ensemble, self } = settings
-  return isQuorumOfVoters(ensemble, (id) => id === self || id === server)
+  return isQuorumOf(ensemble, (id) => id === self || (id === server && isVoter(ensemble, id)))
 }
 
 const count = (step: Step, counter: number, echoed: readonly ServerId[]): void => {
