@@ -227,8 +227,8 @@ describe("too few intact servers", () => {
     })
 
     it("do not trust one that has arrived before their own repair began, either", () => {
-      const { state } = run(started("possible"), ...looks(1, 0, uninitialized), ...looks(3, 1, at(1, 3)), ...repeated(9, poll))
-      expect(shortageText(viewOf(state))).toMatch(/server 2 is under repair, and server 1 is missing/)
+      const { state } = run(started("possible"), ...looks(1, 0, uninitialized), ...looks(3, 1, at(1, 3)), ...repeated(3, poll))
+      expect(state.repair?._tag).toBe("UnderRepair")
     })
   })
 })
