@@ -182,7 +182,9 @@ export class Course {
       if (event.other === backup || event.other === standalone) this.required = historyOf(serverAt(after, event.server).disk)
     }
     const { givenUp } = surroundingsOf(after)
-    if (givenUp !== undefined) this.ensembleId = undefined
+    // A filler has no id until its leader is established, so two losses in a row can take the last copy.
+    const hasId = (at: Position): boolean => serverAt(after, at).identity?.id === this.ensembleId
+    if (givenUp !== undefined || (event._tag === "LoseDisk" && !positionsOf(after.stage).some(hasId))) this.ensembleId = undefined
     if (givenUp !== undefined && givenUp !== "BackupRestored") this.required = []
   }
 
