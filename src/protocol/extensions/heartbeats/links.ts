@@ -70,6 +70,15 @@ const reportedBeatsOf = ({ last, reportedBeats = 0 }: Link): number => last?.sil
 export const missedBeats = (link: Link): number => Math.max(link.silentBeats, reportedBeatsOf(link))
 
 /**
+ * True for a learner that has never sent a heartbeat, nor a notification as a member. One of
+ * Apache's that a reconfiguration has added sends none until the next election.
+ */
+const isUnannouncedLearner = (state: State, id: ServerId): boolean =>
+  hasAnnounced(state, id) === undefined &&
+  linkOf(state.heartbeats, id).reportedBeats === undefined &&
+  state.zab.learners[state.zab.settings.ensemble.positions.get(id) ?? -1] !== undefined
+
+/**
  * True if a link has failed for longer than its limit. The link to a server without heartbeats
  * never counts as broken.
  */
@@ -82,7 +91,8 @@ export const isBroken = (state: State, id: ServerId): boolean => {
   const ownGraceMs = Math.max(graceMs, state.heartbeats?.busyMs ?? 0)
   return (
     (link.silentBeats * beatMs > limitMs + graceMs || reportedBeatsOf(link) * beatMs > limitMs + ownGraceMs) &&
-    hasAnnounced(state, id) !== false
+    hasAnnounced(state, id) !== false &&
+    !isUnannouncedLearner(state, id)
   )
 }
 
@@ -138,6 +148,6 @@ export const afterMessage = (link: Link, heartbeat?: Heartbeat): Link => {
 export const afterDisconnection = (link: Link): Link => ({
   ...unused,
   silentBeats: link.silentBeats,
-  reportedBeats: reportedBeatsOf(link),
+  reportedBeats: link.last?.silentBeats ?? link.reportedBeats,
   silentLeaders: link.silentLeaders,
 })

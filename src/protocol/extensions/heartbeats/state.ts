@@ -13,9 +13,10 @@ export type Link = {
   readonly last: Heartbeat | undefined
   /**
    * The silence that the other end has reported on an earlier connection. It counts until the next
-   * heartbeat, because other messages prove only one direction.
+   * heartbeat, because other messages prove only one direction. Undefined if no earlier connection
+   * had a heartbeat.
    */
-  readonly reportedBeats?: number
+  readonly reportedBeats?: number | undefined
   /** False if `last` is older than a beat in which this server has not watched the link. */
   readonly isFresh: boolean
   /**
