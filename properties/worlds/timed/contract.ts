@@ -17,7 +17,7 @@ const formulas = {
   Reports: "MaySend(v, own)",
   Leaves: "MayLeave(v)",
   Stays: "~MustLeave(v, own)",
-  Joins: "MayChoose(v, ballot.vote, other)",
+  Joins: "MayChoose(v, own, ballot.vote, other)",
   Leads: "MayLead(v, ballot.voters)",
   JoinsNobody: "~MustJoin(v, own, ballot.vote)",
   AwaitsVotes: "~MustLead(v, own, ballot.vote, ballot.voters)",

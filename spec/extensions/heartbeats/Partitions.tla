@@ -263,7 +263,7 @@ ViewsAgree ==
             \* The heartbeats of an elected leader do not say that it has met newer histories.
             /\ Looks(s) /\ Choice(s) # s /\ (\A t \in links[s] : IsElected(t) => Fit(t)) =>
                    /\ Contract!Choice(v) = Choice(s)
-                   /\ \A t \in Voter : Contract!MayChoose(v, None, t) <=> MayFollow(s, t)
+                   /\ \A t \in Voter : Contract!MayChoose(v, Heartbeat(s), None, t) <=> MayFollow(s, t)
                    /\ Contract!MustJoin(v, Heartbeat(s), Choice(s)) <=> ENABLED Follow(s)
             /\ v.epoch # 0 => /\ Contract!MayBeFree(v) => Free(s)
                               /\ Contract!MayLeave(v) => ENABLED LeaveRole(s)

@@ -112,11 +112,12 @@ Choice(v) ==
     IN  IF candidates = {} THEN 0 ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
 
 \* Of the leaders that are not established yet, a server joins only its choice, that of its vote, or a successor.
-MayChoose(v, vote, l) ==
+\* One that steps aside sends no votes, so it does not wait for those of the others.
+MayChoose(v, own, vote, l) ==
     /\ MayJoin(v, l)
     /\ \/ v.peers[l].epoch # 0
        \/ v.peers[l].appointed /\ NotNewer(v.history, v.peers[l].history)
-       \/ l \in {vote, Choice(v)} /\ (IsOverdue(v) \/ ~ReachesQuorum(v))
+       \/ l \in {vote, Choice(v)} /\ (IsOverdue(v) \/ ~ReachesQuorum(v) \/ own.aside)
 
 \* The successor can lead, and the learners that hear its name are a quorum with the leader.
 MayName(v, successor) ==
