@@ -218,6 +218,17 @@ describe("too few intact servers", () => {
       expect(emptyOnes.state).toMatchObject({ zab: { role: "LOOKING" }, repair: { _tag: "UnderRepair" } })
     })
 
+    it("ask no operator meanwhile", () => {
+      expect(tags(run(waiting.state, ...polls(0)))).not.toContain("AwaitIntact")
+    })
+
+    it("call no server missing whose notification comes a moment after the second poll", () => {
+      const early = run(waiting.state, ...looks(1, -1, uninitialized), poll)
+      expect(tags(early)).toContain("AwaitIntact")
+      expect(tags(run(early.state, poll))).not.toContain("AwaitIntact")
+      expect(tags(run(early.state, poll, poll))).toContain("AwaitIntact")
+    })
+
     it("wait for the operator if files are damaged", () => {
       expect(shortageText(viewOf(run(waiting.state, ...polls(-1)).state))).toMatch(/servers 1, 2 are under repair; without the lost files/)
     })

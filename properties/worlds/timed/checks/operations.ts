@@ -31,9 +31,8 @@ const warnsOnlyOfLoss: Property = {
       const seemsLeftOut = hasContinued && contract.seemsSkipped(disk.current, disk.accepted)
       return task._tag !== "SaveTree" || Is.isGivenUp(after) || seemsLeftOut || tree[0]?.payload === foreignPayload
     },
-    AwaitIntact: ({ at, step: { before, state } }, { after }, { calmSinceMs }) => {
-      // With this poll, an observer can forget the last voter under repair. The process then logs nothing.
-      const text = shortageText(viewOf(state)) ?? shortageText(viewOf(before!)) ?? ""
+    AwaitIntact: ({ at, step: { state } }, { after }, { calmSinceMs }) => {
+      const text = shortageText(viewOf(state)) ?? ""
       if (!/: servers? \d.* under repair.*; start .*continue` on servers? \d/.test(text)) return false
       if (surroundingsOf(after).nowMs - calmSinceMs <= meetingMs || Is.hasFaults(after)) return true
       if (!Is.membersOf(after).positions.has(at + 1)) return true

@@ -128,7 +128,10 @@ export const poll = (step: Step): void => {
   // up data before this server has asked them.
   const postponed = step.state.members?.postponed
   const knowsLaterMembers = postponed !== undefined && !isInitial(postponed)
-  if (repair.shortPolls > settledPolls && !knowsLaterMembers) step.emit({ _tag: "AwaitIntact" })
+  // A notification that this poll has outdated may only be a moment late.
+  const isSettled = repair.shortPolls > settledPolls && shortageOf(step)?.lost.length === shortage?.lost.length
+  // If nobody is missing, this server votes without an operator after the next polls.
+  if (isSettled && repair.hopelessPolls === 0 && !knowsLaterMembers) step.emit({ _tag: "AwaitIntact" })
   const { self } = election.settings
   // Only a filler follows when its timer ends. Any other server must go on asking for the leader.
   if (repair.fills === true && nextLeader(election) !== undefined) return step.emit(setTimer("repair", pollMs))
