@@ -8,7 +8,8 @@
 (* In module Identity, StartAnew reads the files of all servers. Here, a   *)
 (* server knows only their last notifications, which can be outdated. A    *)
 (* run begins after the operator's work, so no notification is older than  *)
-(* the last change of a volume.                                            *)
+(* the last change of a volume. The code comes close to this: it ignores   *)
+(* reports of earlier rounds, and of servers whose links are broken.       *)
 (***************************************************************************)
 EXTENDS Naturals
 

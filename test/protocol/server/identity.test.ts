@@ -183,6 +183,10 @@ describe("an empty server", () => {
     ["the third voter is unknown", hears(1, withoutVote, backup, true)],
     ["the third voter has nodes", [...hears(3, proposes(3), {}, true), ...hears(1, withoutVote, backup, true)]],
     [
+      "the third voter was empty only in an earlier round",
+      [...hears(3, { ...proposes(3), electionEpoch: 0 }, { isEmpty: true }, true), ...hears(1, withoutVote, backup, true)],
+    ],
+    [
       "the sender has other addresses",
       [...hears(3, proposes(3), { isEmpty: true }, true), ...hears(1, { ...withoutVote, configuration: "other" }, backup, true)],
     ],

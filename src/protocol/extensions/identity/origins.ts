@@ -105,8 +105,11 @@ export const voterToYieldTo = (view: View, from: ServerId, notification: Notific
   // may give these up.
   if (view.hasCertainLoss()) return undefined
   const lastOf = (id: ServerId): Notification | undefined => (id === from ? notification : peerOf(state.peers, id).last)
+  // A voter can have committed nodes without this server since an earlier round, or while their link was broken.
+  const isCurrent = (id: ServerId): boolean =>
+    id === from || (zab.role === "LOOKING" ? (lastOf(id)?.electionEpoch ?? 0) >= election.clock : !view.isBroken(id))
   const isKnownAsEmpty = (id: ServerId): boolean =>
-    originOfPeer(state, id)?.isEmpty === true && (lastOf(id)?.peerEpoch ?? 0) >= 0
+    originOfPeer(state, id)?.isEmpty === true && (lastOf(id)?.peerEpoch ?? 0) >= 0 && isCurrent(id)
   const hasPast = identity?.id !== noId || zab.currentEpoch > 0 || !Zxid.equal(zab.processed, Zxid.zero)
   if (identity?.isEmpty !== true || !hasPast) return undefined
   const { ensemble, self, configuration } = election.settings

@@ -95,7 +95,7 @@ export type Output =
   | { readonly _tag: "StartAnew"; readonly why: string }
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "files" | "hasCertainLoss">
+export type View = ViewOf<Own, "files" | "hasCertainLoss" | "isBroken">
 
 export type Step = View &
   SafetyStep<Own, Output> & {
