@@ -9,7 +9,7 @@
 (* server knows only their last notifications, which can be outdated. A    *)
 (* run begins after the operator's work, so no notification is older than  *)
 (* the last change of a volume. The code comes close to this: it ignores   *)
-(* reports of earlier rounds, and of servers whose links are broken.       *)
+(* reports from before its last role ended, and those of broken links.     *)
 (***************************************************************************)
 EXTENDS Naturals
 

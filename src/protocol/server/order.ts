@@ -352,6 +352,7 @@ export const hooks: Hooks<Draft> = {
     if (step.beats())
       for (const id of earlyVoters(step.state.peers, step.state.election)) step.note(id, { isWaiting: true })
     Repair.roleLeft(step, { ...before, processed: EarlyCommit.lastDelivered(step.state, before.processed) })
+    Identity.roleLeft(step)
     EarlyCommit.roleLeft(step)
     Leases.roleLeft(step)
     Holds.roleLeft(step, before)

@@ -14,7 +14,7 @@ import { type ConfigurationReader, leaderWithConfiguration } from "../../../src/
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { says, settingsOf, three } from "../zookeeper/election/conversation.ts"
 import { ack, at, heartbeat, received, run, type Run } from "./leading.ts"
-import { roleSettings } from "./role-settings.ts"
+import { lost, roleSettings } from "./role-settings.ts"
 
 const [ours, theirs, drawn] = [0xa, 0xb, 0xc]
 const four = majority([1, 2, 3, 4])
@@ -183,14 +183,19 @@ describe("an empty server", () => {
     ["the third voter is unknown", hears(1, withoutVote, backup, true)],
     ["the third voter has nodes", [...hears(3, proposes(3), {}, true), ...hears(1, withoutVote, backup, true)]],
     [
-      "the third voter was empty only in an earlier round",
-      [...hears(3, { ...proposes(3), electionEpoch: 0 }, { isEmpty: true }, true), ...hears(1, withoutVote, backup, true)],
-    ],
-    [
       "the sender has other addresses",
       [...hears(3, proposes(3), { isEmpty: true }, true), ...hears(1, { ...withoutVote, configuration: "other" }, backup, true)],
     ],
   ])("stays if %s", (_, inputs) => expect(startsAnew(...inputs)).toBe(false))
+
+  it("trusts the report of its former leader only if it is a new one, of any round", () => {
+    const report = hears(3, proposes(3), { isEmpty: true }, true)
+    const follows: readonly Input[] = [...report, { _tag: "TimerEnded" }]
+    expect(run(started(2, {}), ...follows).state.zab.role).toBe("FOLLOWING")
+    const restored = hears(1, withoutVote, backup, true)
+    expect(startsAnew(...follows, lost(3), ...restored)).toBe(false)
+    expect(startsAnew(...follows, lost(3), ...report, ...restored)).toBe(true)
+  })
 
   const emptyOne = (from: number, origin: Partial<Origin>, configuration = "") =>
     hears(from, { ...proposes(from), configuration }, { isEmpty: true, ...origin }, true)

@@ -121,7 +121,7 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
       isEmpty,
     })
   const among = (origin: Origin, fields?: Partial<Notification>): State =>
-    rest.reduce((one, id) => hear(one, id, origin, false, { electionEpoch: election.clock, ...fields }).state, state)
+    rest.reduce((one, id) => hear(one, id, origin, false, fields).state, state)
   const startsAnew = (one: State, origin: Origin, isEmpty = true): boolean => puts(hear(one, first, origin, isEmpty), "StartAnew")
   const amongEmpty = among(empty)
   const emptyForeign = { ...foreign, isEmpty: true }
@@ -136,8 +136,6 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
     "an empty ensemble gives way to another empty one exactly if it cannot serve":
       startsAnew(amongEmpty, emptyForeign) === (mayGiveUp && !canServe),
     "the data of another voter is a reason to stay": !startsAnew(among(own), backup),
-    "a report from an earlier round is a reason to stay":
-      election.clock === 0 || !startsAnew(among(empty, { electionEpoch: election.clock - 1 }), backup),
     "the damaged files of another voter are a reason to stay": !startsAnew(
       among(empty, { peerEpoch: -1, zxid: Zxid.uninitialized }),
       backup,

@@ -104,10 +104,17 @@ export const hearOrigin = (
     refused: { ...identity.refused, [from]: undefined },
   }
   change(step, { isEmpty, ...known })
+  if (identity.unheard?.includes(from) === true) change(step, { unheard: identity.unheard.filter((id) => id !== from) })
   if (!isCopy(zab.settings.self, filesOf(step), origin)) return false
   // A copy is a backup with epoch files, so it is repaired like a restored one.
   change(step, { isUnrecorded: false, mayBeRestored: true })
   return true
+}
+
+/** Notes that the reports of empty trees are outdated: the others may have committed nodes that this server has missed. */
+export const roleLeft = (step: Step): void => {
+  const { identity } = step.state
+  if (identity?.isEmpty === true) change(step, { unheard: Object.keys(identity.origins).map(Number) })
 }
 
 /** Returns true if a notification counts. (Spec: Accepts in module Identity.) */

@@ -105,9 +105,12 @@ export const voterToYieldTo = (view: View, from: ServerId, notification: Notific
   // may give these up.
   if (view.hasCertainLoss()) return undefined
   const lastOf = (id: ServerId): Notification | undefined => (id === from ? notification : peerOf(state.peers, id).last)
-  // A voter can have committed nodes without this server since an earlier round, or while their link was broken.
-  const isCurrent = (id: ServerId): boolean =>
-    id === from || (zab.role === "LOOKING" ? (lastOf(id)?.electionEpoch ?? 0) >= election.clock : !view.isBroken(id))
+  // A voter can have committed nodes during this server's last role, or while their link was broken.
+  const isCurrent = (id: ServerId): boolean => {
+    if (id === from) return true
+    if (zab.role !== "LOOKING") return !view.isBroken(id)
+    return identity?.unheard?.includes(id) !== true || (lastOf(id)?.electionEpoch ?? 0) >= election.clock
+  }
   const isKnownAsEmpty = (id: ServerId): boolean =>
     originOfPeer(state, id)?.isEmpty === true && (lastOf(id)?.peerEpoch ?? 0) >= 0 && isCurrent(id)
   const hasPast = identity?.id !== noId || zab.currentEpoch > 0 || !Zxid.equal(zab.processed, Zxid.zero)

@@ -42,6 +42,8 @@ export type Identity = FoundIdentity & {
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
   readonly origins: Readonly<Record<ServerId, Origin | undefined>>
+  /** While the tree is empty: the servers whose origins have arrived before the end of this server's last role. */
+  readonly unheard?: readonly ServerId[] | undefined
   /** The configuration in the same notification. */
   readonly configurations: Readonly<Record<ServerId, string | undefined>>
   readonly refused: Readonly<Record<ServerId, Refusal | undefined>>
