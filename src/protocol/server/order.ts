@@ -313,9 +313,10 @@ export const hooks: Hooks<Draft> = {
     }),
   }),
   admitsPacket: (step, from, packet) => {
-    if (!("acceptedEpoch" in packet))
+    const { _tag } = packet
+    if (_tag !== "FOLLOWERINFO" && _tag !== "OBSERVERINFO")
       return RepairLearner.admitsPacket(step, from, packet) && EarlyCommit.admitsPacket(step, from, packet)
-    if (packet._tag === "FOLLOWERINFO" && !Repair.admitsFollower(step, from, packet)) return false
+    if (_tag === "FOLLOWERINFO" && !Repair.admitsFollower(step, from, packet)) return false
     EarlyCommit.introduced(step, from, packet)
     Promises.followerIntroduced(step, from, packet.acceptedEpoch)
     if (!LaterEpoch.isLater(step, from, packet.acceptedEpoch)) return true

@@ -112,11 +112,9 @@ export const stepText = (
   reason: string | undefined,
   cause?: string,
 ): { readonly lines: readonly string[]; readonly reason: string | undefined } => {
+  if (isUsual(step)) return { lines: noLines, reason }
   const now = step.outputs.find((output) => output._tag === "RoleEnds")?.why ?? reason
-  return {
-    lines: isUsual(step) ? noLines : changesOf(step).flatMap(([before, state]) => linesOf(before, state, now, cause)),
-    reason: now,
-  }
+  return { lines: changesOf(step).flatMap(([before, state]) => linesOf(before, state, now, cause)), reason: now }
 }
 
 /** Names the likely cause if a step shows that leaders fail again and again. */

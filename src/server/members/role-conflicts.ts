@@ -73,9 +73,11 @@ export const roleConflictsOf = (): RoleConflicts => {
 
   return {
     step: ({ input, state }) => {
-      if (input?._tag === "HalfTick") return review(state)
-      if (input?._tag === "PeerDisconnected") note(input.peer, undefined)
-      else if (input?._tag === "Notified") {
+      if (input === undefined) return none
+      const { _tag } = input
+      if (_tag === "HalfTick") return review(state)
+      if (_tag === "PeerDisconnected") note(input.peer, undefined)
+      else if (_tag === "Notified") {
         const { from, notification } = input.notification
         const counts = isRemembered(state, from) && state.identity?.refused[from] === undefined
         note(from, counts ? notification.configuration : undefined)

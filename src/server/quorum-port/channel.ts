@@ -218,10 +218,10 @@ export const channelOver = ({
   let lastLargeZxid: Zxid.Zxid | undefined
   /** True for a large packet, and for a COMMIT that may apply one. */
   const mayTakeLong = (packet: WirePacket): boolean => {
-    if (packet._tag === "REQUEST")
-      return packet.body.request.length >= timedBytesMin || (packet.body.authinfo?.length ?? 0) >= timedIdentitiesMin
-    if (packet._tag === "COMMIT") return lastLargeZxid !== undefined && Zxid.compare(packet.zxid, lastLargeZxid) <= 0
-    if ((packet._tag !== "PROPOSAL" && packet._tag !== "INFORM") || packet.txn.payload.length < timedBytesMin) return false
+    const { _tag } = packet
+    if (_tag === "REQUEST") return packet.body.request.length >= timedBytesMin || (packet.body.authinfo?.length ?? 0) >= timedIdentitiesMin
+    if (_tag === "COMMIT") return lastLargeZxid !== undefined && Zxid.compare(packet.zxid, lastLargeZxid) <= 0
+    if ((_tag !== "PROPOSAL" && _tag !== "INFORM") || packet.txn.payload.length < timedBytesMin) return false
     lastLargeZxid = packet.txn.zxid
     return true
   }

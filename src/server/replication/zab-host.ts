@@ -150,11 +150,12 @@ export const openZabHost = Effect.fnUntraced(function* (
   }
 
   const received = (connection: Connection, packet: WirePacket): void => {
-    if (packet._tag === "ACK" && packet.zxid.counter !== 0) return acknowledgements.received(connection, packet)
+    const { _tag } = packet
+    if (_tag === "ACK" && packet.zxid.counter !== 0) return acknowledgements.received(connection, packet)
     acknowledgements.endMerging(connection)
     if (handleClientTraffic(options, connection, packet)) return
-    if (packet._tag === "ACKEPOCH") fingerprints.reported(connection, packet.lastZxid)
-    if (packet._tag === "UPTODATE" && delaysUptodate(connection, packet)) return
+    if (_tag === "ACKEPOCH") fingerprints.reported(connection, packet.lastZxid)
+    if (_tag === "UPTODATE" && delaysUptodate(connection, packet)) return
     incoming.packet(connection, packet)
     backPressure.received(connection)
   }
@@ -202,7 +203,7 @@ export const openZabHost = Effect.fnUntraced(function* (
     host: {
       send: (to, packet) => {
         // The leader waits for this ACK of NEWLEADER with initLimit, but for later packets only with syncLimit.
-        if (packet._tag === "ACK" && awaitsUptodate(state().zab)) deliveries.afterApplying(() => send(to, packet))
+        if (awaitsUptodate(state().zab) && packet._tag === "ACK") deliveries.afterApplying(() => send(to, packet))
         else send(to, packet)
       },
       sendSnapshot: (to, zxid) => {

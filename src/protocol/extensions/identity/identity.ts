@@ -163,7 +163,8 @@ export const acceptsPacket = (step: Step, from: ServerId, packet: Packet): boole
   const { identity, zab, reader } = step.state
   if (identity === undefined) return true
   if (identity.startsAnew) return false
-  if ("acceptedEpoch" in packet && zab.role === "LEADING") {
+  const { _tag } = packet
+  if ((_tag === "FOLLOWERINFO" || _tag === "OBSERVERINFO") && zab.role === "LEADING") {
     const { ensembleId = noId } = packet
     if (isForeign(step.state, ensembleId)) {
       const violation = `the learner has the data of ensemble ${idText(ensembleId)}, and this is ensemble ${idText(identity.id)}`
@@ -171,7 +172,7 @@ export const acceptsPacket = (step: Step, from: ServerId, packet: Packet): boole
       return false
     }
     change(step, { learners: { ...identity.learners, [from]: packet.ensembleId } })
-  } else if (packet._tag === "NEWLEADER" && isFollowing(zab, from))
+  } else if (_tag === "NEWLEADER" && isFollowing(zab, from))
     store(step, { voters: votersOf((reader?.inText(packet.config) ?? zab.settings).ensemble) })
   return true
 }

@@ -73,8 +73,9 @@ const reasonToSave = ({ zab, knownCommit }: State, kept: Zxid.Zxid): string | un
 /** Handles a packet before Zab. Returns false if Zab must not get it. */
 export const admitsPacket = (step: Step, from: ServerId, packet: Packet): boolean => {
   const { zab, repair } = step.state
+  const { _tag } = packet
   if (
-    packet._tag === "LEADERINFO" &&
+    _tag === "LEADERINFO" &&
     isUnderRepair(repair) &&
     !(repair.fills === true && packet.protocolVersion === fillerVersion)
   ) {
@@ -84,7 +85,7 @@ export const admitsPacket = (step: Step, from: ServerId, packet: Packet): boolea
       return false
     }
   }
-  if ((packet._tag === "DIFF" || packet._tag === "TRUNC") && awaitsSynchronization(zab) && needsSnapshot(step)) {
+  if ((_tag === "DIFF" || _tag === "TRUNC") && awaitsSynchronization(zab) && needsSnapshot(step)) {
     runZab(step.peer, {
       _tag: "TruncationImpossible",
       from,
@@ -94,8 +95,7 @@ export const admitsPacket = (step: Step, from: ServerId, packet: Packet): boolea
     return false
   }
   // For a learner that has asked for a snapshot, a DIFF stands for an empty one.
-  const discards =
-    packet._tag === "TRUNC" || packet._tag === "SNAP" || (packet._tag === "DIFF" && zab.barred === zab.epoch)
+  const discards = _tag === "TRUNC" || _tag === "SNAP" || (_tag === "DIFF" && zab.barred === zab.epoch)
   if (discards && awaitsSynchronization(zab)) {
     const why = reasonToSave(step.state, packet.zxid)
     if (why !== undefined) step.emit({ _tag: "Repair", task: { _tag: "SaveTree", why } })

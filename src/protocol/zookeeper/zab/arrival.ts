@@ -143,9 +143,10 @@ export const arrival = (state: State, held: HeldSnapshot | undefined, packet: Pa
   const wrong = packetError(state, held, packet)
   if (wrong !== undefined) return { wrong }
   if (held !== undefined) return afterSnapshot(state, held, packet)
-  if (packet._tag === "SNAP" && packet.isFuzzy === true)
+  const { _tag } = packet
+  if (_tag === "SNAP" && packet.isFuzzy === true)
     return holding({ label: packet.zxid, content: packet.content, committed: [], proposed: [] })
-  const isInform = packet._tag === "INFORM" || packet._tag === "INFORMANDACTIVATE"
+  const isInform = _tag === "INFORM" || _tag === "INFORMANDACTIVATE"
   if (!isInform || state.mode === "LOG" || isEstablished(state)) return { held, packets: [packet] }
   const { txn } = packet
   return {

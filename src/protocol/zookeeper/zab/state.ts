@@ -314,8 +314,8 @@ export const lastOf = (txns: readonly Txn[], count: number): readonly Txn[] =>
 /** The zxid of the last transaction, or zero. (Spec: LastZxid.) */
 export const lastZxidOf = (txns: TxnList): Zxid.Zxid => txns.at(-1)?.zxid ?? Zxid.zero
 
-/** Longer lists are bisected, because a DIFF can have a quarter of a million transactions. */
-const filteredMax = 1000
+/** Longer lists are bisected. Under load, a follower searches hundreds of proposals after each flush. */
+const filteredMax = 32
 
 /** The number of transactions with this zxid or a lower one. */
 const countUpTo = (txns: TxnList, zxid: Zxid.Zxid): number => {
