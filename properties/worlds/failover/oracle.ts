@@ -58,6 +58,7 @@ const oracleWith =
         isCertain: stateOf(id) === "damaged",
         history: lengthOf(id),
         isBackup: false,
+        isEmpty: false,
         id: 0,
         voters: setOf(before),
         former: setOf([]),

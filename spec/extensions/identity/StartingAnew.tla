@@ -8,8 +8,9 @@
 (* In module Identity, StartAnew reads the files of all servers. Here, a   *)
 (* server knows only their last notifications, which can be outdated. A    *)
 (* run begins after the operator's work, so no notification is older than  *)
-(* the last change of a volume. The code comes close to this: it ignores   *)
-(* reports from before its last role ended, and those of broken links.     *)
+(* the last change of a volume. The code only comes close to this. With a  *)
+(* role, it ignores the reports of broken links. Without one, it ignores   *)
+(* those of earlier rounds that have arrived before its last role ended.   *)
 (***************************************************************************)
 EXTENDS Naturals
 

@@ -30,6 +30,7 @@ VARIABLES
     \*   history     the readable writes
     \*   isBackup    the files may be a restored backup
     \*   isCertain   the files are damaged, or logs are missing
+    \*   isEmpty     the tree has never had a node, so a high `history` stands only for a later epoch
     files,
     \* hidden[s]: the writes in damaged or unmounted files of s, which an operator could rescue.
     hidden,
@@ -88,24 +89,30 @@ NobodyIsMissing(v, voters) == voters \subseteq DOMAIN v
 
 NothingIsHidden(v) == LooksRestored(v) \/ \A t \in DOMAIN v : ~v[t].isCertain
 
+\* A server votes only for this history or a newer one after it has given up, because its server can fail before the election.
+Newest(v) == Max({v[t].history : t \in DOMAIN v})
+
+\* An empty server usually starts anew for a backup; see module StartingAnew. Until it has, it would win with a later epoch.
+NoEmptyTreeWins(v) ==
+    (\E t \in InState(v, {"lost"}) : v[t].isBackup /\ ~v[t].isEmpty) =>
+        \A t \in InState(v, {"intact", "unproven"}) : v[t].isEmpty => v[t].history < Newest(v)
+
 \* The last two conditions protect no write here. They prefer the steps that module RepairCore proves.
 MayGiveUp(v, voters) ==
     /\ NobodyIsMissing(v, voters)
     /\ NothingIsHidden(v)
     /\ HasOneId(v)
+    /\ NoEmptyTreeWins(v)
     /\ ~IsMajority(InState(v, {"intact", "unproven"}), voters)
     /\ ~MayFill(v, voters)
-
-\* The server then votes only for this history or a newer one, because its server can fail before the election.
-Newest(v) == Max({v[t].history : t \in DOMAIN v})
 -----------------------------------------------------------------------------
 Intact(id, history, voters) ==
     [state |-> "intact", id |-> id, voters |-> voters, former |-> {},
-     history |-> history, isBackup |-> FALSE, isCertain |-> FALSE]
+     history |-> history, isBackup |-> FALSE, isCertain |-> FALSE, isEmpty |-> FALSE]
 
 Lost(history, isCertain) ==
     [state |-> "lost", id |-> NoId, voters |-> {}, former |-> {},
-     history |-> history, isBackup |-> history > 0, isCertain |-> isCertain]
+     history |-> history, isBackup |-> history > 0, isCertain |-> isCertain, isEmpty |-> FALSE]
 
 ViewOf(servers) == [t \in servers |-> files[t]]
 
@@ -126,13 +133,14 @@ FilesAfter(fault, s) ==
       [] fault = "damaged"   -> {Lost(0, TRUE)}
       [] fault = "unmounted" -> {Lost(h, TRUE) : h \in 1..Kept(s)}
       [] fault = "swapped"   -> {Intact(Foreign, MaxWrites + 1, LastVoters)}
+      [] fault = "installed" -> {[Intact(Foreign, MaxWrites + 1, LastVoters) EXCEPT !.isEmpty = TRUE]}
 
 \* Assumptions: at most one volume is foreign, and it is attached before any server gives up.
 \* Files that all look like the same backup hide nothing.
 LoseFiles(s, fault) ==
     /\ faults < MaxFaults
     /\ faults' = faults + 1
-    /\ fault = "swapped" => \A t \in Server : files[t].state # "unproven"
+    /\ fault \in {"swapped", "installed"} => \A t \in Server : files[t].state # "unproven"
     /\ \E new \in FilesAfter(fault, s) : files' = [files EXCEPT ![s] = new]
     /\ hidden' = [hidden EXCEPT ![s] = IF fault \in {"damaged", "unmounted"} THEN Kept(s) ELSE 0]
     /\ atLeast' = [atLeast EXCEPT ![s] = 0]

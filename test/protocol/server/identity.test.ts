@@ -216,6 +216,16 @@ describe("an empty server", () => {
     expect(startsAnew(...emptyOne(1, { id: theirs }, "other"), ...emptyOne(3, { id: noId, files: "unproven" }))).toBe(false)
   })
 
+  it("lets restored servers wait only if its epoch is a later one", () => {
+    const copied: Recovered = { ...files, currentEpoch: 2, acceptedEpoch: 2, lastZxid: at(2, 9), loss: "possible" }
+    const besideEpoch = (epoch: number): State => {
+      const round = [...hears(3, proposes(3, epoch, zero), { isEmpty: true }), ...hears(2, withoutVote, backup), poll]
+      return run(started(1, { id: noId, voters: [], mayBeRestored: true }, copied), ...round, ...round, ...round).state
+    }
+    expect([besideEpoch(1).repair?._tag, besideEpoch(4).repair?._tag]).toEqual(["Unproven", "UnderRepair"])
+    expect(shortageText(viewOf(besideEpoch(4)))).toContain("server 3 has an empty tree with a later epoch")
+  })
+
   it("gets no follower with a backup", () => {
     const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" })
     const decided = [2, 3].flatMap((from) =>

@@ -22,9 +22,10 @@ type Files = Pick<Origin, "id" | "voters" | "former"> & {
   readonly history: number
   readonly isBackup: boolean
   readonly isCertain: boolean
+  readonly isEmpty: boolean
 }
 
-const emptied: Files = { state: "lost", id: noId, voters: [], history: 0, isBackup: false, isCertain: false }
+const emptied: Files = { state: "lost", id: noId, voters: [], history: 0, isBackup: false, isCertain: false, isEmpty: false }
 const intact: Files = { ...emptied, state: "intact", id: 7, history: 1 }
 const lostKinds: readonly Files[] = [
   emptied,
@@ -40,6 +41,8 @@ const otherKinds: readonly (Files | undefined)[] = [
   { ...intact, id: 8, history: 3 },
   undefined,
 ]
+/** New installations with an earlier and a later epoch than the backups. They are for three voters: a backup never fills their quorum. */
+const installed = [1, 3].map((history): Files => ({ ...intact, history, isEmpty: true }))
 
 const recordsOf = ({ voters, former = [] }: Pick<Origin, "voters" | "former">) => ({ voters: setOf(voters), former: setOf(former) })
 
@@ -52,14 +55,14 @@ const historyOf = ({ history }: Files) =>
   history === 0 ? { peerEpoch: 0, zxid: zero } : { peerEpoch: 1, zxid: { epoch: 1, counter: history } }
 
 const reportOf = (files: Files, from: number): readonly Input[] => {
-  const { state, id, voters, history, isBackup, isCertain } = files
+  const { state, id, voters, history, isBackup, isCertain, isEmpty } = files
   const vote = state === "lost" ? { peerEpoch: isCertain ? certainEpoch : 0, zxid: uninitialized } : historyOf(files)
   return [
     { _tag: "PeerConnected", peer: from },
     {
       _tag: "Notified",
       notification: { _tag: "Received", from, notification: says("LOOKING", { ...vote, leader: from }, 1) },
-      origin: { id, voters, files: state, isEmpty: history === 0, restored: isBackup ? historyOf(files) : undefined },
+      origin: { id, voters, files: state, isEmpty: isEmpty || history === 0, restored: isBackup ? historyOf(files) : undefined },
     },
   ]
 }
@@ -80,7 +83,7 @@ const decisionsOf = (own: Files, others: readonly (Files | undefined)[]) => {
   }
 }
 
-const situations = combinations({ own: lostKinds, others: [...listsOf(otherKinds, 2), ...listsOf(otherKinds, 3)] }).map(
+const situations = combinations({ own: lostKinds, others: [...listsOf([...otherKinds, ...installed], 2), ...listsOf(otherKinds, 3)] }).map(
   ({ own, others }) => ({ given: argumentsOf([own, ...others]), ...decisionsOf(own, others) }),
 )
 

@@ -19,4 +19,7 @@ GivesUpWithQuorum(v, voters) == IsMajority(DOMAIN v, voters)
 
 \* For NothingIsHidden: a server gives up damaged files without an operator.
 GivesUpDamaged(v) == TRUE
+
+\* For NoEmptyTreeWins: only the epochs count, as in Apache ZooKeeper.
+GivesUpForEmptyTree(v) == TRUE
 =============================================================================

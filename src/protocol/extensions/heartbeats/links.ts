@@ -71,7 +71,7 @@ export const missedBeats = (link: Link): number => Math.max(link.silentBeats, re
 
 /**
  * True for a learner that has never sent a heartbeat, nor a notification as a member. One of
- * Apache's that a reconfiguration has added sends none until the next election.
+ * Apache's that a reconfiguration has added can stay so, if its election port is blocked.
  */
 const isUnannouncedLearner = (state: State, id: ServerId): boolean =>
   hasAnnounced(state, id) === undefined &&

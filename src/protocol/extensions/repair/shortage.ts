@@ -30,6 +30,8 @@ export type Shortage = {
   readonly lost: readonly ServerId[]
   /** True if only an operator may give up the lost files. */
   readonly hasCertainLoss: boolean
+  /** True if an empty server with a later epoch would win against a backup. (Spec: NoEmptyTreeWins in module Shortage.) */
+  readonly wouldLoseBackup?: boolean
   /**
    * The best vote among the intact servers that are present. Writes after it would be lost without
    * the missing servers.
@@ -141,13 +143,18 @@ export const shortageOf = (view: View): Shortage | undefined => {
   // A server without an id cannot tell which of two ensembles is its own, so it then waits for an
   // operator.
   const ids = new Set([...votes.keys()].map((id) => view.originOf(id)?.id ?? noId).filter((id) => id !== noId))
+  const newest = [...(best === undefined ? [] : [best]), ...backups].toSorted(compareHistories).at(-1)
+  const isEmpty = (id: ServerId): boolean => view.originOf(id)?.isEmpty === true
+  const isEmptyNewest = best !== undefined && isEmpty(best.leader) && compareHistories(best, newest ?? best) === 0
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
     lost,
     hasCertainLoss:
       ids.size > 1 || (!isRestore && (election.own.peerEpoch === certainEpoch || [...present].some(isCertain))),
+    wouldLoseBackup:
+      isEmptyNewest && lost.some((id) => mayLead(ensemble, id) && restoredOf(id) !== undefined && !isEmpty(id)),
     best,
-    newest: [...(best === undefined ? [] : [best]), ...backups].toSorted(compareHistories).at(-1),
+    newest,
     fillers: ids.size > 1 ? [] : fillersFor(view, [...votes.keys()], lost),
   }
 }
@@ -166,7 +173,10 @@ export const polled = (repair: UnderRepair, shortage: Shortage | undefined): Und
   // Damaged files can be the last copy of a write, and missing logs a volume that is not mounted.
   // So only an operator gives them up.
   hopelessPolls:
-    shortage?.missing.length === 0 && shortage.fillers.length === 0 && !shortage.hasCertainLoss
+    shortage?.missing.length === 0 &&
+    shortage.fillers.length === 0 &&
+    !shortage.hasCertainLoss &&
+    shortage.wouldLoseBackup !== true
       ? repair.hopelessPolls + 1
       : 0,
 })

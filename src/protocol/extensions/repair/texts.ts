@@ -30,6 +30,8 @@ export const shortageText = (view: View): string | undefined => {
     ...clause(absent, "is missing", "are missing"),
     ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
   ].join(", and ")
+  if (shortage.wouldLoseBackup === true && missing.length === 0 && best !== undefined)
+    return `too few intact servers exist for a quorum: ${who}; server ${best.leader} has an empty tree with a later epoch, which would replace the restored data; start all servers with the same server lines, or rename the folders version-2 of server ${best.leader}`
   const atRisk =
     best === undefined
       ? "all writes"
