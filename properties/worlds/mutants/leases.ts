@@ -38,7 +38,9 @@ service/extensions/leases/confirming.ts
 +true`,
   CommitOvertakesSync: mutant("a sync waits for its confirmation while later writes are committed")`
 server/replication/outgoing.ts
--    if (committed !== undefined) clients.committing(committed)`,
+-    if (_tag === "COMMIT" || _tag === "COMMITANDACTIVATE") clients.committing(packet.zxid)
+server/replication/outgoing.ts
+-    if (_tag === "INFORM" || _tag === "INFORMANDACTIVATE") clients.committing(packet.txn.zxid)`,
   EarlierCommitConfirms: mutant("the commit of a proposal confirms a leader for a sync that has arrived after it")`
 service/extensions/leases/confirming.ts
 -Zxid.compare(answers[0].after, zxid) < 0

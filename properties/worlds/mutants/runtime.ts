@@ -337,8 +337,8 @@ service/extensions/trouble.ts
 +  return`,
   MissingNotAwaited: mutant("a server under repair votes although a server is missing", withShortages)`
 protocol/extensions/repair/shortage.ts
--shortage?.missing.length === 0 && shortage.fillers
-+shortage !== undefined && shortage.fillers`,
+-    shortage?.missing.length === 0 &&
++    shortage !== undefined &&`,
   ForeignEpochDeposes: mutant("the heartbeat of another ensemble's server in a later epoch ends the roles of all", withProcedures)`
 protocol/extensions/identity/origins.ts
 -id !== noId && id !== identity.id
