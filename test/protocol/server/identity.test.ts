@@ -223,7 +223,19 @@ describe("an empty server", () => {
       return run(started(1, { id: noId, voters: [], mayBeRestored: true }, copied), ...round, ...round, ...round).state
     }
     expect([besideEpoch(1).repair?._tag, besideEpoch(4).repair?._tag]).toEqual(["Unproven", "UnderRepair"])
-    expect(shortageText(viewOf(besideEpoch(4)))).toContain("server 3 has an empty tree with a later epoch")
+    expect(shortageText(viewOf(besideEpoch(4)))).toContain("the empty tree of server 3 would replace the restored data; start all servers")
+  })
+
+  it("is named as a danger to a backup while a server is missing", () => {
+    const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" })
+    const { state } = run(restored, ...hears(3, proposes(3, 4, zero), { isEmpty: true }), poll)
+    expect(shortageText(viewOf(state))).toContain("without it, the empty tree of server 3 would replace the restored data; start server 2")
+  })
+
+  it("stays a danger if it votes for a server that has been restored since", () => {
+    const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" })
+    const round = [...hears(3, proposes(2, 4, zero), { isEmpty: true }), ...hears(2, withoutVote, backup), poll]
+    expect(run(restored, ...round, ...round, ...round).state.repair?._tag).toBe("UnderRepair")
   })
 
   it("gets no follower with a backup", () => {

@@ -145,7 +145,9 @@ export const shortageOf = (view: View): Shortage | undefined => {
   const ids = new Set([...votes.keys()].map((id) => view.originOf(id)?.id ?? noId).filter((id) => id !== noId))
   const newest = [...(best === undefined ? [] : [best]), ...backups].toSorted(compareHistories).at(-1)
   const isEmpty = (id: ServerId): boolean => view.originOf(id)?.isEmpty === true
-  const isEmptyNewest = best !== undefined && isEmpty(best.leader) && compareHistories(best, newest ?? best) === 0
+  // A vote can still name a server that has come back with other files.
+  const isEmptyBest = best !== undefined && (isEmpty(best.leader) || [...votes.keys()].every(isEmpty))
+  const isEmptyNewest = isEmptyBest && compareHistories(best, newest ?? best) === 0
   return {
     missing: otherVoters(election).filter((id) => !votes.has(id) && !lost.includes(id)),
     lost,

@@ -1,5 +1,5 @@
 /** The lines of the log about a repair. */
-import type { ServerId } from "../../../base/ensemble.ts"
+import { type ServerId, votersOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import { peerOf } from "../peers.ts"
 import { shortageOf } from "./shortage.ts"
@@ -30,12 +30,19 @@ export const shortageText = (view: View): string | undefined => {
     ...clause(absent, "is missing", "are missing"),
     ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
   ].join(", and ")
-  if (shortage.wouldLoseBackup === true && missing.length === 0 && best !== undefined)
-    return `too few intact servers exist for a quorum: ${who}; server ${best.leader} has an empty tree with a later epoch, which would replace the restored data; start all servers with the same server lines, or rename the folders version-2 of server ${best.leader}`
+  const { wouldLoseBackup = false } = shortage
+  const voting = votersOf(view.state.election.settings.ensemble).filter(
+    (id) => !lost.includes(id) && !missing.includes(id),
+  )
+  const empty = wouldLoseBackup ? voting.filter((id) => view.originOf(id)?.isEmpty === true) : []
+  const danger = `the empty tree of ${serversText(empty)} would replace the restored data`
+  if (empty.length > 0 && missing.length === 0)
+    return `too few intact servers exist for a quorum: ${who}; ${danger}; start all servers with the same server lines, or stop ${serversText(empty)}, rename the folders version-2 there, and start again`
   const atRisk =
     best === undefined
       ? "all writes"
       : `the writes after ${Zxid.format(best.zxid)}, the last one of server ${best.leader},`
+  const loss = empty.length > 0 ? danger : `${atRisk} may be lost`
   const remedy = [
     ...(missing.length === 0 ? ["start the servers again with their complete files"] : []),
     ...(absent.length === 0 ? [] : [`start ${serversText(absent)}`]),
@@ -44,7 +51,7 @@ export const shortageText = (view: View): string | undefined => {
       : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
   ].join(" and ")
   const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
-  return `too few intact servers exist for a quorum: ${who}; without ${without}, ${atRisk} may be lost; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
+  return `too few intact servers exist for a quorum: ${who}; without ${without}, ${loss}; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`
 }
 
 /** The lines about a change of the repair. */
