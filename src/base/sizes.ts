@@ -124,6 +124,8 @@ const service = {
   backlogBytesMax: 64 * mebibyte,
   /** The number of paths in the index of noticed changes (service/extensions/early-commit). With more, all reads wait for them. */
   noticedChangesMax: 16_384,
+  /** The size of the answers after which the reads that have waited for such a change continue in the next turn of the event loop. */
+  turnAnswerBytesMax: 2 * mebibyte,
   /** The number of sessions and their ephemeral nodes that expire together. Other writes get their turn between these portions. */
   expiringNodesMax: 5000,
   /** The maximum number of nodes that one tick checks for unused containers and expired TTL nodes, because a tree can have millions. */

@@ -165,6 +165,51 @@ it("admits waiting reads by the size of the noticed data", () => {
   expect(readers.filter((reader) => reader.offer(asking(1, get("/a"))))).toHaveLength(2)
 })
 
+describe("more answers than a turn of the event loop may make", () => {
+  /** Six readers wait for 750 KB each. Two fit into the commit, and a later turn ends after the third. */
+  const withHerd = () => {
+    const turns: (() => void)[] = []
+    const server = withTree({ nextTurn: (work) => void turns.push(work) })
+    const readers = Array.from({ length: 6 }, () => server.open())
+    const change = () => server.notice(set("/a", new Uint8Array(250_000)))
+    change()
+    for (const reader of readers) reader.say(asking(1, { _tag: "multiRead", operations: [get("/a"), get("/a"), get("/a")] }))
+    const takeTurn = () => turns.splice(0).forEach((work) => work())
+    return { ...server, readers, takeTurn, turns, change }
+  }
+
+  it("follow in the next turns, and wait for no later write", () => {
+    const { readers, commit, change, takeTurn, turns } = withHerd()
+    const served = () => readers.flatMap((reader, number) => xidsAt(reader).map(() => number))
+    change()
+    const portions = [commit, takeTurn, takeTurn].map((step) => {
+      step()
+      return served()
+    })
+    expect([portions, turns]).toEqual([[[0, 1], [2, 3, 4], [5]], []])
+  })
+
+  it.each(["before", "after"])("do not show a write that their client sends %s the commit", (moment) => {
+    const { readers, commit, flush, takeTurn, tree } = withHerd()
+    const { counter } = lastZxid(tree)
+    if (moment === "after") commit()
+    readers[4]!.say(asking(2, set("/a")))
+    flush()
+    takeTurn()
+    expect(answered(readers[4]!).map(({ zxid }) => zxid.counter - counter)).toEqual([1, 2])
+  })
+
+  it("also follow in turns when the wait is given up", () => {
+    const { readers, pass, service, takeTurn } = withHerd()
+    pass(500)
+    const counts = [service.review, takeTurn, takeTurn].map((step) => {
+      step()
+      return readers.flatMap(xidsAt).length
+    })
+    expect(counts).toEqual([2, 3, 1])
+  })
+})
+
 it("restores watches at once, and sends the event of a noticed change at its commit", () => {
   const { reader, writer, notice, flush, tree } = withTree()
   const lists = { ...noWatches, relativeZxid: lastZxid(tree) }

@@ -58,8 +58,8 @@ service/requests/requests.ts
 -    if (next.missed !== undefined && requests.guard.delaysRead(connection, next.missed)) return`,
   HeldReadIsForgotten: mutant("a read still waits after its noticed transaction was applied in a hold")`
 service/extensions/early-commit/waiting.ts
--    if (connection.phase === "open") answerReady(parts.requests, connection)
-+    if (connection.phase === "open" && parts.role.mode !== undefined) answerReady(parts.requests, connection)`,
+-  endWaits(waiting, woken)
++  if (parts.role.mode !== undefined) endWaits(waiting, woken)`,
   NoticeOvertakesSync: mutant("a leader sends notices while the sync of a follower waits")`
 service/extensions/extended-service.ts
 -parts.ordering.learnerSyncs.length === 0

@@ -47,7 +47,7 @@ export const boundNames = Object.keys(bounds) as readonly BoundName[]
 
 /** The counted actions that the quick bounds of each feature must take together. Each of them needs a decision of the real service. */
 export const requiredActions: Readonly<Record<Feature, readonly string[]>> = {
-  "early commit": ["SendNotice", "CommitEarly", "DelayRead", "StopWaiting", "DelayConnection"],
+  "early commit": ["SendNotice", "CommitEarly", "DelayRead", "StopWaiting", "AnswerDue", "DelayConnection"],
   leases: ["ConfirmLead", "ExtendLease", "WithholdOutput", "SendPoll", "ProposeEnd"],
   holds: ["BeginHold", "WithholdInHold", "AwaitBarrier", "RepeatWrite", "EndHold", "GiveUpHold", "RecordMove"],
 }

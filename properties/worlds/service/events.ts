@@ -94,7 +94,8 @@ const act = (draft: Draft, action: Action): void => {
       Clients.stopOverdueWaits(draft, memberOf(world, action.server))
       return call(draft, memberOf(world, action.server), { _tag: "Review" })
     case "Tick":
-      return call(draft, memberOf(world, action.server), { _tag: "Tick" })
+    case "Turn":
+      return call(draft, memberOf(world, action.server), { _tag: action._tag })
     case "Ping":
       return Zab.pingLearners(draft, memberOf(world, action.server))
     case "Elect":

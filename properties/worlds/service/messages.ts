@@ -49,7 +49,7 @@ export type Input =
   | { readonly _tag: "Serve"; readonly mode: Mode; readonly epoch: number }
   /** `Suspend` has the uncommitted tail, `Truncate` the rest of the log, and `CatchUp` the transactions of a synchronization. */
   | { readonly _tag: "Suspend" | "Truncate" | "Install" | "CatchUp" | "Commit"; readonly txns: readonly Txn[] }
-  | { readonly _tag: "SendSnapshot" | "Confirmed" | "Tick" | "Review" }
+  | { readonly _tag: "SendSnapshot" | "Confirmed" | "Tick" | "Review" | "Turn" }
   | { readonly _tag: "Logged"; readonly zxid: Zxid }
   | { readonly _tag: "Received"; readonly from: number; readonly packet: ClientPacket }
   | { readonly _tag: "LearnerLeft"; readonly learner: number }

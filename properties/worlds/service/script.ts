@@ -16,7 +16,7 @@ export type Action =
   | { readonly _tag: "Connect"; readonly connection: string; readonly server: number; readonly timeoutMs: number }
   | { readonly _tag: "Send"; readonly connection: string; readonly request: Request }
   | { readonly _tag: "Disconnect"; readonly connection: string }
-  | { readonly _tag: "EndRole" | "Rejoin" | "GetSnapshot" | "Restart" | "Tick" | "Review" | "Ping"; readonly server: number }
+  | { readonly _tag: "EndRole" | "Rejoin" | "GetSnapshot" | "Restart" | "Tick" | "Review" | "Turn" | "Ping"; readonly server: number }
   | { readonly _tag: "Elect" | "FailElection"; readonly quorum: readonly [number, number] }
   | { readonly _tag: "SetPace"; readonly parts: readonly Part[]; readonly pace: Pace }
   | { readonly _tag: "PassTime"; readonly ms: number }
@@ -76,6 +76,9 @@ export const getSnapshot = atServer("GetSnapshot")
 export const restart = atServer("Restart")
 export const tick = atServer("Tick")
 export const review = atServer("Review")
+
+/** The next turn of the event loop, in which a service continues its postponed work. */
+export const nextTurn = atServer("Turn")
 /** A leader pings its learners, which report their sessions. */
 export const ping = atServer("Ping")
 

@@ -92,6 +92,7 @@ export const startServer = (id: number, scenario: Scenario, first: Call): Server
   let proposed: Zxid.Zxid | undefined
   let isStepping = false
   const queued: ((zxid: Zxid.Zxid) => Uint8Array)[] = []
+  const postponed: (() => void)[] = []
   const clients = new Map<string, Client>()
   const endedLinks = new Map<number, number>()
 
@@ -124,6 +125,7 @@ export const startServer = (id: number, scenario: Scenario, first: Call): Server
       wallClockMs: () => 1_700_000_000_000 + call.nowMs,
       elapsedMs: () => call.nowMs,
       tree: () => tree,
+      nextTurn: (work) => void postponed.push(work),
       authentication: { authenticate: ignore, sasl: undefined },
       propose: (make) => {
         queued.push(make)
@@ -241,6 +243,9 @@ export const startServer = (id: number, scenario: Scenario, first: Call): Server
         return service.tick()
       case "Review":
         return service.review()
+      case "Turn":
+        for (const work of postponed.splice(0)) work()
+        return outputs.length > 0 ? count("AnswerDue") : undefined
       case "Logged":
         return service.logged(input.zxid) ? void outputs.push({ _tag: "NoticeRequested" }) : undefined
       case "Received":

@@ -25,7 +25,7 @@ VARIABLES
     answered,       \* the last write that another server has answered
     applied,        \* the last transaction in the tree of this server
     role,           \* SERVING, HOLDING, or NEXT after the hold
-    \* The stage NONE, WAITING, ANSWERED or GIVEN UP, the request, and the transaction that it awaits.
+    \* The stage NONE, WAITING, DUE, ANSWERED or GIVEN UP, the request, and its awaited transaction.
     \* Ghosts: the notice and the answered writes at its arrival, and the tree that it shows.
     \* A connect request has the stage CONNECTING, ACCEPTED or REFUSED, and the zxid that it has `seen`.
     read
@@ -84,6 +84,9 @@ Awaited(kind, node) == Last({i \in applied+1..heard : Affects(log[i], kind, node
 \* The choice is made once, because later writes to the node must not prolong the wait.
 MayAnswer(n) == read.awaited <= n
 
+\* Among many answers, some are made later. The read would then show a write behind it.
+MayPostpone == \A i \in 1..Len(log) : ~log[i].isOwn
+
 \* As in ZooKeeper, a server accepts no client that has seen more than its tree has.
 MayAccept(seen, n) == seen <= n
 
@@ -98,7 +101,7 @@ IsPossible(op, node) ==
       [] op = "delete" -> node # Root /\ Present(Subtree(node), n) = {node}
       [] OTHER         -> Exists(node, n)
 
-\* A server forwards a write at once, also if an earlier read of its client waits.
+\* A server forwards a write at once, also if an earlier read of its client waits. It answers a due one first.
 ProposeChange ==
     /\ role = "SERVING" /\ Len(log) < MaxTxns
     /\ \E op \in {"create", "delete", "setData", "setACL"}, node \in Node, isOwn \in {FALSE, read.stage = "WAITING"} :
@@ -139,14 +142,20 @@ ReceiveConnect ==
                     EXCEPT !.seen = answered, !.heard = heard, !.awaited = heard]
     /\ UNCHANGED <<log, noticed, heard, answered, applied, role>>
 
-\* A waiting read is answered before the next transaction is applied, also in a hold.
+\* A waiting read is answered before the next transaction is applied, also in a hold, or it becomes due.
 ApplyNext ==
     /\ applied < Len(log)
     /\ applied' = applied + 1
-    /\ read' = IF read.stage = "WAITING" /\ MayAnswer(applied') THEN Ended("ANSWERED", applied')
-               ELSE IF read.stage = "CONNECTING" /\ read.awaited = applied' THEN Ended("ACCEPTED", applied')
-               ELSE read
+    /\ \E stage \in {"ANSWERED"} \cup (IF MayPostpone THEN {"DUE"} ELSE {}) :
+          read' = IF read.stage = "WAITING" /\ MayAnswer(applied') THEN Ended(stage, applied')
+                  ELSE IF read.stage = "CONNECTING" /\ read.awaited = applied' THEN Ended("ACCEPTED", applied')
+                  ELSE read
     /\ UNCHANGED <<log, noticed, heard, answered, role>>
+
+AnswerDue ==
+    /\ read.stage = "DUE"
+    /\ read' = Ended("ANSWERED", applied)
+    /\ UNCHANGED <<log, noticed, heard, answered, applied, role>>
 
 \* The commit is overdue, or the server has returned to the same leader without it.
 StopWaiting ==
@@ -155,7 +164,7 @@ StopWaiting ==
     /\ UNCHANGED <<log, noticed, heard, answered, applied, role>>
 
 LeaveRole ==
-    /\ role = "SERVING" /\ read.stage = "WAITING"
+    /\ role = "SERVING" /\ read.stage \in {"WAITING", "DUE"}
     /\ role' = "HOLDING"
     /\ UNCHANGED <<log, noticed, heard, answered, applied, read>>
 
@@ -174,9 +183,9 @@ Init ==
 
 \* A run ends with the answer.
 Next ==
-    /\ read.stage \in {"NONE", "WAITING", "CONNECTING"}
+    /\ read.stage \in {"NONE", "WAITING", "DUE", "CONNECTING"}
     /\ \/ ProposeChange \/ Notify \/ HearNotice \/ AnswerElsewhere \/ ApplyNext
-       \/ ReceiveRead \/ ReceiveConnect \/ StopWaiting \/ LeaveRole \/ ServeAgain
+       \/ ReceiveRead \/ ReceiveConnect \/ AnswerDue \/ StopWaiting \/ LeaveRole \/ ServeAgain
 
 Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------

@@ -93,6 +93,9 @@ export const submit = (requests: Requests, connection: Connection, pending: Pend
 }
 
 const write = (requests: Requests, connection: Connection, pending: Pending): void => {
+  // The guard may have postponed earlier reads, which must not see this write.
+  answerReady(requests, connection)
+  if (connection.phase === "closed") return
   if (connection.hasMoved) return closeConnection(requests.connections, connection, "session_moved")
   if (
     connection.isLocal &&

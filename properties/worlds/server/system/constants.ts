@@ -18,7 +18,7 @@ const socketKey = "node/highWaterMark"
 export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "client/batchBytesMax": [16, 100],
   "client/parallelDeletionsMax": [1, 3],
-  "unused/1": [0],
+  "service/turnAnswerBytesMax": [0],
   "client/watchedPathBytesMax": [1, 30, 80],
   "client/queuedEventsMax": [2, 10],
   "client/parallelReadsMax": [1, 3],

@@ -7,6 +7,7 @@ import {
   connect,
   elect,
   endRole,
+  nextTurn,
   oneOf,
   passTime,
   prompt,
@@ -123,6 +124,14 @@ export const reads: readonly Scenario[] = [
       [atOnce(passTime(300), review(1)), atOnce(passTime(300), review(1)), commit, send("w", set("/a"))],
       [send("r", get("/a")), send("s", get("/a"))],
     ],
+    kept: ["r", "s"],
+  },
+  {
+    about: "reads that are answered in later turns, beside further writes",
+    setup: [...withReaderAt(2), connect("s", 2), noCommits, send("w", set("/a")), send("r", get("/a")), send("s", get("/a"))],
+    sizes: { turnAnswerBytesMax: 0 },
+    scripts: [[commit, send("w", set("/a")), commit], [anyOf("r", [set("/a"), get("/a")])], [nextTurn(2)]],
+    ending: [nextTurn(2), nextTurn(2)],
     kept: ["r", "s"],
   },
   ...[1, 2].map((server): Scenario => ({

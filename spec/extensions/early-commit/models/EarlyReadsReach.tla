@@ -12,6 +12,7 @@ NeverAnswerElsewhere == ~ENABLED AnswerElsewhere
 NeverReceiveRead     == ~ENABLED ReceiveRead
 NeverReceiveConnect  == ~ENABLED ReceiveConnect
 NeverApplyNext       == ~ENABLED ApplyNext
+NeverAnswerDue       == ~ENABLED AnswerDue
 NeverStopWaiting     == ~ENABLED StopWaiting
 NeverLeaveRole       == ~ENABLED LeaveRole
 NeverServeAgain      == ~ENABLED ServeAgain

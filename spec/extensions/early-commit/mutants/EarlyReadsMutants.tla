@@ -17,6 +17,9 @@ EveryReadWaits(txn, kind, node) == TRUE
 \* For MayAnswer: a read waits until no noticed transaction affects it.
 WaitsForLaterWrites(n) == \A i \in n+1..heard : ~Affects(log[i], read.kind, read.node)
 
+\* For MayPostpone: a read is answered later, although a write of its client follows it.
+WriteOvertakesDueRead == TRUE
+
 \* For DelaysSession: a server refuses each client that is ahead of its tree.
 EarlyClientIsRefused(seen) == FALSE
 

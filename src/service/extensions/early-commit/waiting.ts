@@ -9,12 +9,12 @@
  * The lists have at most one entry for each open connection, and one for each notice.
  */
 import * as Zxid from "../../../base/zxid.ts"
-import { type Connection, firstPending } from "../../connection.ts"
+import { awaitsCommit, type Connection, firstPending } from "../../connection.ts"
 import type { Missed } from "../../guard.ts"
 import type { Parts } from "../../parts.ts"
 import { answerReady } from "../../requests/requests.ts"
 import { beginSession } from "../../sessions/connecting.ts"
-import { readTime } from "../../time.ts"
+import { entryPoint, readTime } from "../../time.ts"
 import { type Changes, indexUpTo, isApplied, noChanges, type Proposals } from "./changes.ts"
 import { findMissed } from "./missed.ts"
 
@@ -31,6 +31,9 @@ export type Waiting = {
   changes: Changes
   /** The connections whose oldest request waits, by the counter of its transaction. */
   readonly connections: Map<number, Set<Connection>>
+  /** The connections whose wait is over, and whose reads are answered in the next turns of the event loop. */
+  readonly due: Set<Connection>
+  isTurnPlanned: boolean
   /** The number of the leader's own syncs after each notice, oldest first. */
   readonly syncs: { readonly notice: Zxid.Zxid; count: number; readonly answerOldest: () => void }[]
   /** No read waits for a transaction up to this one, because it is overdue, or from an earlier role. */
@@ -52,6 +55,8 @@ export const waitingOf = (parts: Waiting["parts"], server: WaitingDependencies):
   server,
   changes: noChanges(parts.sizes.noticedChangesMax),
   connections: new Map(),
+  due: new Set(),
+  isTurnPlanned: false,
   syncs: [],
   waived: Zxid.zero,
   delayedReads: 0,
@@ -106,8 +111,51 @@ export const delaySync = ({ parts, syncs }: Waiting, notice: Zxid.Zxid, answerOl
   else syncs.push({ notice, count: 1, answerOldest })
 }
 
-/** Continues all that has waited for this transaction, before the tree changes again. */
-export const txnApplied = ({ parts, connections, syncs }: Waiting, counter: number): void => {
+/** The part of a turn that the waiting reads of a connection take. Even a small answer costs a system call. */
+const turnBytesOf = ({ parts }: Waiting, { transport }: Connection): number =>
+  Math.max(transport.ticket?.answerBytes ?? 0, parts.sizes.smallWriteBytes)
+
+/** Answers the oldest due reads in the next turn. (Spec: AnswerDue in module EarlyReads.) */
+const planTurn = (waiting: Waiting): void => {
+  const { parts, due } = waiting
+  if (waiting.isTurnPlanned || due.size === 0) return
+  waiting.isTurnPlanned = true
+  const takeTurn = (): void => {
+    waiting.isTurnPlanned = false
+    let bytes = 0
+    for (const connection of due) {
+      if (bytes > parts.sizes.turnAnswerBytesMax) break
+      bytes += turnBytesOf(waiting, connection)
+      due.delete(connection)
+      answerReady(parts.requests, connection)
+    }
+    planTurn(waiting)
+  }
+  parts.dependencies.nextTurn?.(entryPoint(parts.time, takeTurn))
+}
+
+/**
+ * Ends the wait of these connections. A read takes no time slice while it waits, so thousands of long
+ * answers can become due together, and would stop the server. (Spec: MayPostpone in module EarlyReads.)
+ */
+const endWaits = (waiting: Waiting, connections: Iterable<Connection>): void => {
+  const { parts, due } = waiting
+  let bytesLeft = parts.dependencies.nextTurn === undefined ? Number.POSITIVE_INFINITY : parts.sizes.turnAnswerBytesMax
+  for (const connection of connections) {
+    if (connection.phase !== "open") continue
+    const bytes = turnBytesOf(waiting, connection)
+    if (bytes > bytesLeft && !awaitsCommit(connection)) due.add(connection)
+    else {
+      bytesLeft -= bytes
+      answerReady(parts.requests, connection)
+    }
+  }
+  planTurn(waiting)
+}
+
+/** Continues all that has waited for this transaction. Must be called before the tree changes again. */
+export const txnApplied = (waiting: Waiting, counter: number): void => {
+  const { parts, connections, syncs } = waiting
   for (
     let oldest = syncs[0];
     oldest !== undefined && isApplied(parts.dependencies.tree(), oldest.notice);
@@ -119,27 +167,25 @@ export const txnApplied = ({ parts, connections, syncs }: Waiting, counter: numb
   const woken = connections.size === 0 ? undefined : connections.get(counter)
   if (woken === undefined) return
   connections.delete(counter)
+  endWaits(waiting, woken)
+  // The end of a hold repeats the connection requests.
   for (const connection of woken)
-    if (connection.phase === "open") answerReady(parts.requests, connection)
-    // The end of a hold repeats the connection requests.
-    else if (connection.phase === "connecting" && parts.role.mode !== undefined)
-      beginSession(parts.sessions, connection)
+    if (connection.phase === "connecting" && parts.role.mode !== undefined) beginSession(parts.sessions, connection)
 }
 
 /** Forgets a closed connection. */
-export const connectionClosed = ({ connections }: Waiting, connection: Connection): void => {
+export const connectionClosed = ({ connections, due }: Waiting, connection: Connection): void => {
+  due.delete(connection)
   for (const [counter, all] of connections) if (all.delete(connection) && all.size === 0) connections.delete(counter)
 }
 
 /** Answers all waiting reads from the present tree. */
 const waive = (waiting: Waiting): void => {
-  const { parts, connections, changes } = waiting
+  const { connections, changes } = waiting
   if (Zxid.compare(changes.indexed, waiting.waived) > 0) waiting.waived = changes.indexed
-  for (const connection of [...connections.values()].flatMap((all) => [...all]))
-    if (connection.phase === "open") {
-      connectionClosed(waiting, connection)
-      answerReady(parts.requests, connection)
-    }
+  const readers = [...connections.values()].flatMap((all) => [...all]).filter(({ phase }) => phase === "open")
+  for (const connection of readers) connectionClosed(waiting, connection)
+  endWaits(waiting, readers)
 }
 
 /**
