@@ -166,14 +166,17 @@ it("admits waiting reads by the size of the noticed data", () => {
 })
 
 describe("more answers than a turn of the event loop may make", () => {
-  /** Six readers wait for 750 KB each. Two fit into the commit, and a later turn ends after the third. */
+  /** Seven readers wait for 750 KB each, so a portion ends after three. */
   const withHerd = () => {
     const turns: (() => void)[] = []
     const server = withTree({ nextTurn: (work) => void turns.push(work) })
-    const readers = Array.from({ length: 6 }, () => server.open())
+    const readers = Array.from({ length: 7 }, () => server.open())
     const change = () => server.notice(set("/a", new Uint8Array(250_000)))
+    const part = { _tag: "getData", path: "/a", watch: false } as const
     change()
-    for (const reader of readers) reader.say(asking(1, { _tag: "multiRead", operations: [get("/a"), get("/a"), get("/a")] }))
+    server.flush()
+    change()
+    for (const reader of readers) reader.say(asking(1, { _tag: "multiRead", operations: [part, part, part] }))
     const takeTurn = () => turns.splice(0).forEach((work) => work())
     return { ...server, readers, takeTurn, turns, change }
   }
@@ -186,7 +189,7 @@ describe("more answers than a turn of the event loop may make", () => {
       step()
       return served()
     })
-    expect([portions, turns]).toEqual([[[0, 1], [2, 3, 4], [5]], []])
+    expect([portions, turns]).toEqual([[[0, 1, 2], [3, 4, 5], [6]], []])
   })
 
   it.each(["before", "after"])("do not show a write that their client sends %s the commit", (moment) => {
@@ -199,6 +202,18 @@ describe("more answers than a turn of the event loop may make", () => {
     expect(answered(readers[4]!).map(({ zxid }) => zxid.counter - counter)).toEqual([1, 2])
   })
 
+  it("count with their real size, and across the transactions of a turn", () => {
+    const { readers, reader, writer, notice, flush, takeTurn } = withHerd()
+    notice(set("/ab"))
+    reader.say(asking(1, get("/ab")))
+    writer.say(asking(1, set("/a", new Uint8Array(500_000))))
+    const counts = [flush, takeTurn, takeTurn, takeTurn].map((step) => {
+      step()
+      return [...readers, reader].flatMap(xidsAt).length
+    })
+    expect(counts).toEqual([3, 2, 2, 1])
+  })
+
   it("also follow in turns when the wait is given up", () => {
     const { readers, pass, service, takeTurn } = withHerd()
     pass(500)
@@ -206,7 +221,7 @@ describe("more answers than a turn of the event loop may make", () => {
       step()
       return readers.flatMap(xidsAt).length
     })
-    expect(counts).toEqual([2, 3, 1])
+    expect(counts).toEqual([3, 3, 1])
   })
 })
 

@@ -34,6 +34,8 @@ export type Waiting = {
   /** The connections whose wait is over, and whose reads are answered in the next turns of the event loop. */
   readonly due: Set<Connection>
   isTurnPlanned: boolean
+  /** The size of the answers that were made at once. Only such a turn resets it, so a light load needs hardly any. */
+  answeredBytes: number
   /** The number of the leader's own syncs after each notice, oldest first. */
   readonly syncs: { readonly notice: Zxid.Zxid; count: number; readonly answerOldest: () => void }[]
   /** No read waits for a transaction up to this one, because it is overdue, or from an earlier role. */
@@ -57,6 +59,7 @@ export const waitingOf = (parts: Waiting["parts"], server: WaitingDependencies):
   connections: new Map(),
   due: new Set(),
   isTurnPlanned: false,
+  answeredBytes: 0,
   syncs: [],
   waived: Zxid.zero,
   delayedReads: 0,
@@ -111,9 +114,12 @@ export const delaySync = ({ parts, syncs }: Waiting, notice: Zxid.Zxid, answerOl
   else syncs.push({ notice, count: 1, answerOldest })
 }
 
-/** The part of a turn that the waiting reads of a connection take. Even a small answer costs a system call. */
-const turnBytesOf = ({ parts }: Waiting, { transport }: Connection): number =>
-  Math.max(transport.ticket?.answerBytes ?? 0, parts.sizes.smallWriteBytes)
+/** Answers the reads of a connection, and returns their share of a turn. Even a small answer costs a system call. */
+const answerReads = ({ parts: { requests, sizes } }: Waiting, connection: Connection): number => {
+  const before = requests.counters.bytesSent
+  answerReady(requests, connection)
+  return Math.max(requests.counters.bytesSent - before, sizes.smallWriteBytes)
+}
 
 /** Answers the oldest due reads in the next turn. (Spec: AnswerDue in module EarlyReads.) */
 const planTurn = (waiting: Waiting): void => {
@@ -122,12 +128,12 @@ const planTurn = (waiting: Waiting): void => {
   waiting.isTurnPlanned = true
   const takeTurn = (): void => {
     waiting.isTurnPlanned = false
+    waiting.answeredBytes = 0
     let bytes = 0
     for (const connection of due) {
-      if (bytes > parts.sizes.turnAnswerBytesMax) break
-      bytes += turnBytesOf(waiting, connection)
       due.delete(connection)
-      answerReady(parts.requests, connection)
+      bytes += answerReads(waiting, connection)
+      if (bytes >= parts.sizes.turnAnswerBytesMax) break
     }
     planTurn(waiting)
   }
@@ -140,15 +146,11 @@ const planTurn = (waiting: Waiting): void => {
  */
 const endWaits = (waiting: Waiting, connections: Iterable<Connection>): void => {
   const { parts, due } = waiting
-  let bytesLeft = parts.dependencies.nextTurn === undefined ? Number.POSITIVE_INFINITY : parts.sizes.turnAnswerBytesMax
+  const bytesMax = parts.dependencies.nextTurn === undefined ? Number.POSITIVE_INFINITY : parts.sizes.turnAnswerBytesMax
   for (const connection of connections) {
     if (connection.phase !== "open") continue
-    const bytes = turnBytesOf(waiting, connection)
-    if (bytes > bytesLeft && !awaitsCommit(connection)) due.add(connection)
-    else {
-      bytesLeft -= bytes
-      answerReady(parts.requests, connection)
-    }
+    if (waiting.answeredBytes >= bytesMax && !awaitsCommit(connection)) due.add(connection)
+    else waiting.answeredBytes += answerReads(waiting, connection)
   }
   planTurn(waiting)
 }
