@@ -51,7 +51,11 @@ const startEmulator = (folder: string, args: readonly string[]) => {
   writeFileSync(consoleFile, "")
   const child = spawn("setpriv", ["--pdeathsig", "KILL", "qemu-system-x86_64", ...args, "-serial", `file:${consoleFile}`], { cwd: folder })
   let errors = ""
-  child.stderr.setEncoding("utf8").on("data", (text: string) => void (errors += text))
+  child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    errors += text
+    // QEMU only pauses the guest then, so the test would wait for its timeout.
+    if (errors.includes("KVM internal error")) child.kill("SIGKILL")
+  })
   for (const source of [child, child.stdin]) source.on("error", (error: Error) => void (errors += `${error.message}\n`))
   const ended = new Promise((resolve) => void child.once("close", resolve)).then(
     () => `the machine is off\n${errors}${readFileSync(consoleFile, "utf8").slice(-4000)}`,
@@ -99,6 +103,9 @@ const kernelOptions = [
   "mitigations=off cryptomgr.notests norandmaps init_on_alloc=0 lsm=capability",
 ].join(" ")
 
+/** Some virtual hosts have /dev/kvm without the processor's support. QEMU accepts that, but the guest stops before it has booted. */
+const hasVirtualization = (): boolean => /^flags.*\b(vmx|svm)\b/m.test(readFileSync("/proc/cpuinfo", "utf8"))
+
 /** Creates the disks of a machine that is still off. */
 export const createMachine = async ({
   memoryMib = 2048,
@@ -123,7 +130,7 @@ export const createMachine = async ({
   const args = [
     ["-nodefaults", "-no-reboot", "-display", "none", "-m", String(memoryMib)],
     // QEMU takes the first accelerator that works. The vector instructions of later processors are slow in software.
-    countsInstructions ? ["-icount", "shift=0"] : ["-accel", "kvm"],
+    countsInstructions ? ["-icount", "shift=0"] : hasVirtualization() ? ["-accel", "kvm"] : [],
     ["-accel", "tcg", "-cpu", "Nehalem,+rdrand"],
     ["-kernel", join(root, "kernel"), "-append", kernelOptions],
     // The kernel has this driver built in, so it needs no initrd.
