@@ -132,7 +132,7 @@ export const ensembleOf = async (
    */
   const restartAfterEarlyAck = async (): Promise<void> => {
     const pair = running()
-    if (pair.length !== 2 || pair.some((id) => kindOf(id) !== "Apache")) return
+    if (pair.length !== 2 || pair.some((id) => kindOf(id) === "zoocheck")) return
     const isStuck = (output: string): boolean =>
       output.lastIndexOf("is from a different epoch") > output.lastIndexOf("Have quorum of supporters")
     if (!pair.some((id) => isStuck(process(id).output()))) return
