@@ -4,7 +4,7 @@ import type { SourceLocation } from "../error.ts"
 import type { Program } from "../compile/program.ts"
 import { elements, toText, tupleComponent } from "../value/runtime.ts"
 import type { Value } from "../value/value.ts"
-import type { PredicateTemplate, Template } from "./template.ts"
+import type { CallTemplate, PredicateTemplate, Template } from "./template.ts"
 
 /** A compiled predicate with its arguments. `index` identifies it. See `PredicateTemplate` for the other fields. */
 export type Atom = {
@@ -23,11 +23,15 @@ export type TemporalFormula =
   | { readonly kind: "and" | "or"; readonly items: readonly TemporalFormula[] }
   | { readonly kind: "always" | "eventually"; readonly body: TemporalFormula }
 
+/** The limit of nested calls of recursive operators. */
+const callsMax = 200
+
 /** Creates formulas from templates. Equal predicates with equal arguments become the same atom. */
 export class Instantiation {
   readonly #program: Program
   readonly #encode: (value: Value) => number
   readonly #atoms = new Map<string, Atom>()
+  #calls = 0
 
   /** `encode` returns a number for each different value. */
   constructor(program: Program, encode: (value: Value) => number) {
@@ -60,10 +64,9 @@ export class Instantiation {
         return this.#formula(template.body, args, !isNegated)
       case "and":
       case "or":
-        return joined(
-          (template.kind === "and") === isNegated ? "or" : "and",
-          template.items.map((item) => this.#formula(item, args, isNegated)),
-        )
+        return this.#junction((template.kind === "and") === isNegated ? "or" : "and", template.items, args, isNegated)
+      case "call":
+        return this.#call(template, args, isNegated)
       case "always":
       case "eventually":
         return modal((template.kind === "always") === isNegated ? "eventually" : "always", this.#formula(template.body, args, isNegated))
@@ -79,6 +82,34 @@ export class Instantiation {
         )
       }
     }
+  }
+
+  /** Skips the parts after a constant that decides the result. That ends a recursion. */
+  #junction(kind: "and" | "or", templates: readonly Template[], args: readonly Value[], isNegated: boolean): TemporalFormula {
+    const items: TemporalFormula[] = []
+    for (const template of templates) {
+      const item = this.#formula(template, args, isNegated)
+      if (item.kind === "constant" && item.value === (kind === "or")) return item
+      items.push(item)
+    }
+    return joined(kind, items)
+  }
+
+  #call({ name, key, count, outer, body, at }: CallTemplate, args: readonly Value[], isNegated: boolean): TemporalFormula {
+    if (this.#calls === callsMax) {
+      throw new TlaError(
+        "evaluation",
+        `the recursion of the temporal operator ${name} does not end within ${callsMax} calls`,
+        at,
+        "End it with a condition on the arguments. A condition on the state cannot end it.",
+      )
+    }
+    const tuple = this.#function(key)(...args)
+    const values = Array.from({ length: count }, (_, i) => tupleComponent(tuple, i, count))
+    this.#calls += 1
+    const formula = this.#formula(body(), [...args.slice(0, outer), ...values], isNegated)
+    this.#calls -= 1
+    return formula
   }
 
   /**

@@ -2,7 +2,7 @@
 // are expanded only when a check begins, because the sets can depend on the values of constants.
 import { TlaError } from "../error.ts"
 import type { SourceLocation } from "../error.ts"
-import type { Environment } from "../compile/environment.ts"
+import type { Environment, InstanceFrame } from "../compile/environment.ts"
 import type { Formula } from "../compile/program.ts"
 import { quantify } from "../compile/quantifier.ts"
 import type { Linker } from "../compile/references.ts"
@@ -11,6 +11,7 @@ import type { Target } from "../compile/references.ts"
 import { isConstant } from "../compile/usage-flags.ts"
 import type { UsageAnalysis } from "../compile/usage.ts"
 import { withoutParentheses } from "../resolve/expressions.ts"
+import type { DefinitionSymbol } from "../resolve/symbol.ts"
 import type { Argument, Expr, ExprOf } from "../syntax/ast.ts"
 
 /**
@@ -33,6 +34,24 @@ export type Template =
   | { readonly kind: "not" | "always" | "eventually"; readonly body: Template }
   | { readonly kind: "and" | "or"; readonly items: readonly Template[] }
   | { readonly kind: "forall" | "exists"; readonly key: string; readonly count: number; readonly body: Template }
+  | CallTemplate
+
+/**
+ * A call of a recursive operator. `key` names the function that returns the tuple of its `count` arguments. The operator's body takes the
+ * first `outer` of the bound values, and then these arguments. `body` is a function, because the body contains calls of itself.
+ */
+export type CallTemplate = {
+  readonly kind: "call"
+  readonly name: string
+  readonly key: string
+  readonly count: number
+  readonly outer: number
+  readonly body: () => Template
+  readonly at: SourceLocation
+}
+
+/** A recursive operator whose body is being translated. */
+type OpenOperator = Pick<CallTemplate, "outer" | "body"> & { readonly symbol: DefinitionSymbol; readonly frame: InstanceFrame }
 
 /** The temporal formulas of a configuration: the fairness of its SPECIFICATION, and the parts of its properties that need this check. */
 export type TemporalRoles = {
@@ -45,6 +64,7 @@ export class Translator {
   readonly #linker: Linker
   readonly #usage: UsageAnalysis
   readonly #add: (formula: Formula) => string
+  readonly #open: OpenOperator[] = []
 
   constructor(linker: Linker, usage: UsageAnalysis, add: (formula: Formula) => string) {
     this.#linker = linker
@@ -162,7 +182,13 @@ export class Translator {
   }
 
   #target(expr: Expr, target: Target, args: readonly Argument[], env: Environment, params: readonly string[]): Template {
-    if (target.kind === "definition" && target.symbol.body?.kind === "expression" && !target.symbol.recursive) {
+    if (target.kind === "definition" && target.symbol.body?.kind === "expression") {
+      const { symbol } = target
+      if (symbol.recursive) {
+        const key = this.#add({ expr: this.#tupleOf(symbol, args, env, expr.at), env, params })
+        const { outer, body } = this.#recursive(symbol, target.symbol.body.expr, target.env, params)
+        return { kind: "call", name: symbol.name, key, count: args.length, outer, body, at: expr.at }
+      }
       const inner = target.symbol.params.reduce((result, param, i) => {
         const argument = args[i]
         return argument === undefined ? result : result.bind(param, argumentLocal(param, argument, env))
@@ -188,6 +214,33 @@ export class Translator {
     if (target.kind === "local" && target.local.kind === "reference")
       return this.#target(expr, this.#linker.target(target.local.reference, target.local.env.usedIn(env)), args, env, params)
     throw unsupported(expr)
+  }
+
+  /** The arguments of a recursive operator. They must be constants, because the recursion ends before the first state is known. */
+  #tupleOf({ name, params }: DefinitionSymbol, args: readonly Argument[], env: Environment, at: SourceLocation): Expr {
+    const elements = args.map((argument, i) => {
+      if (argument.kind !== "lambda" && params[i]?.arity === 0 && isConstant(this.#usage.of(argument, env))) return argument
+      throw new TlaError(
+        "semantic",
+        `this argument of the recursive temporal operator ${name} is not a constant value`,
+        argument.at,
+        `Pass only values that are the same in all states, and write the rest in the definition of ${name}.`,
+      )
+    })
+    return { kind: "tuple", elements, at }
+  }
+
+  /** Translates the body of a recursive operator once for all the calls inside of it. */
+  #recursive(symbol: DefinitionSymbol, expr: Expr, env: Environment, params: readonly string[]): OpenOperator {
+    const known = this.#open.find((open) => open.symbol === symbol && open.frame === env.frame)
+    if (known !== undefined) return known
+    const names = symbol.params.map((_, i) => `q${params.length + i}`)
+    const inner = symbol.params.reduce((result, param, i) => result.bindValue(param, names[i]!), env)
+    const open: OpenOperator = { symbol, frame: env.frame, outer: params.length, body: () => body }
+    this.#open.push(open)
+    const body = this.#walk(expr, inner, [...params, ...names])
+    this.#open.pop()
+    return open
   }
 }
 

@@ -94,6 +94,14 @@ describe("a temporal formula that cannot be checked", () => {
   it.each([
     ["[](x = 1 -+-> x = 2)", "Ring.tla:9:13: the operator -+-> cannot be applied to temporal formulas in a check"],
     ["\\A i \\in 0..x : <>(x = i)", "Ring.tla:9:13: a quantifier around a temporal formula has a set that depends on the state"],
+    [
+      "LET RECURSIVE R(_) R(i) == IF i = 0 THEN <>(x = 1) ELSE R(i - 1) IN R(x)",
+      "Ring.tla:9:80: this argument of the recursive temporal operator R is not a constant value",
+    ],
+    [
+      "LET RECURSIVE R(_) R(i) == IF x = i THEN <>(x = 1) ELSE R(i + 1) IN R(0)",
+      "Ring.tla:9:66: the recursion of the temporal operator R does not end within 200 calls",
+    ],
     ["<>(x' = 1)", "Ring.tla:9:12: the argument of <> has primes"],
     ["[](x = 1 => <><<Next>>_x)", "Ring.tla:9:24: an action is used in a temporal formula that cannot be checked"],
   ])("is refused with its location: %s", async (formula, message) => {

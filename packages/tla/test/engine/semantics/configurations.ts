@@ -147,6 +147,18 @@ Inv == y < 3`,
     tlc: "holds 4 3 3",
   },
   {
+    // With the name `last` instead of `note`, TLC compares this variable first, and counts 6 states.
+    name: "view with symmetry",
+    units: String.raw`CONSTANT P
+VARIABLES voted, note
+Init == voted = {} /\ note = {}
+Next == \E p \in P : note' = {p} /\ ((p \notin voted /\ voted' = voted \cup {p}) \/ voted' = voted)
+Sym == Permutations(P)
+V == voted`,
+    more: "CONSTANT P = {a, b, c}\nSYMMETRY Sym\nVIEW V",
+    tlc: "holds 19 4 4",
+  },
+  {
     name: "constraint",
     units: String.raw`VARIABLE x
 Init == x = 0
