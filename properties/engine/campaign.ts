@@ -151,14 +151,22 @@ type Picture = Pick<Run, "lanes" | "initial" | "steps" | "messages">
 
 type Basics = { runs: number; steps: number; cpuMs: number }
 
-/** `missing` has the coverage points that a stored run names, but has not reached. `picture` shows a run without a violation. */
+/** `missing` has the parts of a stored run's witness that the run has not reached. `picture` shows a run without a violation. */
 type Replayed<Finding> = {
   readonly run: string
   readonly finding: Finding | undefined
   readonly noted?: readonly Finding[]
   readonly missing?: readonly string[]
+  /** True if the witness is a violation. The exit code 1 would then say that the run has it. */
+  readonly needsViolation?: boolean
   readonly picture?: (() => Picture) | undefined
 }
+
+/** The entry of `missing` for a witness that is a violation. */
+export const wantedViolation = (
+  witness: ({ readonly mutant: string } | { readonly without: string }) & { readonly property?: string | undefined },
+): string =>
+  `a violation of ${witness.property ?? "any property"} ${"mutant" in witness ? `with the mutant ${witness.mutant}` : `without the exemption ${witness.without}`}`
 
 /** A campaign: what a protocol adds to the search and to the report. */
 export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = NeededWork & {
@@ -369,7 +377,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   }
   if (repeated !== undefined) {
     const passed = `${campaign.passed ?? "no property is violated"} in ${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`
-    return console.log([...differing, passed, ...missingText(missing), ...files].join("\n"))
+    return console.log([...differing, exitCode === 0 ? passed : `${passed}, but ${sentence}`, ...missingText(missing), ...files].join("\n"))
   }
   const { passed = sentence } = campaign
   const verdict = passed !== sentence && exitCode !== 0 ? `${passed}, but ${sentence}` : passed
@@ -386,11 +394,11 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)
   if (replay !== undefined) {
-    const { run: repeated, finding, noted = [], missing = [], picture } = await replay
+    const { run: repeated, finding, noted = [], missing = [], needsViolation = false, picture } = await replay
     const findings = finding === undefined ? [] : [finding]
     const judgement: Judgement<Missing> =
       missing.length > 0
-        ? { exitCode: 1, sentence: "the run misses its witness", missing }
+        ? { exitCode: needsViolation ? 2 : 1, sentence: "the run misses its witness", missing }
         : judgementOf([], tally, findings.length, mutant ?? "the protocol")
     await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated, picture })
     return judgement.exitCode

@@ -1,6 +1,6 @@
 /** The command of a campaign with scenarios: its search, its replay, and its part of the report. */
 import { setImmediate as nextTurn } from "node:timers/promises"
-import { type Campaign, campaignCommand } from "../campaign.ts"
+import { type Campaign, campaignCommand, wantedViolation } from "../campaign.ts"
 import { countersOf } from "../counters.ts"
 import type { Origin } from "../falsify.ts"
 import { countFeatures } from "../features.ts"
@@ -14,7 +14,7 @@ import type { AnyCampaign, Explanation, Played, Totals } from "./definition.ts"
 import { commandOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
 import { type Player, withPlayer } from "./player.ts"
 import { type Failure, playSeed, scenarioAt } from "./runs.ts"
-import { fileOfFinding, missingIn, storeRun, usualAttempts, type Witness } from "./stored.ts"
+import { fileOfFinding, missingIn, storeRun, testedFor, usualAttempts, type Wanted } from "./stored.ts"
 import { plainText } from "../../../src/cli/report/words.ts"
 
 const counters = countersOf(["runs", "steps", "cpuMs"], [], { amounts: [] as readonly string[], reached: [] as readonly string[] })
@@ -23,6 +23,9 @@ type Tally = ReturnType<typeof counters.empty>
 
 /** `origin` is fast-check's, or the argument of `--replay`. */
 type Finding = Failure & { readonly mutant: string | undefined; readonly origin: Origin | string; readonly explanation: Explanation }
+
+/** A run, and the parts of its witness that it misses. */
+type Attempt = { readonly played: Failure | Omit<Failure, "property">; readonly missing: readonly string[] }
 
 const totalsOf = ({ runs, cpuMs, amounts, reached }: Tally): Totals => ({ runs, processorSeconds: cpuMs / 1000, amounts, reached })
 
@@ -38,9 +41,6 @@ const valuesOf = (property: string, { violations }: Played): readonly string[] =
   const more = own.length + others.length - shown.length
   return more === 0 ? shown : [...shown, `… and ${more} more`]
 }
-
-const isFor = (witness: Witness | undefined, mutant: string | undefined): boolean =>
-  witness !== undefined && "mutant" in witness && witness.mutant === mutant
 
 const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Finding> => {
   const { attempts, runsMin, neededSeconds } = campaign.limits
@@ -111,27 +111,41 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
       return undefined
     })
 
+  /** Another version has another timing, with which the stored seed can miss its witness. So this tries other timings, until one has it. */
+  const playStored = (options: ScenarioOptions, player: Player, stored: unknown, witness: Wanted, tally: Tally) =>
+    withPlayer(campaign, { own: options.own, ...testedFor(witness) }, async (changed) => {
+      const attempt = async (scenario: unknown): Promise<Attempt> => {
+        const played = await playKnown(player, scenario, () => tally)
+        if ("property" in played) return { played, missing: [] }
+        if ("reaches" in witness) return { played, missing: missingIn(witness.reaches, played.result) }
+        // With a mutant, `player` already has the code of the witness.
+        const fails = "without" in witness && (await changed.play(scenario)).violations.length > 0
+        return { played, missing: fails ? [] : [wantedViolation(witness)] }
+      }
+      const first = await attempt(stored)
+      const { reseeded } = campaign
+      if (first.missing.length === 0 || reseeded === undefined) return first
+      console.error(`--replay: the stored timing misses its witness. Trying up to ${usualAttempts - 1} other timings`)
+      for (let seed = 1; seed < usualAttempts; seed += 1) {
+        const other = await attempt(reseeded(stored, seed))
+        if (other.missing.length === 0) return other
+      }
+      return first
+    })
+
   const replay = (options: ScenarioOptions, run: Replay, tally: Tally) =>
     withPlayer(campaign, testedIn(options), async (player) => {
       const scenario = "scenario" in run ? run.scenario : await scenarioAt(options.own.scenarios(options), run)
-      let played = await playKnown(player, scenario, () => tally)
-      // Another version has another timing, with which the stored seed can miss the bug of its mutant.
-      const reseeded = "scenario" in run && isFor(run.witness, options.mutant) ? campaign.reseeded : undefined
-      let tried = 1
-      if (reseeded !== undefined)
-        while (!("property" in played) && tried < usualAttempts) played = await playKnown(player, reseeded(scenario, tried++), () => tally)
-      if (tried > 1) notes.push(`the stored seed does not reveal the mutant; ${tried} timings were tried`)
+      const witness = "scenario" in run ? run.witness : undefined
+      const { played, missing }: Attempt =
+        witness === undefined
+          ? { played: await playKnown(player, scenario, () => tally), missing: [] }
+          : await playStored(options, player, scenario, witness, tally)
       last = played
       const origin = "scenario" in run ? run.given : run
       const finding = "property" in played ? await explained(options, played, origin) : undefined
-      const witness = "scenario" in run && finding === undefined ? run.witness : undefined
       const { picture } = options.html && finding === undefined ? ((await played.result.explain?.(undefined)) ?? {}) : {}
-      return {
-        run: run.given,
-        finding,
-        picture,
-        missing: witness !== undefined && "reaches" in witness ? missingIn(witness.reaches, played.result) : [],
-      }
+      return { run: run.given, finding, picture, missing, needsViolation: witness !== undefined && !("reaches" in witness) }
     })
 
   return {

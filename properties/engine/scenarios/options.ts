@@ -6,12 +6,12 @@ import { type Command, integer, mutantOption, readOptions, secondsOf, shellWord,
 import { pathOption } from "../replay.ts"
 import { validated } from "../validation.ts"
 import type { AnyCampaign, Configured } from "./definition.ts"
-import { readWitness, type Witness } from "./stored.ts"
+import { readWitness, type Wanted } from "./stored.ts"
 
 /** A generated run, or a scenario that is known without fast-check. */
 export type Replay = { readonly given: string } & (
   | { readonly seed: number; readonly path: string }
-  | { readonly scenario: unknown; readonly witness?: Witness; readonly stored?: object }
+  | { readonly scenario: unknown; readonly witness?: Wanted | undefined; readonly stored?: object }
 )
 
 export type ScenarioOptions = CampaignOptions & {
@@ -56,16 +56,22 @@ const head = Schema.Struct({
   mutant: Schema.optional(Schema.NullOr(Schema.String)),
 })
 
-const storedReplay = (campaign: AnyCampaign, file: string, own: Configured): Replay & { readonly mutant: string | undefined } =>
+const storedReplay = (campaign: AnyCampaign, file: string, own: Configured) =>
   storedIn(file, (stored) => {
     const { campaign: name = campaign.name, ...run } = validated(head, stored)
     if (name !== campaign.name) throw new OtherRun(`is a run of another campaign; use npm run campaign -- ${name}`)
     const scenario = run.scenario === undefined ? own.former(stored) : campaign.read(run.scenario)
     if (scenario === undefined) throw new OtherRun(`does not contain a run of the campaign ${name}`)
-    const witness = run.witness === undefined ? undefined : readWitness(run.witness)
-    const mutant = witness !== undefined && "mutant" in witness ? witness.mutant : (run.mutant ?? undefined)
-    return { given: file, stored, scenario, ...(witness && { witness }), mutant }
+    const former = run.mutant == null ? undefined : { mutant: run.mutant }
+    const witness: Wanted | undefined = run.witness === undefined ? former : readWitness(run.witness)
+    const mutant = witness !== undefined && "mutant" in witness ? witness.mutant : former?.mutant
+    return { given: file, stored, scenario, witness, mutant }
   })
+
+/** False if `--mutant` or `--property` asks another question than the witness does. */
+const applies = (witness: Wanted, mutant: string | undefined, only: string | undefined): boolean =>
+  "reaches" in witness ||
+  (mutant === ("mutant" in witness ? witness.mutant : undefined) && (only === undefined || only === witness.property))
 
 export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string[]): ScenarioOptions => {
   const { limits } = campaign
@@ -95,11 +101,12 @@ export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string
   if (/^\d{1,15}$/.test(given)) return { ...options, replay: { given, seed: Number(given), path: path ?? "0" } }
   if (!isRunFile(given))
     throw new UsageError(`--replay needs a file, or a run from the report of a violation, not ${JSON.stringify(given)}`)
-  const { mutant, ...replay } = storedReplay(campaign, given, own)
+  const { mutant, witness, ...replay } = storedReplay(campaign, given, own)
   const isKnown = campaign.mutants?.some((name) => name === mutant) === true
   if (mutant !== undefined && options.mutant === undefined && !isKnown)
     throw new UsageError(`--replay: ${given} names the mutant ${JSON.stringify(mutant)}, which the campaign ${campaign.name} does not have`)
-  return { ...options, mutant: options.mutant ?? mutant, replay }
+  const tested = options.mutant ?? mutant
+  return { ...options, mutant: tested, replay: witness && applies(witness, tested, options.only) ? { ...replay, witness } : replay }
 }
 
 /** The campaign's own options that differ from their defaults, as a command line has them. An empty list is `none`. */

@@ -21,6 +21,9 @@ export type Witness =
   /** The run violates the property if the exemption does not apply. */
   | { readonly without: ExemptionName; readonly property: string }
 
+/** A witness whose property may be any. */
+export type Wanted = Witness | { readonly mutant: string; readonly property?: undefined }
+
 /** Validates the witness of a file. @throws UsageError if it is invalid */
 export const readWitness = (given: unknown): Witness => {
   const has = (key: string): boolean => isObject(given) && key in given
@@ -74,7 +77,7 @@ export const fileOfFinding = (scenario: unknown, property: string, mutant = "pro
   `${mutant}-${property}-${createHash("sha256").update(JSON.stringify(scenario)).digest("hex").slice(0, 8)}.json`
 
 /** The code with which a run must fail to show its witness. Undefined for coverage points. */
-export const testedFor = (witness: Witness): Tested | undefined =>
+export const testedFor = (witness: Wanted): Tested | undefined =>
   "reaches" in witness ? undefined : { ...witness, only: witness.property }
 
 export const missingIn = (points: readonly string[], { reached }: Pick<Played, "reached">): readonly string[] =>

@@ -6,16 +6,13 @@ import { textOf } from "../violation.ts"
 import type { AnyCampaign } from "./definition.ts"
 import { createPlayers, simulationWorks } from "./player.ts"
 import { type Failure, playSeed } from "./runs.ts"
-import { fileOfFinding, missingIn, type StoredRun, storeRun, type Witness } from "./stored.ts"
+import { fileOfFinding, missingIn, type StoredRun, storeRun, type Wanted } from "./stored.ts"
 
 /** A source of runs. A search takes its sources in turn. */
 export type Source = { readonly campaign: AnyCampaign; readonly scenarios: fc.Arbitrary<unknown> }
 
 /** `seconds` is CPU time. */
 export type Effort = { readonly seed: number; readonly seconds: number; readonly runs: number }
-
-/** A witness whose property may be any. */
-export type Wanted = Witness | { readonly mutant: string; readonly property?: undefined }
 
 /** The same scenario with other timings, if the campaign can vary them. */
 export const variantsOf = (campaign: AnyCampaign, scenario: unknown): readonly Source[] => {

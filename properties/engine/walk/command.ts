@@ -8,6 +8,7 @@ import {
   type DifferingStep,
   subjectOption,
   type RunReport,
+  wantedViolation,
 } from "../campaign.ts"
 import { counted } from "../../../src/base/plural.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
@@ -222,7 +223,13 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
       const { file, stored } = replay
       tally.steps += stored.events.length
       const run = { ...stored, mutant, ...(subject === undefined ? {} : { subject }) }
-      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => ({ run: file, finding }))
+      const wanted = mutant !== undefined && mutant === stored.mutant ? [wantedViolation({ mutant, property: stored.property })] : []
+      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => ({
+        run: file,
+        finding,
+        missing: finding === undefined ? wanted : [],
+        needsViolation: true,
+      }))
     },
     keep,
     traceOf: (finding) => {

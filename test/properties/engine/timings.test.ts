@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
+import { type ExemptionName, exemptions } from "../../../properties/engine/exemptions.ts"
 import { runScenarios } from "../../../properties/engine/scenarios/command.ts"
 import { defineCampaign } from "../../../properties/engine/scenarios/definition.ts"
 import { createPlayer } from "../../../properties/engine/scenarios/player.ts"
@@ -16,12 +17,13 @@ const campaignWith = (reaching: number, failing?: number) =>
   defineCampaign({
     name: "timings",
     about: "",
-    mutants: ["Racy"],
+    mutants: ["Racy", "Other"],
     scenarios: () => undefined,
     read: (stored) => validated(Schema.Struct({ seed: natural }), stored),
     reseeded: (_, seed) => ({ seed }),
-    play: ({ seed }, { code: { mutant } }) => ({
-      violations: seed === (mutant === undefined ? failing : reaching) ? [violation("Safe", `seed ${seed}`)] : [],
+    properties: ["Safe", "Live"],
+    play: ({ seed }, { code: { mutant }, without }) => ({
+      violations: seed === ((mutant ?? without) === undefined ? failing : reaching) ? [violation("Safe", `seed ${seed}`)] : [],
       reached: seed === reaching ? { race: 1 } : {},
     }),
   })
@@ -56,15 +58,50 @@ it.each([
   expect(await replay(witness, 3, failing)).toMatchObject({ violations: [`Safe: seed ${failing}`], attempts })
 })
 
-it("--replay FILE also tries other timings until the mutant of the file fails", async () => {
+/** Runs `--replay FILE` for a file with the stored seed 100, and returns its JSON report with the exit code. */
+const replayFile = async (head: object, campaign: ReturnType<typeof campaignWith>, ...more: readonly string[]) => {
   const folder = mkdtempSync(join(tmpdir(), "timings-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, "run.json")
-  writeFileSync(file, JSON.stringify({ campaign: "timings", about: "", witness: mutant, scenario: { seed: 100 } }))
-  const written = vi.spyOn(console, "log").mockReturnValue()
-  onTestFinished(() => written.mockRestore())
-  const code = await runScenarios(campaignWith(3), ["--replay", file, "--json"])
-  const report = JSON.parse(written.mock.calls.map(([text]) => String(text)).join("")) as object
-  expect(report).toMatchObject({ runs: 4, violations: [{ property: "Safe", scenario: { seed: 3 } }] })
-  expect(code).toBe(1)
+  writeFileSync(file, JSON.stringify({ campaign: "timings", about: "", ...head, scenario: { seed: 100 } }))
+  const [written, remarks] = [vi.spyOn(console, "log").mockReturnValue(), vi.spyOn(console, "error").mockReturnValue()]
+  try {
+    const code = await runScenarios(campaign, ["--replay", file, "--json", ...more])
+    return { ...(JSON.parse(written.mock.calls.map(([text]) => String(text)).join("")) as object), code }
+  } finally {
+    written.mockRestore()
+    remarks.mockRestore()
+  }
+}
+
+const exemption = { without: Object.keys(exemptions)[0] as ExemptionName, property: "Safe" }
+
+it.each([{ witness: mutant }, { mutant: "Racy" }])("--replay FILE tries other timings until the mutant of %j fails", async (head) => {
+  const violations = [{ property: "Safe", scenario: { seed: 3 } }]
+  expect(await replayFile(head, campaignWith(3))).toMatchObject({ code: 1, runs: 4, violations, missing: [] })
+})
+
+it.each([point, exemption])("--replay FILE passes with the first timing that has the witness %j", async (witness) => {
+  expect(await replayFile({ witness }, campaignWith(100))).toMatchObject({ code: 0, runs: 1, violations: [], missing: [] })
+  expect(await replayFile({ witness }, campaignWith(3))).toMatchObject({ code: 0, runs: 4, violations: [], missing: [] })
+})
+
+it("--replay FILE reports a violation in another timing", async () => {
+  expect(await replayFile({ witness: point }, campaignWith(3, 2))).toMatchObject({ code: 1, violations: [{ scenario: { seed: 2 } }] })
+})
+
+it.each([
+  [{ witness: point }, 1, "race"],
+  [{ witness: mutant }, 2, "a violation of Safe with the mutant Racy"],
+  [{ mutant: "Racy" }, 2, "a violation of any property with the mutant Racy"],
+  [{ witness: exemption }, 2, `a violation of Safe without the exemption ${exemption.without}`],
+])("--replay FILE does not pass if no timing has the witness of %j", async (head, code, missing) => {
+  expect(await replayFile(head, campaignWith(64))).toMatchObject({ code, runs: 64, violations: [], missing: [missing] })
+})
+
+it.each([
+  ["--mutant", "Other"],
+  ["--property", "Live"],
+])("--replay FILE %s %s does not need the violation of the file", async (...more) => {
+  expect(await replayFile({ witness: mutant }, campaignWith(64), ...more)).toMatchObject({ code: 0, runs: 1, missing: [] })
 })

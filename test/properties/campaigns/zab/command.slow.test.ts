@@ -1,7 +1,10 @@
 // Tests the commands of the Zab campaigns: arguments, output and exit codes.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
-import { describe, expect, it } from "vitest"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { asFromSources, executable } from "../../../cli/zk-server/process.ts"
 import { judgementOf as judgementWith, minCpuSeconds } from "../../../../properties/engine/judgement.ts"
 import { UsageError } from "../../../../properties/engine/options.ts"
@@ -106,6 +109,19 @@ describe("npm run campaign", () => {
     expect(out).toContain(`Repeat with: npm run campaign -- zab --replay ${record.replay} --path ${record.path} --mutant AckBeforeFlush`)
     expect(out).toMatch(new RegExp(`Shrunk\\s+to\\s+${record.length}\\s+steps\\.`))
     expect(out).toMatch(/1 {2}Lead +[●│]/)
+  })
+
+  it("does not pass a stored run that no longer reveals its mutant", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "zoocheck-run-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const file = join(folder, "run.json")
+    const stored = JSON.parse(readFileSync("properties/corpus/zab/AckBeforeFlush-AckIsSound-565c5c3e.json", "utf8")) as {
+      events: unknown[]
+    }
+    writeFileSync(file, JSON.stringify({ ...stored, events: stored.events.slice(0, 1) }))
+    const { code, out } = await run("--replay", file)
+    expect(out).toContain("but the run misses its witness\n\nnever happened:\n  a violation of AckIsSound with the mutant AckBeforeFlush")
+    expect(code).toBe(2)
   })
 
   it("repeats a run without violation", async () => {
