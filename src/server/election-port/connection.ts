@@ -35,8 +35,6 @@ export type Connection = {
   readonly idle: () => boolean
   /** Writes bytes. Calls `written` when the operating system has taken them. */
   readonly write: (bytes: Uint8Array, written: () => void) => void
-  /** Writes the last bytes, and closes this side of the connection. The other side must then close it as well. */
-  readonly finish: (bytes: Uint8Array) => void
   readonly close: () => void
 }
 
@@ -113,10 +111,6 @@ export const connectionOver = (socket: Socket, slices: TimeSlices, refused?: (wh
         written()
         phase?.written?.()
       }),
-    finish: (bytes) => {
-      closedByUs = true
-      socket.end(bytes)
-    },
     close: () => {
       closedByUs = true
       socket.destroy()

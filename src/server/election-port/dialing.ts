@@ -22,11 +22,18 @@ type DialingOptions = {
   readonly name: string | undefined
   /** Called for each socket that is created. */
   readonly opened: (socket: Socket) => void
-  /** Called if the attempt succeeds. Must add an error listener to the socket, which has none. `host` is the name of the peer. */
-  readonly connected: (socket: Socket, host: string) => void
+  /** Called if the attempt succeeds. Must add an error listener to the socket, which has none. `host` is the name of the peer, and `place` its `placeText`. */
+  readonly connected: (socket: Socket, host: string, place: string) => void
   /** Called if no address answers. */
   readonly failed: (why: string, isMistake: boolean) => void
 }
+
+/** An address, and the host name that has led to it. */
+type Target = Address & { readonly name?: string }
+
+/** Names a configured address, and the IP address that the name service has for it, as in `zk1:3888 at 10.0.0.5`. */
+export const placeText = (configured: Address, ip = configured.host): string =>
+  ip === configured.host ? formatAddress(configured) : `${formatAddress(configured)} at ${ip}`
 
 const reasonOf = (error: unknown): string =>
   error instanceof Error ? ("code" in error && typeof error.code === "string" ? error.code : error.message) : String(error)
@@ -36,6 +43,8 @@ export const dial = ({ system, addresses, timeoutMs, keepAlive, secure, name, op
   const { clock, network } = system
   let current: Socket | null = null
   let why = "no address is known"
+  /** The target of the present attempt. */
+  let place = ""
   /** True if the last attempt has failed because of an unknown host name, or in the TLS handshake. */
   let isMistake = false
   let over = false
@@ -52,18 +61,19 @@ export const dial = ({ system, addresses, timeoutMs, keepAlive, secure, name, op
     failed(why, isMistake)
   }
   const deadline = clock.setTimeout(() => {
-    why = `no answer within ${timeoutMs} ms`
+    why = `${place}: no answer within ${timeoutMs} ms`
     fail()
   }, timeoutMs)
   /** Tries the first target, and then the others. Replaces the name of a host by its addresses. */
-  const attempt = ([target, ...others]: readonly Address[]): void => {
+  const attempt = ([target, ...others]: readonly Target[]): void => {
     if (over) return
     if (target === undefined) return fail()
     const { host, port } = target
+    place = placeText({ host: target.name ?? host, port }, host)
     if (isIP(host) === 0)
       return findAddresses(host, network.lookup, (found, reason) => {
-        if (found.length === 0) [why, isMistake] = [`${formatAddress(target)}: ${reason}`, true]
-        attempt([...found.map((address) => ({ host: address, port })), ...others])
+        if (found.length === 0) [why, isMistake] = [`${place}: ${reason}`, true]
+        attempt([...found.map((address) => ({ host: address, port, name: host })), ...others])
       })
     let isPast = false
     const next = (error: unknown, refused = false): void => {
@@ -71,7 +81,7 @@ export const dial = ({ system, addresses, timeoutMs, keepAlive, secure, name, op
       isPast = true
       isMistake = refused
       clock.clearTimeout(shareEnds)
-      why = `${formatAddress(target)}: ${reasonOf(error)}`
+      why = `${place}: ${reasonOf(error)}`
       clock.setImmediate(() => attempt(others))
     }
     try {
@@ -89,7 +99,7 @@ export const dial = ({ system, addresses, timeoutMs, keepAlive, secure, name, op
         over = true
         clock.clearTimeout(deadline)
         clock.clearTimeout(shareEnds)
-        connected(ready, name ?? addresses[0]?.host ?? host)
+        connected(ready, name ?? addresses[0]?.host ?? host, place)
         socket.off("error", broken)
       }
       socket.once("connect", () => {

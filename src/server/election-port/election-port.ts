@@ -159,6 +159,8 @@ export type ElectionPort = {
   readonly repeatHeartbeats: () => void
   /** The connected servers. */
   readonly connected: () => readonly ServerId[]
+  /** The result of the last attempt to connect to a server, with its host and address; undefined if it has sent a message since. */
+  readonly obstacle: (id: ServerId) => string | undefined
   /** Connects to a member that is not connected. The last notification is sent again on the new connection. */
   readonly call: (id: ServerId) => void
   /**
@@ -265,13 +267,14 @@ export const open = Effect.fnUntraced(function* ({
     }),
   )
   address = { host: own.host, port: yield* listener.listen }
-  const { send, sendHeartbeat, repeatHeartbeats, connected, call, lookingAgain, established } = peers
+  const { send, sendHeartbeat, repeatHeartbeats, connected, obstacle, call, lookingAgain, established } = peers
   return {
     address,
     send,
     sendHeartbeat,
     repeatHeartbeats,
     connected,
+    obstacle,
     call,
     lookingAgain,
     established,

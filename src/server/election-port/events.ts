@@ -13,7 +13,7 @@ export type ElectionPortEvent =
   | { readonly _tag: "Disconnected"; readonly peer: ServerId }
   /** The last notification to this peer is sent again on a new connection. (Spec: Repeated.) */
   | { readonly _tag: "Repeated"; readonly peer: ServerId; readonly notification: Notification }
-  /** A peer with a smaller id has connected. This server closes that connection, and connects to the peer instead. */
+  /** A peer with a smaller id has connected. This server connects to the peer instead. */
   | { readonly _tag: "ConnectedBack"; readonly peer: ServerId }
   /** The peer could not be reached. `why` describes the failure of the last attempt. `isMistake` is true if its host name is unknown, or TLS or the login failed. */
   | { readonly _tag: "DialFailed"; readonly peer: ServerId; readonly why: string; readonly isMistake?: true }
@@ -70,7 +70,7 @@ export type CountersInUse = {
   dialed: number
   /** Failed attempts to connect to other servers. */
   dialFailed: number
-  /** Connections from servers with a smaller id. They were closed, and this server connected instead. */
+  /** Connections from servers with a smaller id. This server has called back. */
   connectedBack: number
   /** Connections on which notifications could be exchanged. */
   connected: number

@@ -5,13 +5,16 @@
  *
  * Any caller can claim the id of a peer in its handshake. So a second connection is used only after a notification has arrived on it. A
  * peer that has really lost its first connection always sends a notification on the second one.
+ *
+ * A server with a smaller id only asks for a call. That call fails while the name service still has the former address of the smaller
+ * server. So the request stays open, and becomes the connection if no call arrives. (Apache closes it at both ends.)
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Heartbeat, heartbeatVersion, type Origin, originVersion } from "../../protocol/extensions/messages.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import type { Address } from "../../wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import type { Refused } from "../../wire/decoding.ts"
 import { encodeHandshake } from "../../wire/handshake.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../wire/heartbeat.ts"
@@ -64,8 +67,10 @@ export type Peer = {
   readonly establish: (connection: Connection, openedBy: "us" | "peer") => void
   /** Connects to the peer, unless it is connected or an attempt is in progress. */
   readonly call: (addresses: readonly Address[]) => void
-  /** Connects to a peer that has asked this server to connect, even if the peer seems to be connected. */
-  readonly connectBack: (addresses: readonly Address[]) => void
+  /** Connects to a peer that has asked for a call with the connection `request`, even if the peer seems to be connected. */
+  readonly connectBack: (request: Connection, addresses: readonly Address[]) => void
+  /** The result of the last attempt to connect, with the host and its address; undefined if the peer has sent a message since. */
+  readonly obstacle: () => string | undefined
   /** Must be called when this server begins to look for a leader; see `ElectionPort.lookingAgain`. */
   readonly lookingAgain: () => void
   /** See `ElectionPort.established`. */
@@ -83,6 +88,9 @@ const unansweredMax = { count: 3, ms: 5000 }
  */
 const encryptedStepMs = 5000
 
+/** The time for which a server waits for the call that it has asked for, in ms. Apache's servers close the request within a round trip. */
+const callBackMs = 1000
+
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
   const { self, ownAddress, settings, slices, counters, origins, onNotification, onHeartbeat, onEvent, reject, opened, unused } =
@@ -91,7 +99,10 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   let connection: Connection | null = null
   /** A second connection, on which no notification has arrived yet. */
   let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
+  /** The connection with which the peer has asked for a call, until a call succeeds or a notification arrives on it. */
+  let request: { readonly connection: Connection; readonly expiry: NodeJS.Timeout } | null = null
   let dialing: Dialing | null = null
+  let obstacle: string | undefined
   let queued: Notification | null = null
   /** The last notification that was sent. */
   let last: Notification | null = null
@@ -154,6 +165,14 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     reject(silent, "duplicate-id", detail, id)
   }
 
+  /** Forgets the peer's request for a call, and returns its connection. */
+  const takeRequest = (): Connection | undefined => {
+    const taken = request
+    request = null
+    clock.clearTimeout(taken?.expiry)
+    return taken?.connection
+  }
+
   /**
    * Closes a connection whose notifications are not answered. A firewall may have dropped it silently, and TCP reports that only after many
    * minutes, in which no leader could be elected. Any live server answers a notification, or sends notifications of its own while it looks
@@ -163,7 +182,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (unansweredSinceMs !== null && clock.now() - unansweredSinceMs >= settings.connectTimeoutMs) disconnect()
   }
 
-  const isUsed = (): boolean => connection !== null || dialing !== null
+  const isUsed = (): boolean => connection !== null || dialing !== null || request !== null
   const checkUnused = (): void => {
     if (!isUsed()) unused(peer)
   }
@@ -200,6 +219,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
           if (heard._tag === "Refused") return refuse(heard)
           unansweredSinceMs = null
           unanswered = null
+          obstacle = undefined
           onHeartbeat(id, heard.value)
           return taking.taken
         }
@@ -213,7 +233,14 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
           claimant = null
           if (origins?.isForeign(origin) === true) return refuseForeign(current)
           use(current, openedBy)
+        } else if (request?.connection === current) {
+          if (origins?.isForeign(origin) === true && connection !== null) return refuseForeign(current)
+          takeRequest()
+          dialing?.cancel()
+          dialing = null
+          use(current, "peer")
         }
+        obstacle = undefined
         if (decoding.value.version === heartbeatVersion && connection === current) announced = current
         onNotification(id, decoding.value, origin)
         return taking.taken
@@ -221,6 +248,10 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       closed: (left, byPeer) => {
         if (byPeer && left > 0) reject(current, "message-truncated", `the connection ended after ${left} bytes of a message`, id)
         if (claimant?.connection === current) closeClaimant()
+        if (request?.connection === current) {
+          takeRequest()
+          checkUnused()
+        }
         if (connection !== current) return
         if (claimant !== null) {
           const next = claimant
@@ -270,23 +301,28 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     readFrom(next)
   }
 
-  /** Sends the handshake to a peer with a larger id. That peer then closes this connection, and connects to this server. */
+  /** Sends the handshake to a peer with a larger id. That peer then connects to this server, and closes this connection. */
   const askForCall = (current: Connection, handshake: Uint8Array): void => {
-    const deadline = clock.setTimeout(current.close, settings.connectTimeoutMs)
+    const deadline = clock.setTimeout(() => {
+      if (connection !== null || !current.idle()) return current.close()
+      dialing = null
+      establish(current, "us")
+    }, callBackMs)
     dialing = { cancel: current.close }
     current.enter({
-      take: () => 0,
+      take: (bytes) => bytes.length,
       closed: () => {
         clock.clearTimeout(deadline)
         dialing = null
         checkUnused()
       },
     })
-    current.finish(handshake)
+    if (handshake.length > 0) current.write(handshake, () => undefined)
   }
 
   const dialFailed = (why: string, isMistake: boolean): void => {
     dialing = null
+    obstacle = why
     counters.dialFailed += 1
     onEvent({ _tag: "DialFailed", peer: id, why, ...(isMistake ? { isMistake } : {}) })
     checkUnused()
@@ -308,10 +344,13 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       // With TLS, even an empty write can cause a `data` event, for which no phase has begun yet.
       if (handshake.length > 0) current.write(handshake, flush)
       establish(current, "us")
+      takeRequest()?.close()
     }
   }
 
-  const answered = (socket: Socket, host: string): void => {
+  const answered = (socket: Socket, host: string, place: string): void => {
+    const cause = id > self ? `; it must call this server at ${formatAddress(ownAddress())}` : ""
+    obstacle = `${place} accepts connections, but does not answer${cause}`
     const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
     const logIn = settings.security?.logIn ?? null
     if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
@@ -324,7 +363,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     })
   }
 
-  const connectBack = (addresses: readonly Address[]): void => {
+  const startDialing = (addresses: readonly Address[]): void => {
     if (closed || dialing !== null) return
     counters.dialed += 1
     dialing = dial({
@@ -341,7 +380,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   }
 
   const call = (addresses: readonly Address[]): void => {
-    if (connection === null) connectBack(addresses)
+    if (connection === null) startDialing(addresses)
   }
 
   const peer: Peer = {
@@ -378,7 +417,13 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     },
     establish,
     call,
-    connectBack,
+    connectBack: (next, addresses) => {
+      takeRequest()?.close()
+      request = { connection: next, expiry: clock.setTimeout(next.close, settings.connectTimeoutMs) }
+      startDialing(addresses)
+      readFrom(next)
+    },
+    obstacle: () => obstacle,
     lookingAgain: () => {
       unansweredSinceMs = null
       // A cut-off leader learns of its end when the network works again. TCP's next attempt on this connection can take as long as the
@@ -394,6 +439,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     close: () => {
       closed = true
       dialing?.cancel()
+      takeRequest()?.close()
       closeClaimant()
       disconnect()
     },

@@ -4,7 +4,7 @@
  * toSend.)
  *
  *     the larger id connects:   handshake → notifications
- *     the smaller id connects:  handshake → the larger id closes the connection and connects itself → handshake → notifications
+ *     the smaller id connects:  handshake → the larger id connects itself, and closes the first connection → handshake → notifications
  */
 import { assert } from "../../base/assert.ts"
 import type { ServerId } from "../../base/ensemble.ts"
@@ -23,6 +23,8 @@ export type Peers = {
   /** Handles an incoming connection whose handshake is complete. */
   readonly introduced: (connection: Connection, handshake: Handshake) => void
   readonly connected: () => readonly ServerId[]
+  /** See `ElectionPort.obstacle`. */
+  readonly obstacle: (id: ServerId) => string | undefined
   /** Connects to a member that is not connected. */
   readonly call: (id: ServerId) => void
   /** Replaces the members. Connections to members whose address stays the same stay open. */
@@ -78,7 +80,7 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
     return added
   }
 
-  /** Closes the connection of a peer with a smaller id, and connects to the address in its handshake, or else to its configured address. */
+  /** Calls a peer with a smaller id back, at the address in its handshake, or else at its configured address. */
   const connectBack = (peer: Peer, connection: Connection, addresses: readonly Address[]): void => {
     const reachable = addresses.filter(({ host }) => !isWildcard(host))
     const targets = reachable.length > 0 || peer.configured === null ? reachable : [peer.configured]
@@ -89,10 +91,9 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
       if (!peer.isUsed()) dependencies.unused(peer)
       return
     }
-    connection.close()
     counters.connectedBack += 1
     onEvent({ _tag: "ConnectedBack", peer: peer.id })
-    peer.connectBack(targets)
+    peer.connectBack(connection, targets)
   }
 
   const introduced = (connection: Connection, { sid, addresses }: Handshake): void => {
@@ -121,6 +122,7 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
       for (const peer of peers.values()) peer.repeatHeartbeat()
     },
     connected: () => [...peers.values()].filter((peer) => peer.connected()).map(({ id }) => id),
+    obstacle: (id) => peers.get(id)?.obstacle(),
     call: (id) => {
       const peer = peers.get(id)
       if (peer !== undefined && peer.configured !== null) peer.call([peer.configured])

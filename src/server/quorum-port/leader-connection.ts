@@ -4,6 +4,7 @@ import type { ServerId } from "../../base/ensemble.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
 import { findAddresses } from "../../platform/host-addresses.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
+import { placeText } from "../election-port/dialing.ts"
 import { type Channel, channelOver } from "./channel.ts"
 import type { ChannelCounters, Connection, ConnectionEvent, EndingReason } from "./connection.ts"
 import { type Settings, tcpOptions } from "./settings.ts"
@@ -27,6 +28,8 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const place = formatAddress(address)
   let over = false
   let attempts = 0
+  /** The IP address of the last attempt. */
+  let tried: string | undefined
   let socket: Socket | null = null
   let channel: Channel | null = null
   let synchronized = false
@@ -85,7 +88,8 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
 
   const failed = (why: string): void => {
     counters.dialFailed += 1
-    if (attempts >= settings.connectAttempts) return unreachable(`${place} cannot be reached in ${attempts} attempts (${why})`)
+    if (attempts >= settings.connectAttempts)
+      return unreachable(`${placeText(address, tried)} cannot be reached in ${attempts} attempts (${why})`)
     nextAttempt = clock.setTimeout(attempt, settings.connectPauseMs)
   }
   /**
@@ -95,6 +99,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   const open = ([host, ...others]: readonly string[], reason: string, count = others.length + 1): void => {
     if (over) return
     if (host === undefined) return failed(reason)
+    tried = host
     const dialed = network.connect({ host, port: address.port, ...tcpOptions(settings) })
     let why = "the connection was closed"
     socket = dialed
@@ -151,7 +156,7 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
   }
 
   const deadline = clock.setTimeout(
-    () => unreachable(`${place} did not answer within initLimit, ${settings.initLimitMs} ms`),
+    () => unreachable(`${placeText(address, tried)} did not answer within initLimit, ${settings.initLimitMs} ms`),
     settings.initLimitMs,
   )
   const connection: Connection = {

@@ -17,14 +17,35 @@ describe("the connection to a larger id", () => {
     port.send(2, note(1))
     const call = await two.accepted()
     expect(await call.handshake()).toEqual({ layout: "V1", sid: 1, addresses: [port.address] })
-    await expect(call.bytes(1)).rejects.toThrow("the connection ended after 0 of 1 bytes")
     call.socket.end()
     const peer = await introducedCaller(port.address.port, 2)
     expect(await peer.notification()).toEqual(note(1))
     peer.notify(note(2))
     await port.untilEvent("Received")
     expect(port.receivedFrom(2)).toEqual([note(2)])
-    expect(port.counters).toMatchObject({ dialed: 1, accepted: 1, connected: 1, sent: 1, received: 1 })
+    expect(port.counters).toMatchObject({ dialed: 1, accepted: 1, received: 1 })
+  })
+
+  it("is the request for a call, if the larger id has a former address of the smaller one", async () => {
+    const [ownPort, former] = [await freePort(), await freePort()]
+    const two = await openPort({ self: 2, members: [member(1, former), member(2)] })
+    // A wildcard in the handshake makes server 2 call the address that it has.
+    const one = await openPort({ self: 1, members: [{ ...member(1, ownPort), host: "0.0.0.0" }, member(2, two.address.port)] })
+    one.send(2, note(1))
+    await two.untilEvent("DialFailed")
+    expect([one.obstacle(2), two.obstacle(1)]).toEqual([
+      `127.0.0.1:${two.address.port} accepts connections, but does not answer; it must call this server at 0.0.0.0:${ownPort}`,
+      `127.0.0.1:${former}: ECONNREFUSED`,
+    ])
+    await two.untilEvent("Received")
+    two.send(1, note(2))
+    await one.untilEvent("Received")
+    expect([two.receivedFrom(1), one.receivedFrom(2), one.obstacle(2), two.obstacle(1)]).toEqual([
+      [note(1)],
+      [note(2)],
+      undefined,
+      undefined,
+    ])
   })
 
   it("is not requested again while the first request is unanswered", async () => {
