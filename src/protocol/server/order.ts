@@ -278,7 +278,8 @@ const electionTimerEnded = (step: Draft): void => {
   return Bootstrap.isDeciding(step.state) ? Bootstrap.decisionDue(step) : elect(step, { _tag: "TimerEnded" })
 }
 
-const awaitsBootstrap = (step: Draft): boolean => Candidates.awaitsBootstrap(step, Bootstrap.startingMs)
+const awaitsBootstrap = (step: Draft): boolean =>
+  !Bootstrap.awaitsMembers(step.state) && Candidates.awaitsBootstrap(step, Bootstrap.startingMs)
 
 /** Continues the first election with the zxids of the standalone members. */
 const standaloneFound = (step: Draft, { zxids }: Bootstrap.Input): void => {

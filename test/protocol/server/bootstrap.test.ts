@@ -52,6 +52,17 @@ describe("a server that agrees on its first leader", () => {
     expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
   })
 
+  it("waits up to initLimit while a silent voter accepts connections", () => {
+    const first = deciding().state
+    const patient = { ...first, end: { ...first.end, settings: { ...first.end.settings, initLimitMs: startingMs + 1500 } } }
+    const { state } = take(patient, { _tag: "PeerConnected", peer: 1 }, timerEnded)
+    const waits = (afterMs: number): Output[] => [{ _tag: "SetTimer", timer: "founding", afterMs, randomMs: 0 }]
+    const after = (count: number) => take(state, ...Array.from({ length: count }, () => startingEnded)).outputs
+    expect([1, 2, 3].map(after)).toEqual([waits(1000), waits(500), [ask(1000)]])
+    const gone = take(state, startingEnded, { _tag: "PeerDisconnected", peer: 1 }, { _tag: "PeerUnreachable", peer: 1 }, timerEnded)
+    expect(take(gone.state, startingEnded).outputs).toEqual([ask(1000)])
+  })
+
   it("also waits if the leader has the transactions of an ensemble, but no epoch", () => {
     const due = take(deciding({ epoch: 3, counter: 1 }).state, timerEnded)
     expect(due.outputs).toEqual([])

@@ -3,7 +3,8 @@
  * first leads or follows, it asks all voters from which it has not received a notification since
  * its start. While one of them runs in standalone mode with newer data than the proposed leader,
  * the server waits. If that leader is empty or has lost its epoch files, the server also waits
- * briefly for the other members, which may have the ensemble's history.
+ * for the other members, which may have the ensemble's history: briefly for those that seem to be
+ * down, and up to initLimit for those whose election port accepts connections.
  *
  * Apache's servers do not ask. Two new ones are a majority of three, and can elect a leader among
  * themselves. The old server must then discard its data to follow that leader.
@@ -55,6 +56,8 @@ export type Bootstrap = {
    * that looks new.
    */
   readonly starting: "later" | "now" | "over"
+  /** The time by which this wait was extended for voters that accept connections, in ms. */
+  readonly extendedMs?: number
   /** True if the timer of the election has ended, but the checks have not. */
   readonly isDue: boolean
   /**
@@ -170,8 +173,32 @@ export const electionTimerSet = (step: Step): void => {
   step.emit(setTimer("founding", startingMs))
 }
 
-/** Ends the wait for members that are about to start. Returns true if the election has waited for it. */
+/**
+ * True if a voter accepts connections, but has sent nothing. Its process may pause, or a proxy may
+ * stand in for it.
+ */
+const hasSilentVoter = (step: Step): boolean =>
+  unheard(step.state.peers, step.state.election).some((id) => {
+    const { connection } = peerOf(step.state.peers, id)
+    return (connection === "open" || connection === "lost") && step.originOf(id) === undefined
+  })
+
+/** True during the wait for members that are about to start. */
+export const awaitsMembers = ({ founding }: State): boolean => founding.starting === "now"
+
+/**
+ * Ends the wait for members that are about to start, unless a silent voter extends it. Returns true
+ * if the election has waited for this end.
+ */
 export const startingEnded = (step: Step): boolean => {
+  const { founding, end } = step.state
+  const { extendedMs = 0 } = founding
+  const moreMs = Math.min(askEveryMs, end.settings.initLimitMs - startingMs - extendedMs)
+  if (moreMs > 0 && awaitsMembers(step.state) && isBootstrapping(step.state) && hasSilentVoter(step)) {
+    change(step, { extendedMs: extendedMs + moreMs })
+    step.emit(setTimer("founding", moreMs))
+    return false
+  }
   change(step, { starting: "over" })
   return step.state.founding.isDue
 }
@@ -218,7 +245,7 @@ export const askUnheard = (step: Step, withinMs = askBrieflyMs): void =>
 export const decisionDue = (step: Step): void => {
   change(step, { isDue: true })
   const looksNew = isBootstrapping(step.state)
-  if (looksNew && step.state.founding.starting === "now") return
+  if (looksNew && awaitsMembers(step.state)) return
   if (!awaitsStandalone(step)) askUnheard(step, looksNew ? askEveryMs : askBrieflyMs)
 }
 
