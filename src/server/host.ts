@@ -5,7 +5,7 @@ import type { ExtendedService } from "../service/extensions/extended-service.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { Inbox } from "./inputs/inbox.ts"
-import type { Log } from "./log/log.ts"
+import { type Log, warnOnce } from "./log/log.ts"
 import type { PeerPorts } from "./parts/peer-ports.ts"
 import type { Reconfiguration } from "./members/reconfiguration.ts"
 import { clientAddress, standaloneMembers } from "./extensions/bootstrap/standalone-members.ts"
@@ -30,6 +30,8 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     log,
     system,
   )
+  // `ok-to-stop --wait` repeats the trials.
+  const warn = warnOnce(log, "Server")
   return {
     ...zabHost.host,
     setTimer: timers.setTimer,
@@ -64,7 +66,7 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     handOverRefused: parts.handOverRefused,
     trySuccessor: (successor) =>
       zabHost.connections.tryLeader(successor, (why) => {
-        if (why !== undefined) log("WARN", `could not follow server ${successor} after a hand-over: ${why}`)
+        if (why !== undefined) warn(`could not follow server ${successor} after a hand-over: ${why}`)
         inbox.feed({ _tag: "SuccessorTried", successor, why })
       }),
     leadConfirmed: service.leadConfirmed,

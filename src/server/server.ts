@@ -216,6 +216,7 @@ export const open = Effect.fnUntraced(function* ({
     earlyCommits: service.earlyCommits,
     okToStop: peerPorts.okToStop,
     differs: peerPorts.differs,
+    obstacles: peerPorts.obstacles.texts,
   }
   yield* openEndpoints({
     status: {
@@ -279,6 +280,7 @@ export const open = Effect.fnUntraced(function* ({
       tracing?.record(step)
       zabTracing?.record(step)
       eventLog.step(step)
+      peerPorts.obstacles.step(step)
       updateMetrics(step)
       zabHost.stepped()
       onStep(step)

@@ -49,7 +49,7 @@ const sentences: Readonly<Record<string, string>> = {
   FailOverIsBrief: "After a single failure, writes resume within the failover limit",
   EnsembleRecovers: "The ensemble works again although the fault persists",
   HealthyServersAnswer: "A healthy server replies to new clients",
-  NewAddressIsFound: "A server that returns with another address rejoins once its name resolves",
+  NewAddressIsFound: "A server that returns with another address rejoins once it reaches the others, or its name resolves",
   NewServersWait: "New servers establish no epoch without the standalone server that has the data",
   CredentialsApply: "A server uses new keys and certificates after they have changed",
   TicketsDecide: "A connection has the identity of its Kerberos ticket after a complete login, and none otherwise",

@@ -151,9 +151,9 @@ Synchronize(s) ==
 (* The leader names a follower that has its whole history. The message can *)
 (* be lost for any follower, also for the successor.                       *)
 (*                                                                         *)
-(* A leader that stops takes this step with any links. At an operator's    *)
-(* request, the code first tries the connections to the successor. That    *)
-(* trial changes no variable, and only leaves out some of these steps.     *)
+(* The step is possible with any links. The code first tries the           *)
+(* connections to the successor. That trial changes no variable, and only  *)
+(* leaves out some of these steps.                                         *)
 (***************************************************************************)
 MaySucceed(s, l) == s \in Followers(l) \ {l} /\ history[s] = history[l]
 

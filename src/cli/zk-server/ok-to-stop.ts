@@ -4,7 +4,7 @@ import { isQuorum, nobody } from "../../base/ensemble.ts"
 import { printable } from "../../base/printable.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { parseSrvr } from "../../server/administration/srvr.ts"
-import { indispensableAnswer, standaloneAnswer, type StopAnswer } from "../../server/extensions/ok-to-stop/ok-to-stop.ts"
+import { indispensableAnswer, standaloneAnswer, type StopAnswer, withoutRoleAnswer } from "../../server/extensions/ok-to-stop/ok-to-stop.ts"
 import type { ClientAddress } from "../../server/config/client-address.ts"
 import { clientAddress } from "../../server/extensions/bootstrap/standalone-members.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
@@ -68,11 +68,11 @@ const answerOf = async (server: ClientAddress, ask: Ask): Promise<StopAnswer> =>
   for (let left = 2; left > 0; left -= 1) {
     const status = await ask("srvr", address)
     if (status === "") return { verdict: "not yet", reason: `no server answers at port ${address.port}` }
-    if (modeIn(status) === undefined)
-      return { verdict: "not yet", reason: "this server serves no clients, so it cannot tell; check its status" }
+    // Only zoocheck's servers name their obstacles, and can tell without a role that the quorum does not need them.
+    if (modeIn(status) === undefined && !/^Unreachable: /m.test(status)) return withoutRoleAnswer
     if (modeIn(status) === "standalone") return standaloneAnswer
     // Apache's servers log a stack trace for an unknown word.
-    if (!/^Zookeeper version: .*zoocheck/.test(status)) break
+    if (!/^(?:Zookeeper version: .*zoocheck|Unreachable: )/m.test(status)) break
     const [, verdict, reason = ""] = /^(yes|not yet|no|unknown): (.*)$/m.exec(await ask("okts", address)) ?? []
     if (verdict === "unknown") return compareVoters(server, ask, reason)
     if (verdict !== undefined) return { verdict: verdict as StopAnswer["verdict"], reason }

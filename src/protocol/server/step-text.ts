@@ -29,6 +29,7 @@ const noLines: readonly string[] = []
 const shutdownLines = (state: State): readonly string[] => {
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
   if (state.stop === "none" || (state.stop === "closing" && !drains(state)) || behind.length === 0) return noLines
+  if (state.handOver?._tag === "Choosing") return noLines
   const servers = serversText(behind)
   const lines = {
     requested: `continues to lead until ${servers} can follow`,

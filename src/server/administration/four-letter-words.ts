@@ -75,6 +75,10 @@ const reasonLines = ({ ensemble }: ServerStatus): string => {
   return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${waits.join("")}`
 }
 
+/** A line for each voter that the server cannot reach. Only `srvr` has these, because monitors know the missing quorum by a reply of one line. */
+const obstacleLines = ({ ensemble }: ServerStatus): string =>
+  (ensemble?.obstacles?.() ?? []).map((text) => `Unreachable: ${text}\n`).join("")
+
 /** First lines of `srvr` and `stat`. */
 const versionLines = ({ service }: ServerStatus): string =>
   `Zookeeper version: ${versionText}\n${service.mode() === "read-only" ? "READ-ONLY mode; serving only read-only clients\n" : ""}`
@@ -229,6 +233,6 @@ export const fourLetterWord = (
   const answer = (): WordAnswer | Promise<WordAnswer> =>
     known.always === true || isServing(status)
       ? known.answer(status, rest)
-      : `${notServing}\n${refusalLines(status)}${reasonLines(status)}${digestLine(status)}${diskLine(status)}`
+      : `${notServing}\n${refusalLines(status)}${reasonLines(status)}${word === "srvr" ? obstacleLines(status) : ""}${digestLine(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -29,6 +29,8 @@ type EnsembleStatus = {
   readonly okToStop: () => Promise<StopAnswer>
   /** True if this learner has told its leader, this server, that their trees differ. */
   readonly differs?: (id: ServerId) => boolean
+  /** A line for each voter that this server cannot reach, while it stays outside. */
+  readonly obstacles?: () => readonly string[]
 }
 
 export type ServerStatus = {

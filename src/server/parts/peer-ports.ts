@@ -17,6 +17,7 @@ import * as ElectionPort from "../election-port/election-port.ts"
 import type { EventLog } from "./event-log.ts"
 import type { Inbox } from "../inputs/inbox.ts"
 import { openKnownHosts } from "../members/known-hosts.ts"
+import { type Obstacles, obstaclesOf } from "../members/obstacles.ts"
 import { type Log, warnOnce } from "../log/log.ts"
 import { openPeerLogins } from "./logins.ts"
 import { electionPortSettings, quorumPortSettings } from "./part-settings.ts"
@@ -48,6 +49,7 @@ export type PeerPorts = {
   readonly electionPort: ElectionPort.ElectionPort
   readonly okToStop: StopCheck["ask"]
   readonly differs: StopCheck["differs"]
+  readonly obstacles: Obstacles
   /** Lets the other servers go on while a long step of this one lasts. */
   readonly duringLongStep: () => void
   /** Must be called when the members have changed. */
@@ -80,13 +82,16 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   const logins = yield* openPeerLogins(settings, hosts, log).pipe(Effect.provideService(Network, knownHosts.forLogins))
   const security = yield* openPeerSecurity(settings.peerTls, logins, hosts, log)
 
-  // The check sends its questions over the quorum port, which passes the answers back. So it must name the port before that exists.
+  // These two ask the ports, and the ports report to them. So they must name the ports before those exist.
+  const clock = yield* SystemClock
+  const obstacles: Obstacles = obstaclesOf((id) => electionPort.obstacle(id), state, clock, log)
   const stopCheck: StopCheck = stopCheckOf({
-    clock: yield* SystemClock,
+    clock,
     state,
     connectionWith: (id) => zabHost.connections.with(id),
     propose: service.orderNothing,
     roleConflict,
+    staysOutside: () => obstacles.texts().length > 0,
   })
   const warn = warnOnce(log)
   const reportDigest = watchDigests(database.state().wrongDigests, stats, log, true)
@@ -99,7 +104,10 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     database,
     state,
     feed,
-    on: eventLog.quorumPort,
+    on: (event) => {
+      eventLog.quorumPort(event)
+      if (event._tag === "Connected" || event._tag === "Disconnected") obstacles.quorumPort(event)
+    },
     delivered: (txn, applied, isCommitted) => {
       service.applied(applied)
       stats.applied(tree(), applied)
@@ -156,6 +164,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     electionPort,
     okToStop: stopCheck.ask,
     differs: stopCheck.differs,
+    obstacles,
     duringLongStep: () => {
       electionPort.repeatHeartbeats()
       // With its COMMIT, the learners apply a long transaction beside the leader. Otherwise clients would wait for both in turn.

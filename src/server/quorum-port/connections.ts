@@ -57,7 +57,7 @@ export type Connections = {
   readonly lead: () => void
   /** Connects to this leader. */
   readonly follow: (leader: ServerId) => void
-  /** Tries to connect and log in to a server, and keeps the role. `done` gets the reason for a failure. A later call cancels this one. */
+  /** Tries to connect and log in to a server, and keeps the role. `done` gets the reason for a failure. A call has no effect while a trial of the same server runs. */
   readonly tryLeader: (peer: ServerId, done: (why: string | undefined) => void) => void
   /** Closes the connections to the leader and to all learners, because this server looks for a leader. */
   readonly look: () => void
@@ -106,16 +106,21 @@ export const open = Effect.fnUntraced(function* ({
   let leader: Connection | undefined
   const learners = learnerConnections({ self, isMember: (sid) => addresses.has(sid), settings, counters, newId, on: report })
 
-  let cancelTrial: (() => void) | undefined
+  /** The functions that cancel the running trials, by server. */
+  const trials = new Map<ServerId, () => void>()
   const tryLeader: Connections["tryLeader"] = (peer, done) => {
-    cancelTrial?.()
     const address = addresses.get(peer)
-    if (address === undefined) done(`server ${peer} is in no server.N line`)
-    else cancelTrial = tryConnection(address, settings, done)
+    if (address === undefined) return done(`server ${peer} is in no server.N line`)
+    const ended = (why: string | undefined): void => {
+      trials.delete(peer)
+      done(why)
+    }
+    if (!trials.has(peer)) trials.set(peer, tryConnection(address, settings, ended))
   }
 
   const disconnectFromLeader = (): void => {
-    cancelTrial?.()
+    for (const cancel of trials.values()) cancel()
+    trials.clear()
     leader?.close({ reason: "left", detail: "this server changed its role" })
     leader = undefined
   }

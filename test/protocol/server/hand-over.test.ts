@@ -51,9 +51,41 @@ it("a follower that has left is not awaited", () => {
   expect(run(trying, tried(), lost).lines).toEqual(["hands over to server 3"])
 })
 
+const stop: Input = { _tag: "StopRequested" }
+const timeOver: Input = { _tag: "TimePassed", timer: "handOver" }
+/** The result of server 3 about server 2. */
+const otherResult = (epoch: number): Input => received(3, { _tag: "PING", zxid: at(epoch, 2), body: [] })
+
 it("a stop ends the trial", () => {
-  const stopped = run(trying, { _tag: "StopRequested" })
+  const stopped = run(trying, stop, result(-4))
   expect([refusals(stopped), stopped.lines]).toEqual([["this server does not lead any more"], ["hands over to server 3"]])
+})
+
+it("during a stop, the followers try each other, while writes continue", () => {
+  const { outputs, state } = run(healthy, stop)
+  expect(outputs.filter(({ _tag }) => _tag === "Zab")).toEqual([
+    { _tag: "Zab", output: { _tag: "Send", to: 3, packet: { _tag: "PING", zxid: at(-4, 2) } } },
+    { _tag: "Zab", output: { _tag: "Send", to: 2, packet: { _tag: "PING", zxid: at(-4, 3) } } },
+  ])
+  expect([proposes(state), proposes(run(state, otherResult(-4)).state)]).toEqual([true, true])
+})
+
+it.each<[string, Input[], number | undefined]>([
+  ["both are reached", [otherResult(-4), result(-4)], 3],
+  ["the best one cannot be reached", [result(-5), otherResult(-4)], 2],
+  ["the address of the best one is silent", [otherResult(-4), timeOver], 2],
+  ["the links are slow", [timeOver, result(-4)], 3],
+  ["neither can be reached", [result(-5), otherResult(-5)], undefined],
+  ["both addresses are silent", [timeOver, timeOver], undefined],
+])("a stopped leader names only a successor that a quorum has reached: %s", (_, inputs, successor) => {
+  const after = run(healthy, stop, ...inputs)
+  expect([after.state.end.successor, proposes(after.state)]).toEqual([successor, false])
+  expect(tags(after).includes("ReadyToStop")).toBe(successor === undefined)
+})
+
+it("a successor that has fallen behind is not replaced by one that nobody has tried", () => {
+  const behind = run(trying, propose, logged(at(3, 1)), ack(2, at(3, 1)), tried(), result(-4), timeOver)
+  expect([behind.state.end.successor, behind.state.zab.role]).toEqual([undefined, "LOOKING"])
 })
 
 it("without a name, the successor is the follower that has acknowledged the most, or has the highest id", () => {

@@ -59,6 +59,7 @@ const ensembleWith = (given: Given, learnerId = 1) => {
     connectionWith: (id) => (id === learnerId ? connection : undefined),
     propose: (): void => leader.compared({ ...old, counter: old.counter + (counts.proposals += 1) }, "matches"),
     roleConflict: () => undefined,
+    staysOutside: () => false,
   })
   const send = (packet: WirePacket): void => void learner.received({ peer: 3, send: () => undefined }, packet)
   const connection = { peer: learnerId, send }
@@ -77,6 +78,7 @@ const learnerWith = (toLeader: (packet: WirePacket) => void, state = following) 
     connectionWith: () => connection,
     propose: () => undefined,
     roleConflict: () => undefined,
+    staysOutside: () => false,
   })
 }
 

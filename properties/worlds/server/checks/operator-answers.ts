@@ -52,7 +52,11 @@ export const operatorAnswers = (world: World, { random, tree, durability, voters
       written === 0 || durability.holds(folder, written) || durability.heldBeforeLoss(folder, written)
     const fit = others.filter((one) => !wasAway(one) && hasWrite(one))
     const begin = `server ${member.id} answers the question of ${seconds(askedAtMs)} with "${answer}"`
-    if (answer.startsWith("yes") && 2 * fit.length <= ids.length)
+    // A server that stays outside promises only that the ensemble is no worse off without it.
+    const isOutside = /is no part$|has never reached another voter$/.test(answer)
+    if (answer.includes("has no data") && written > 0 && durability.holds(member.folder, written))
+      wrong.push(violation("OkToStopIsTrue", `${begin}, but it has the last acknowledged write`, { servers: [member.id] }))
+    if (answer.startsWith("yes") && !isOutside && 2 * fit.length <= ids.length)
       wrong.push(
         violation(
           "OkToStopIsTrue",

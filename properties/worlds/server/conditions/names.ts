@@ -15,8 +15,8 @@ export const names = {
   unlessMixed: ["FailOverIsBrief", "NewAddressIsFound"],
   open: ({ simulation, shape }) => {
     const service = simulatedNames(simulation)
-    const failOvers = failOverFaults(simulation, shape.participants, shape.tickTimeMs, rowsWithoutNames(service))
     const moves = addressChanges(simulation, service)
+    const failOvers = failOverFaults(simulation, shape.participants, shape.tickTimeMs, { ...rowsWithoutNames(service), ...moves.rows })
     return {
       system: service.within,
       configuredHost: nameOf,

@@ -97,6 +97,8 @@ export type Row = {
   readonly isStar?: true
   /** The line that the victim must log. */
   readonly line?: Sentence
+  /** Runs before the clients connect. Its result is called after the fault has ended. */
+  readonly prepare?: (leader: SimulatedMember, options: Options) => Promise<EndFault>
   readonly start: (victim: SimulatedMember, leader: SimulatedMember, options: Options) => EndFault | Promise<EndFault>
 }
 
@@ -181,6 +183,7 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
     const followers = members.slice(0, participants).filter((one) => one !== leader)
     const victim = row.victim === "leader" ? leader : pick(random, followers)
     const request = pick(random, requests)
+    const endPreparation = await row.prepare?.(leader, options)
     const writers = members.map((member) => ({ member, end: writerAt(member, request, world.now, timeoutMs) }))
     await sleep(random.between(1000, 2000))
     const [beganAt, known] = [world.now(), epochsIn(events).size]
@@ -208,6 +211,7 @@ export const failOverFaults = ({ world }: Simulation, participants: number, tick
       ensemble.note(wrong[0]!)
     }
     await endFault()
+    await endPreparation?.()
     return noEnd
   }
 

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../../engine/ensembles.ts"
 import { noFaults } from "../../rounds/ensemble.ts"
-import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type EndFault, type FaultsOptions, noEnd, stop } from "../../rounds/faults.ts"
 import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedNames } from "../system/names.ts"
@@ -85,8 +85,35 @@ export const addressChanges = ({ world }: Simulation, { state, move }: Simulated
     troubles.set([], "names", false)
     return noEnd
   }
+  /** A rolling update on Kubernetes: a follower has returned with an address that the others do not get yet, and now the leader stops. */
+  const rollingUpdate: Row = {
+    ...failOverRows.restart,
+    prepare: async (leader, { random, ensemble }) => {
+      const moved = pick(
+        random,
+        ensemble.members.filter((one) => one !== leader),
+      )
+      ensemble.troubles.set([], "names", true)
+      await stop(moved)
+      const publish = move(moved.id)
+      state.unpublished = pick(random, ["stale", "missing"] as const)
+      ensemble.note(`server ${moved.id} has a new address, and its name is ${state.unpublished}`, { servers: [moved.id] })
+      moved.process.start()
+      await sleep(foundMs)
+      if (!(await serveAll([moved])) && wrong.length === 0) {
+        const what = `server ${moved.id} reaches all others from its new address, but does not serve`
+        wrong.push(violation("NewAddressIsFound", what, { servers: [moved.id] }))
+        ensemble.note(wrong[0]!)
+      }
+      return async () => {
+        publish()
+        await sleep(learnedMs)
+        ensemble.troubles.set([], "names", false)
+      }
+    },
+  }
   const fault = { name: "new address", start }
-  return { faults: [fault, fault], wrong: wrong as readonly Violation[] }
+  return { faults: [fault, fault], rows: { "restart beside a new address": rollingUpdate }, wrong: wrong as readonly Violation[] }
 }
 
 type Obstruct = (successor: SimulatedMember, options: FaultsOptions<SimulatedEnsemble>) => EndFault

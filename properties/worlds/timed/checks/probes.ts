@@ -132,7 +132,11 @@ const staleInputs = (state: State): readonly Input[] => {
     ...when(repair === undefined, timer("repair"), { _tag: "ContinueRequested" }),
     ...when(leads && rolePhase._tag === "Active", timer("role")),
     ...when(handOver === undefined || !leads, timer("handOver")),
-    ...when(handOver?._tag !== "Trial" && (zab.role !== "FOLLOWING" || leaving), { _tag: "SuccessorTried", successor: 1, why: "late" }),
+    ...when(handOver?._tag !== "Trial" && handOver?._tag !== "Choosing" && (zab.role !== "FOLLOWING" || leaving), {
+      _tag: "SuccessorTried",
+      successor: 1,
+      why: "late",
+    }),
     ...when(state.members?.borrowed === undefined && state.members?.isPausing !== true, timer("members")),
     ...when(state.members === undefined && zab.phase !== "DISCOVERY", { _tag: "Notified", notification: answer }),
     ...(["PeerConnected", "PeerDisconnected", "PeerUnreachable"] as const).map((_tag) => ({ _tag, peer: stranger })),

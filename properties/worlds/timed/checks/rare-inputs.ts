@@ -52,7 +52,10 @@ const limitsEndWaits = inEachStage("limits", (machine, state, course) => {
     "a leader without an epoch resigns at its limit": zab.phase === "BROADCAST" || puts(result, "RoleEnds") || mayExceedLimit,
     "a trial fails at its limit, and the leader stays":
       handOver?._tag !== "Trial" || (puts(result, "HandOverRefused") && next.handOver === undefined && next.rolePhase === rolePhase),
-    "a stop goes on at its limit": next.stop !== "requested",
+    "a stop goes on at its limit":
+      next.stop !== "requested" ||
+      next.handOver?._tag !== handOver?._tag ||
+      (next.handOver?._tag === "Choosing" && handOver?._tag === "Choosing" && next.handOver.isLate && !handOver.isLate),
     "a hand-over goes on at its limit":
       handOver?._tag === "Draining" ? next.handOver === undefined : rolePhase._tag === "Active" || next.rolePhase._tag !== rolePhase._tag,
     "a stopped leader does not vote": stop === "none" || zab.phase !== "BROADCAST" || !puts(result, "RoleEnds"),

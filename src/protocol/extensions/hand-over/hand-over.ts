@@ -1,7 +1,8 @@
 /**
  * Hand-over: passes the lead on without an election, when a leader is stopped or an operator asks
  * for it. The leader proposes nothing more, waits until a follower has its whole log, and names
- * this follower in a last PING. At an operator's request, trial.ts comes first.
+ * this follower in a last PING. Before that, the others must have reached it; see trial.ts for an
+ * operator's request, and choice.ts for a stop.
  *
  * A stopped leader waits until all connected participants have its last transaction. Otherwise, the
  * next leader would first have to bring them up to date. Until that is done, the loss of another
@@ -16,8 +17,9 @@ import type { ServerId } from "../../../base/ensemble.ts"
 import { acceptsWrites, lacksQuorum } from "../../zookeeper/peer/roles.ts"
 import { setTimer } from "../../zookeeper/peer/state.ts"
 import { limitsOf } from "../border.ts"
+import { choiceTimerEnded, chooseSuccessor } from "./choice.ts"
 import { drains, type State, type Step, type View } from "./state.ts"
-import { learnersToTell, needsMark, participantsBehind, successorOf, synchronizesParticipant } from "./successor.ts"
+import { learnersToTell, maySucceed, needsMark, participantsBehind, synchronizesParticipant } from "./successor.ts"
 import { continueTrial, giveUpTrial } from "./trial.ts"
 
 /**
@@ -41,9 +43,9 @@ const hasNothingToAwait = (view: View): boolean => {
 }
 
 const isDrained = (view: View, wanted: ServerId | undefined): boolean =>
-  wanted === undefined
+  view.state.stop === "closing" || wanted === undefined
     ? hasNothingToAwait(view)
-    : view.state.zab.pending.length === 0 && successorOf(view, wanted) !== undefined
+    : view.state.zab.pending.length === 0 && maySucceed(view, wanted)
 
 /** Ends a stop. A leader keeps its role, because it must not send votes. */
 const readyToStop = (step: Step): void => {
@@ -53,15 +55,14 @@ const readyToStop = (step: Step): void => {
   step.emit({ _tag: "ReadyToStop" })
 }
 
-/** Names the successor. */
-const handOver = (step: Step, wanted: ServerId | undefined): void => {
+/** Names the successor, or leaves the choice to an election. */
+const handOver = (step: Step, successor: ServerId | undefined): void => {
   assert(drains(step.state), "a leader's log is final when it names a successor")
   step.set({ handOver: undefined })
-  const successor = successorOf(step, wanted) ?? successorOf(step)
-  if (successor === undefined)
+  if (successor === undefined || !maySucceed(step, successor))
     return step.state.stop === "closing"
       ? readyToStop(step)
-      : step.endRole("NoSuccessor", "resigned: no follower has its whole log")
+      : step.endRole("NoSuccessor", "resigned: the successor does not have its whole log")
   step.nameSuccessor(successor)
   for (const to of learnersToTell(step)) step.tell(to, "HandOver", successor)
   step.resignSoon(`handed over to server ${successor}`)
@@ -80,24 +81,34 @@ const startStopTimer = (step: Step): void =>
   step.emit(setTimer("handOver", limitsOf(step.state.end.settings).shutdownMs))
 
 /** Lets a stopped server accept no more requests. A hand-over that has begun keeps its timer. */
-const close = (step: Step): void => {
+const close = (step: Step, wanted: ServerId | undefined): void => {
   const { state } = step
   step.set({ stop: "closing" })
   if (step.beats()) step.emit({ _tag: "StopReading" })
   if (!acceptsWrites(state)) return
-  step.set({ handOver: { _tag: "Draining" } })
+  step.set({ handOver: { _tag: "Draining", wanted } })
   if (!drains(state) && !hasNothingToAwait(step)) startStopTimer(step)
 }
 
 const isSynchronizing = (state: State): boolean =>
   acceptsWrites(state) && !drains(state) && synchronizesParticipant(state.zab)
 
-const markOrClose = (step: Step): void => {
-  if (!needsMark(step.state)) return close(step)
+const markOrClose = (step: Step, wanted: ServerId | undefined): void => {
+  if (!needsMark(step.state)) return close(step, wanted)
   if (step.state.handOver?._tag === "Marking") return
-  step.set({ handOver: { _tag: "Marking" } })
+  step.set({ handOver: { _tag: "Marking", wanted } })
   step.emit({ _tag: "RequestTransaction" })
   step.emit(setTimer("handOver", stopWaitMinMs))
+}
+
+/** Takes a requested stop through the phases in which the leader still accepts writes. */
+const continueStop = (step: Step): void => {
+  const phase = step.state.handOver
+  if (phase?._tag === "Draining") return close(step, phase.wanted)
+  if (phase !== undefined && phase._tag !== "Choosing" && isSynchronizing(step.state)) return
+  if (phase?._tag === "Marking") return markOrClose(step, phase.wanted)
+  const found = acceptsWrites(step.state) ? chooseSuccessor(step) : undefined
+  if (found !== "not yet") markOrClose(step, found)
 }
 
 /** Begins a stop. `proceed` does the rest. */
@@ -115,7 +126,7 @@ export const proceed = (step: Step): void => {
   if (step.state.handOver === undefined && step.state.stop === "none") return
   continueTrial(step)
   if (step.state.handOver !== undefined && !acceptsWrites(step.state)) step.set({ handOver: undefined })
-  if (step.state.stop === "requested" && !isSynchronizing(step.state)) markOrClose(step)
+  if (step.state.stop === "requested") continueStop(step)
   const phase = step.state.handOver
   if (phase?._tag === "Draining" && isDrained(step, phase.wanted)) handOver(step, phase.wanted)
   const { stop, rolePhase, zab } = step.state
@@ -129,7 +140,9 @@ export const timerEnded = (step: Step): void => {
   const phase = acceptsWrites(step.state) ? step.state.handOver : undefined
   if (phase?._tag === "Trial") giveUpTrial(step, phase)
   else if (phase?._tag === "Draining") handOver(step, phase.wanted)
-  else if (phase !== undefined) close(step)
+  else if (phase?._tag === "Choosing") choiceTimerEnded(step, phase)
+  else if (phase?._tag === "Marking") close(step, phase.wanted)
+  else if (phase?._tag === "Synchronizing") step.set({ handOver: undefined })
 }
 
 /** Ends a stop when the last packets have had their time, before the peer would resign. */

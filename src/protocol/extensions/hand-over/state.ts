@@ -7,8 +7,8 @@ import type { PeerView, RequestTransaction, TimingStep, ViewOf } from "../border
 /**
  * The way to the end of the process.
  *
- * - `requested`: a participant is being synchronized. This can take long and shows no progress, so
- *   the leader still accepts writes.
+ * - `requested`: a leader synchronizes a participant, or looks for a successor. This can take long,
+ *   so it still accepts writes.
  * - `closing`: the server reads no more requests, and a leader hands over.
  * - `ready`: the process can end.
  */
@@ -17,8 +17,10 @@ export type Stop = "none" | "requested" | "closing" | "ready"
 /**
  * The phases of a leader before it names its successor. The timer `handOver` limits each of them.
  *
- *   an operator's request:  Trial ──────────────────────► Draining ──► HandingOver of the peer
- *   a stop:                 Synchronizing ──► Marking ──► Draining ──► HandingOver of the peer
+ *   an operator's request:  Trial ───────────────────────────────────► Draining ──► HandingOver
+ *   a stop:                 Synchronizing ──► Choosing ──► Marking ──► Draining ──► HandingOver
+ *
+ * `wanted` is the successor that has passed its trial. The leader names no other one.
  */
 export type HandOver =
   /** The leader and its learners try to connect to the successor. */
@@ -30,10 +32,20 @@ export type HandOver =
     }
   /** The leader finishes the synchronization of a participant. */
   | { readonly _tag: "Synchronizing" }
+  /** The followers try to connect to all candidates. `isLate` is true once any of them will do. */
+  | {
+      readonly _tag: "Choosing"
+      readonly trials: readonly {
+        readonly successor: ServerId
+        readonly server: ServerId
+        readonly hasPassed: boolean | undefined
+      }[]
+      readonly isLate: boolean
+    }
   /** The leader waits for any proposal, so that the followers in `unasked` acknowledge its log. */
-  | { readonly _tag: "Marking" }
-  /** The leader proposes nothing more, and waits for its followers, or only for `wanted`. */
-  | { readonly _tag: "Draining"; readonly wanted?: ServerId }
+  | { readonly _tag: "Marking"; readonly wanted?: ServerId | undefined }
+  /** The leader proposes nothing more, and waits for `wanted`, or during a stop for all followers. */
+  | { readonly _tag: "Draining"; readonly wanted?: ServerId | undefined }
 
 export type Own = {
   readonly stop: Stop

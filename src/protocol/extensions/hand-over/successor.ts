@@ -9,6 +9,7 @@ import {
   type LearnerProgress,
   type State as ZabState,
 } from "../../zookeeper/zab/state.ts"
+import { limitsOf } from "../border.ts"
 import { drains, type State, type Step, type View } from "./state.ts"
 
 /** Notes the learners that have nothing to acknowledge until the next proposal. */
@@ -78,12 +79,10 @@ export const candidatesOf = (view: View, stays: boolean): readonly ServerId[] =>
   return told.filter((id) => mayLead(ensemble, id) && id <= successorMax)
 }
 
-/** The candidate that has the whole log; of several, the one that an election would choose. */
-export const successorOf = (view: View, wanted?: ServerId): ServerId | undefined => {
-  const { state } = view
-  const behind = participantsBehind(state)
-  const complete = candidatesOf(view, state.stop === "none").filter(
-    (id) => !behind.includes(id) && (wanted ?? id) === id,
-  )
-  return complete.length === 0 ? undefined : Math.max(...complete)
-}
+/** True unless a follower has long acknowledged nothing of what it was sent. */
+export const isUpToDate = (view: View, id: ServerId): boolean =>
+  view.stalledMs(id) <= limitsOf(view.state.end.settings).tickMs / 2
+
+/** True if a server is a candidate, and has the whole log. (Spec: MaySucceed in module Partitions.) */
+export const maySucceed = (view: View, id: ServerId): boolean =>
+  candidatesOf(view, view.state.stop === "none").includes(id) && !participantsBehind(view.state).includes(id)

@@ -1,8 +1,8 @@
 /**
  * The *trial* before a hand-over that an operator has asked for: the leader and its learners each
  * connect and log in to the successor, while the leader continues to lead. Heartbeats cannot show
- * that this works, because their connections are old. Tickets and certificates may have expired
- * since, and then a new connection would fail.
+ * that this works, because their connections are old, or were opened from the other end. Tickets
+ * and certificates may have expired, or a name may lead to a former address.
  */
 import { nobody, type ServerId } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
@@ -12,8 +12,9 @@ import { setTimer } from "../../zookeeper/peer/state.ts"
 import { isFollowing } from "../../zookeeper/zab/learner.ts"
 import { lastKnown } from "../../zookeeper/zab/state.ts"
 import { limitsOf } from "../border.ts"
+import { noteResult } from "./choice.ts"
 import { type HandOver, isRetiring, type Step, type View } from "./state.ts"
-import { candidatesOf, intactLearners, needsMark, participantsBehind } from "./successor.ts"
+import { candidatesOf, intactLearners, isUpToDate, needsMark, participantsBehind } from "./successor.ts"
 
 /** The time in which a server must connect and log in to a successor. */
 export const trialMs = 5000
@@ -27,7 +28,7 @@ const trialOf = ({ state: { handOver } }: View): Trial | undefined =>
   handOver?._tag === "Trial" ? handOver : undefined
 
 const upToDateCandidates = (view: View): readonly ServerId[] =>
-  candidatesOf(view, true).filter((id) => view.stalledMs(id) <= limitsOf(view.state.end.settings).tickMs / 2)
+  candidatesOf(view, true).filter((id) => isUpToDate(view, id))
 
 const refusalOf = (view: View, to: ServerId | undefined): string | undefined => {
   const { state } = view
@@ -107,6 +108,9 @@ export const continueTrial = (step: Step): void => {
 }
 
 const countResult = (step: Step, server: ServerId, successor: ServerId, why: string | undefined): void => {
+  const { handOver } = step.state
+  if (handOver?._tag === "Choosing")
+    return noteResult(step, handOver, { successor, server, hasPassed: why === undefined })
   const trial = trialOf(step)
   if (trial?.successor !== successor) return
   if (why === undefined) step.set({ handOver: { ...trial, passed: [...new Set([...trial.passed, server])] } })

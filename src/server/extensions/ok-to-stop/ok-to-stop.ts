@@ -1,6 +1,7 @@
 /**
  * Tells an operator if the ensemble keeps its quorum without this server. The leader counts only voters that acknowledge a transaction which it has
  * proposed after the question. A server that is dead, under repair, far behind or without a working disk cannot do so, whatever the leader believes.
+ * The leader itself may stop only if these voters also reach a successor; see successors.ts.
  *
  * A learner asks with a packet that every leader answers, and gets "invalid" from one that does not know the question:
  *
@@ -12,8 +13,10 @@ import { isQuorum, isVoter, nobody, type ServerId, votersOf } from "../../../bas
 import * as Zxid from "../../../base/zxid.ts"
 import type { Clock } from "../../../platform/clock.ts"
 import { isRetiring } from "../../../protocol/extensions/hand-over/state.ts"
-import { linkOf } from "../../../protocol/extensions/heartbeats/links.ts"
+import { linkOf, statusOf } from "../../../protocol/extensions/heartbeats/links.ts"
 import type { Availability } from "../../../protocol/extensions/messages.ts"
+import { otherVoters, peerOf } from "../../../protocol/extensions/peers.ts"
+import { isPossiblyNew } from "../../../protocol/extensions/repair/state.ts"
 import type { State } from "../../../protocol/server/state.ts"
 import { leads, servesInRole } from "../../../protocol/zookeeper/peer/roles.ts"
 import { isInitial } from "../../../protocol/zookeeper/reconfiguration/membership.ts"
@@ -22,6 +25,7 @@ import type { WirePacket } from "../../../wire/quorum-packet-contents.ts"
 import { type RoleConflicts, sameLinesRemedy } from "../../members/role-conflicts.ts"
 import type { Connection } from "../../quorum-port/connection.ts"
 import { type Defect, defects, knownDefect, upToDateMs } from "./failure-tolerance.ts"
+import { successorCheckOf } from "./successors.ts"
 
 /** The answer of `ok-to-stop`. `not yet` can become `yes` without a change of the members or their programs; `no` and `unknown` cannot. */
 export type StopAnswer = { readonly verdict: "yes" | "not yet" | "no" | "unknown"; readonly reason: string }
@@ -53,6 +57,10 @@ export const indispensableAnswer: StopAnswer = {
   verdict: "no",
   reason: "the ensemble has no quorum without this server, even if all others run",
 }
+export const withoutRoleAnswer: StopAnswer = {
+  verdict: "not yet",
+  reason: "this server serves no clients, so it cannot tell; check its status",
+}
 export const standaloneAnswer: StopAnswer = { verdict: "no", reason: "no other server takes the clients of a standalone server" }
 
 const answerOf = (state: () => State, { kind, server }: Finding): StopAnswer => {
@@ -73,6 +81,24 @@ const observingVoters = ({ members, zab }: State): readonly ServerId[] =>
   members !== undefined && !isInitial(members.last)
     ? []
     : votersOf(zab.settings.ensemble).filter((id) => !isVoter(zab.settings.ensemble, id))
+
+/**
+ * The answer of a server without an established role. It counts for no quorum now, but an election can need it at any moment. So it may
+ * stop only if it stays outside, and the others have a leader without it, or it has nothing that they could need.
+ */
+const answerWithoutRole = (state: State, staysOutside: boolean): StopAnswer => {
+  const voters = otherVoters(state.election)
+  const leader = voters.find((id) => {
+    const status = statusOf(state, id)
+    return status?.state === "LEADING" && status.epoch > 0 && !status.isLeaderless && status.availability === "intact"
+  })
+  if (staysOutside && leader !== undefined)
+    return { verdict: "yes", reason: `server ${leader} leads a quorum of which this server is no part` }
+  const isEmpty = isPossiblyNew(state.repair) && Zxid.equal(state.zab.processed, Zxid.zero)
+  if (staysOutside && isEmpty && voters.every((id) => peerOf(state.peers, id).last === undefined))
+    return { verdict: "yes", reason: "this server has no data, and has never reached another voter" }
+  return withoutRoleAnswer
+}
 
 /** The finding at present about the voters besides `stopped`. Transactions after `asked` are new. */
 const findingOf = (state: State, stopped: ServerId, asked: Zxid.Zxid, differs: StopCheck["differs"]): Finding => {
@@ -135,6 +161,8 @@ export type StopCheckOptions = {
   /** Lets this leader propose a transaction that changes nothing, and has a digest. */
   readonly propose: () => void
   readonly roleConflict: RoleConflicts["first"]
+  /** True if this server has long been without a role, and cannot reach a voter. */
+  readonly staysOutside: () => boolean
 }
 
 export type StopCheck = {
@@ -148,8 +176,9 @@ export type StopCheck = {
 }
 
 /** Creates the check of a member. */
-export const stopCheckOf = ({ clock, state, connectionWith, propose, roleConflict }: StopCheckOptions): StopCheck => {
+export const stopCheckOf = ({ clock, state, connectionWith, propose, roleConflict, staysOutside }: StopCheckOptions): StopCheck => {
   const pause = (): Promise<void> => new Promise((resolve) => void clock.setTimeout(resolve, lookEveryMs))
+  const successors = successorCheckOf({ clock, state, pause, send: (to, packet) => connectionWith(to)?.send(packet) })
   /** The open questions of this learner, and their answers once they have arrived. */
   const open = new Map<bigint, StopAnswer | undefined>()
   let asked = 0n
@@ -203,11 +232,17 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose, roleConflic
     return answer ?? { verdict: "not yet", reason: `wait for the leader, server ${leader}, which does not answer this server` }
   }
 
+  const answerAsLeader = async (): Promise<StopAnswer> => {
+    const [unreachable, finding] = await Promise.all([successors.unreachable(), examine(state().zab.settings.self)])
+    if (finding.kind !== "quorum" || unreachable === undefined) return answerOf(state, finding)
+    const reason = `wait until the other voters can connect to a successor, such as server ${unreachable}; their logs have the reason`
+    return { verdict: "not yet", reason }
+  }
+
   const findAnswer = async (): Promise<StopAnswer> => {
     const now = state()
-    if (leads(now)) return answerOf(state, await examine(now.zab.settings.self))
-    if (servesInRole(now)) return askLeader()
-    return { verdict: "not yet", reason: "this server follows no leader yet, so it cannot tell; check its status" }
+    if (leads(now)) return answerAsLeader()
+    return servesInRole(now) ? askLeader() : answerWithoutRole(now, staysOutside())
   }
 
   return {
@@ -231,6 +266,7 @@ export const stopCheckOf = ({ clock, state, connectionWith, propose, roleConflic
       toLeader(reports[result])
     },
     received: (connection, packet) => {
+      successors.received(connection.peer, packet)
       if (packet._tag !== "REVALIDATE") return false
       const { peer, send } = connection
       const { body } = packet

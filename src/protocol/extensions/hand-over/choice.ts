@@ -1,0 +1,80 @@
+/**
+ * The choice of a successor during a stop. A stop cannot be refused like an operator's request, so
+ * the followers try all candidates at once, while the leader continues to lead. It takes the best
+ * candidate that a quorum has reached. Without one, it names nobody, and an election follows.
+ */
+import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
+import { setTimer } from "../../zookeeper/peer/state.ts"
+import type { HandOver, Step, View } from "./state.ts"
+import { candidatesOf, intactLearners, isUpToDate } from "./successor.ts"
+
+/** The time in which a quorum must reach a candidate. Service managers kill a server that needs long to stop. */
+export const choiceMs = 2000
+
+/** The part of this time in which the leader waits for the best candidate, although another one was reached. */
+const preferenceMs = 500
+
+type Choosing = Extract<HandOver, { _tag: "Choosing" }>
+
+/** True if a successor and the servers that reach it are a quorum. */
+export const isReachedByQuorum = ({ state }: View, successor: ServerId, reaching: readonly ServerId[]): boolean =>
+  isQuorumOf(state.zab.settings.ensemble, (id) => id === successor || reaching.includes(id))
+
+/**
+ * The trials that show if the voters can continue without this leader. Those of the best candidate
+ * come last, because a follower of an earlier version runs only its last trial.
+ */
+export const trialsOf = (view: View): Choosing["trials"] => {
+  const voters = intactLearners(view).filter((id) => isVoter(view.state.zab.settings.ensemble, id))
+  // The stop waits for the log of every follower that is up to date, so an election would choose the highest id.
+  return candidatesOf(view, false)
+    .toSorted((one, other) => Number(isUpToDate(view, one)) - Number(isUpToDate(view, other)) || one - other)
+    .flatMap((successor) =>
+      voters.map((server) => ({ successor, server, hasPassed: server === successor || undefined })),
+    )
+}
+
+const begin = (step: Step): Choosing => {
+  const choosing = { _tag: "Choosing", trials: trialsOf(step), isLate: false } as const
+  if (choosing.trials.length === 0) return choosing
+  step.set({ handOver: choosing })
+  step.emit(setTimer("handOver", preferenceMs))
+  for (const { successor, server } of choosing.trials) if (server !== successor) step.tell(server, "Trial", successor)
+  return choosing
+}
+
+/** Begins or judges the trials. Returns the successor; undefined if there is none. */
+export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" => {
+  const { handOver } = step.state
+  const { trials, isLate } = handOver?._tag === "Choosing" ? handOver : begin(step)
+  // Followers can leave or begin to stop meanwhile.
+  const present = intactLearners(step)
+  const hasQuorum = (id: ServerId, counts: (hasPassed: boolean | undefined) => boolean): boolean =>
+    isReachedByQuorum(
+      step,
+      id,
+      trials.flatMap(({ successor, server, hasPassed }) =>
+        successor === id && counts(hasPassed) && present.includes(server) ? server : [],
+      ),
+    )
+  const possible = [...new Set(trials.map(({ successor }) => successor))].filter(
+    (id) => present.includes(id) && hasQuorum(id, (hasPassed) => hasPassed !== false),
+  )
+  if (possible.length === 0) return undefined
+  return (isLate ? possible : possible.slice(-1)).findLast((id) => hasQuorum(id, Boolean)) ?? "not yet"
+}
+
+/** Ends the preference for the best candidate, and at its second call the trials without a result. */
+export const choiceTimerEnded = (step: Step, choosing: Choosing): void => {
+  const trials = choosing.isLate ? choosing.trials.filter(({ hasPassed }) => hasPassed !== undefined) : choosing.trials
+  step.set({ handOver: { ...choosing, trials, isLate: true } })
+  if (!choosing.isLate) step.emit(setTimer("handOver", choiceMs - preferenceMs))
+}
+
+/** Notes a follower's result. */
+export const noteResult = (step: Step, choosing: Choosing, result: Choosing["trials"][number]): void => {
+  const trials = choosing.trials.map((one) =>
+    one.successor === result.successor && one.server === result.server ? result : one,
+  )
+  step.set({ handOver: { ...choosing, trials } })
+}
