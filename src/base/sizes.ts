@@ -122,6 +122,10 @@ const service = {
   turnEventsMax: 5000,
   /** The limit for the events and answers that wait behind such a transaction. Above it, the server catches up at once. */
   backlogBytesMax: 64 * mebibyte,
+  /** A leader sends notices only if they save a write this time, in ms. Below it, the extra packets cost as much as they save. */
+  noticeSavingMsMin: 0.5,
+  /** They must also save this share of the time for which they let a read wait. */
+  noticeSavingShareMin: 0.5,
   /** The number of paths in the index of noticed changes (service/extensions/early-commit). With more, all reads wait for them. */
   noticedChangesMax: 16_384,
   /** The size of the answers after which the reads that have waited for such a change continue in the next turn of the event loop. */

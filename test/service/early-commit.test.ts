@@ -11,17 +11,51 @@ it("sends no notice for a write of its own client", () => {
   expect(log()).toBe(false)
 })
 
-it("sends notices only while commits take longer than its own flush", () => {
-  const { forward, log, pass, flush } = leader()
-  const writes = (waitMs: number) =>
-    Array.from({ length: 20 }, () => {
-      forward()
-      const isAnnounced = log()
-      pass(waitMs)
-      flush()
-      return isAnnounced
-    })
-  expect([2, 0.1, 2].map((waitMs) => writes(waitMs).at(-1))).toEqual([true, false, true])
+/** Lets each commit follow the leader's flush after this time, and returns the number of notices. */
+const noticesIn = ({ forward, log, pass, flush }: ReturnType<typeof leader>, writes: number, waitMs: number): number =>
+  Array.from({ length: writes }, () => {
+    forward()
+    const isAnnounced = log()
+    pass(waitMs)
+    flush()
+    return isAnnounced
+  }).filter(Boolean).length
+
+it.each([
+  ["fast links and disks", 0.1, 0.1, 0, "fast network"],
+  ["fast links, and slow disks of the followers", 0.1, 200, 0, "fast network"],
+  ["slow links", 2, 2, 20, undefined],
+  ["slow links, and disks of the followers that add less", 30, 55, 20, undefined],
+  ["slow links, and disks of the followers that add more", 30, 65, 1, "slow disks"],
+  ["slow links, and a slower disk of the leader", 2, 0.1, 1, "slow disks"],
+])("sends notices only if the links cause the wait: %s", (_, roundTripMs, waitMs, notices, timing) => {
+  const server = leader({}, roundTripMs)
+  expect([noticesIn(server, 20, waitMs), server.service.earlyCommits().timing]).toEqual([notices, timing])
+})
+
+it("follows the speed of the disks, but not single outliers", () => {
+  const server = leader()
+  const phases = [
+    [20, 2],
+    [3, 200],
+    [20, 2],
+    [20, 200],
+    [20, 2],
+  ] as const
+  expect(phases.map(([writes, waitMs]) => noticesIn(server, writes, waitMs))).toEqual([20, 3, 20, 8, 11])
+})
+
+it("follows the speed of the links, but not single outliers", () => {
+  const { service, pass, confirm } = leader({}, 0.1)
+  const timingAfter = (roundTripMs: number) => {
+    pass(1000)
+    service.review()
+    pass(roundTripMs)
+    confirm()
+    return service.earlyCommits().timing ?? "notices"
+  }
+  const fast = "fast network"
+  expect([30, 30, 30, 30, 0.1].map(timingAfter)).toEqual([fast, fast, fast, "notices", fast])
 })
 
 it.each(["sync", "move"])("sends no notice while the answer to a follower's %s waits", (kind) => {

@@ -107,7 +107,7 @@ it.each([
   flush()
   notice(set("/a"))
   reader.say(asking(3, get("/a")))
-  expect([xidsAt(reader), service.earlyCommits()]).toEqual([[], { isNear: false, delayedReads: 2, timeouts: 1 }])
+  expect([xidsAt(reader), service.earlyCommits()]).toEqual([[], { timing: undefined, delayedReads: 2, timeouts: 1 }])
 })
 
 it.each([

@@ -10,7 +10,7 @@ import { answered, asking, begun, connecting } from "./talking.ts"
 
 const ignore = () => undefined
 
-export const leader = (options: AloneOptions = {}) => {
+export const leader = (options: AloneOptions = {}, roundTripMs = 2) => {
   let notice = zero
   const failOver = {
     leaderServes: true,
@@ -35,6 +35,7 @@ export const leader = (options: AloneOptions = {}) => {
     server.flush()
     return { talk, session: begun(talk) }
   }
+  server.pass(roundTripMs)
   confirm()
   const { talk: client, session } = begin(12_000)
   const next = () => ({ ...lastZxid(tree), counter: lastZxid(tree).counter + 1 })

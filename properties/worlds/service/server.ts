@@ -61,11 +61,22 @@ const settingsOf = (serverId: number, { settings }: Scenario): Settings => ({
   ...settings,
 })
 
+/** Time stands still between ticks, so notices need not save any. */
+const anyNotice = { noticeSavingMsMin: 0, noticeSavingShareMin: 0 }
+
 /** Buffers are small, because an exploration creates many thousands of services. */
 const sizesOf = ({ sizes }: Scenario): Sizes => ({
   ...usualSizes,
   prepare: { ...usualSizes.prepare, sharedArrayBytes: 1024, transactionBytesMin: 128 },
-  service: { ...usualSizes.service, copyBlockBytes: 256, sharedCopyBytesMax: 128, firstFrameBytes: 128, latenciesMax: 1, ...sizes },
+  service: {
+    ...usualSizes.service,
+    ...anyNotice,
+    copyBlockBytes: 256,
+    sharedCopyBytesMax: 128,
+    firstFrameBytes: 128,
+    latenciesMax: 1,
+    ...sizes,
+  },
 })
 
 const lengthBytes = 4

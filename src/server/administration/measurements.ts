@@ -125,7 +125,7 @@ const quotaValues = ({ replica }: ServerStatus): Measurements["keyedGauges"] => 
 /** The state of early commits, which only a leader has. */
 const earlyCommitValues = ({ ensemble, service, config }: ServerStatus): { gauges: GaugeValues; reasons: ReadonlyMap<string, number> } => {
   if (ensemble === null || service.mode() !== "leader") return { gauges: {}, reasons: new Map() }
-  const obstacle = earlyCommitObstacle(config.settings.service, ensemble.state(), ensemble.earlyCommits().isNear)
+  const obstacle = earlyCommitObstacle(config.settings.service, ensemble.state(), ensemble.earlyCommits().timing)
   return {
     gauges: { early_commit_active: Number(obstacle === undefined), early_commit_blocking_server: obstacle?.server },
     reasons: new Map(obstacle && [[obstacle.reason.replaceAll(" ", "_"), 1]]),

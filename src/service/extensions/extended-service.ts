@@ -17,11 +17,13 @@ import { type Service, serviceOf, serviceOver } from "../service.ts"
 import { entryPoints, readTime } from "../time.ts"
 import {
   committed,
+  countRoundTrip,
   createEarlyCommit,
   type EarlyCommit,
   endEarlyCommit,
-  isNear,
   logged,
+  type Timing,
+  timingOf,
 } from "./early-commit/early-commit.ts"
 import {
   connectionClosed,
@@ -77,8 +79,8 @@ export type ExtendedDependencies = ServiceDependencies & {
 
 /** The service's figures of early commits, for operators. */
 export type EarlyCommitStatus = Pick<Waiting, "delayedReads" | "timeouts"> & {
-  /** True while this leader sends no notices, because they would save no time. */
-  readonly isNear: boolean
+  /** Defined while this leader sends no notices, because they would save too little time. */
+  readonly timing: Timing | undefined
 }
 
 export type ExtendedService = Service & {
@@ -203,7 +205,7 @@ const withExtensions = (
     // (Spec: MayAnnounce in module Confirmation.) (Spec: MayAnnounce in module Holding.)
     logged: (zxid) =>
       logged(early, zxid) && parts.ordering.learnerSyncs.length === 0 && holds.moves.answers.length === 0,
-    earlyCommits: () => ({ isNear: isNear(early), delayedReads: waiting.delayedReads, timeouts: waiting.timeouts }),
+    earlyCommits: () => ({ timing: timingOf(early), delayedReads: waiting.delayedReads, timeouts: waiting.timeouts }),
     applying: (txn) => answerSyncsBefore(parts, txn),
     applied: (result) => {
       if (parts.role.mode !== undefined) lease.contactAtMs = readTime(parts.time)
@@ -246,7 +248,7 @@ const withoutExtensions = (plain: Service): ExtendedService => ({
   leadConfirmed: ignore,
   committing: ignore,
   logged: () => false,
-  earlyCommits: () => ({ isNear: false, delayedReads: 0, timeouts: 0 }),
+  earlyCommits: () => ({ timing: undefined, delayedReads: 0, timeouts: 0 }),
   applying: ignore,
   polled: ignore,
   // The probes of other servers must not count as resumed sessions.
@@ -263,8 +265,11 @@ export const extendedServiceOf = (
   const { failOver } = dependencies
   if (failOver === undefined) return withoutExtensions(serviceOf(settings, dependencies, sizes))
   const parts = partsOf(settings, dependencies, sizes)
-  // A leader that answers a check as valid also records moves.
-  const leases = leasesOf(parts, failOver, (isValid) => void (holds.recordsMoves = isValid))
+  const leases = leasesOf(parts, failOver, {
+    // A leader that answers a check as valid also records moves.
+    checkAnswered: (isValid) => void (holds.recordsMoves = isValid),
+    quorumEchoed: (afterMs) => countRoundTrip(early, afterMs),
+  })
   const { shut, open, of } = leases.gate
   const holds: Holds = holdsOf(parts, failOver, { shut, open, isResuming: (connection) => of(connection).isResuming })
   const early = createEarlyCommit(parts)

@@ -1,15 +1,19 @@
 /** `mntr`, Prometheus and `conf` show whether early commits are active, and why not. */
 import { expect, it } from "vitest"
 import { prometheusText } from "../../../src/server/administration/prometheus.ts"
+import type { Timing } from "../../../src/service/extensions/early-commit/early-commit.ts"
 import { type StandIn, standIn, wordText } from "./stand-in.ts"
 
 /** The leader 3 with these learners; server 4 is an observer. */
-const leader = (learners: readonly number[], { isNear = false, lines = [] as readonly string[] } = {}): StandIn => {
+const leader = (
+  learners: readonly number[],
+  { timing = undefined as Timing | undefined, lines = [] as readonly string[] } = {},
+): StandIn => {
   const status = standIn({ id: 3, mode: "leader", lines })
   const state = status.ensemble!.state()
   const { members } = state.zab.settings.ensemble
   const zab = { ...state.zab, learners: state.zab.learners.map((one, at) => (learners.includes(members[at]!.id) ? one : undefined)) }
-  const earlyCommits = () => ({ isNear, delayedReads: 7, timeouts: 1 })
+  const earlyCommits = () => ({ timing, delayedReads: 7, timeouts: 1 })
   return { ...status, ensemble: { ...status.ensemble!, state: () => ({ ...state, zab }), earlyCommits } }
 }
 
@@ -23,7 +27,8 @@ it.each([
     ["zk_early_commit_active\t0", "zk_early_commit_blocking_server\t4", "zk_observer_early_commit_blocked\t1"],
   ],
   ["no follower", leader([]), ["zk_early_commit_active\t0", "zk_no_follower_early_commit_blocked\t1"]],
-  ["a fast network", leader([1, 2], { isNear: true }), ["zk_early_commit_active\t0", "zk_fast_network_early_commit_blocked\t1"]],
+  ["a fast network", leader([1, 2], { timing: "fast network" }), ["zk_early_commit_active\t0", "zk_fast_network_early_commit_blocked\t1"]],
+  ["slow disks", leader([1, 2], { timing: "slow disks" }), ["zk_early_commit_active\t0", "zk_slow_disks_early_commit_blocked\t1"]],
   ["a follower's view", standIn({ id: 1, mode: "follower" }), null],
 ])("mntr shows the state: %s", (_, status, lines) => expect(linesOf(status)).toEqual(lines))
 

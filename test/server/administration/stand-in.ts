@@ -183,7 +183,7 @@ export const standIn = (given: Given): StandIn => {
         : {
             state: () => state,
             connections: { with: (peer) => (peer === 4 ? observer : undefined) },
-            earlyCommits: () => ({ isNear: false, delayedReads: 0, timeouts: 0 }),
+            earlyCommits: () => ({ timing: undefined, delayedReads: 0, timeouts: 0 }),
             okToStop: () => Promise.resolve({ verdict: "not yet", reason: "wait for server 2" }),
           },
     stats: serverStats({ wallMs: () => wallMs, elapsedMs: () => elapsedMs }, usualServerSizes),

@@ -105,6 +105,8 @@ export const lowValues: Readonly<Record<string, readonly number[]>> = {
   "service/turnEventsMax": [1 / 16, 1],
   "service/backlogBytesMax": [1000, 100_000],
   "service/noticedChangesMax": [2, 8],
+  "service/noticeSavingMsMin": [0],
+  "service/noticeSavingShareMin": [0],
 }
 
 /** Sizes that get the value of another one, as they do in the stored runs. */

@@ -1,6 +1,7 @@
 /** Tells operators why a leader lets no follower commit early. */
 import { type Obstacle, obstacleToNotices } from "../../../protocol/extensions/early-commit/early-commit.ts"
 import type { State } from "../../../protocol/server/state.ts"
+import type { Timing } from "../../../service/extensions/early-commit/early-commit.ts"
 import type { ServiceSettings } from "../../config/service-settings.ts"
 
 /** True if this server sends notices as a leader, where they are possible. */
@@ -10,8 +11,8 @@ export const allowsEarlyCommits = ({ sessions }: ServiceSettings): boolean => se
 export const earlyCommitObstacle = (
   settings: ServiceSettings,
   state: State,
-  isNear: boolean,
-): Obstacle | { readonly reason: "disabled" | "fast network"; readonly server?: undefined } | undefined => {
+  timing: Timing | undefined,
+): Obstacle | { readonly reason: "disabled" | Timing; readonly server?: undefined } | undefined => {
   if (!allowsEarlyCommits(settings)) return { reason: "disabled" }
-  return obstacleToNotices(state) ?? (isNear ? { reason: "fast network" } : undefined)
+  return obstacleToNotices(state) ?? (timing && { reason: timing })
 }

@@ -22,11 +22,11 @@ import { type LeaseDependencies, type Leases, noConfirmations, noGrants, noLease
 export const leasesOf = (
   parts: Leases["parts"],
   server: LeaseDependencies,
-  checkAnswered: Leases["checkAnswered"],
+  listeners: Pick<Leases, "checkAnswered" | "quorumEchoed">,
 ): Leases => {
   const lease = noLease(parts.dependencies.wallClockMs())
   const gate = gateOf(parts, lease)
-  return { parts, server, checkAnswered, lease, gate, grants: noGrants(), confirmations: noConfirmations() }
+  return { parts, server, ...listeners, lease, gate, grants: noGrants(), confirmations: noConfirmations() }
 }
 
 /** Forgets everything that belongs to the role. */

@@ -83,6 +83,8 @@ export const probeAnswered = (leases: Leases, sessionId: bigint, isValid: boolea
   else if (!isValid) return void (lease.needsChecks = true)
   const { sentAtMs, checked } = probe
   lease.contactAtMs = dependencies.elapsedMs()
+  if (sessionId === leaseSession && ordersTransactions(leases.parts.role))
+    leases.quorumEchoed(lease.contactAtMs - sentAtMs)
   const formerAgeMs = lease.contactAtMs - lease.beganAtMs
   lease.beganAtMs = Math.max(lease.beganAtMs, sentAtMs)
   if (checked !== undefined) {

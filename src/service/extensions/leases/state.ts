@@ -26,6 +26,8 @@ export type Leases = {
   readonly server: LeaseDependencies
   /** Gets the answer to each check. Only a leader with this extension answers "valid". */
   readonly checkAnswered: (isValid: boolean) => void
+  /** On a leader: gets the duration of each of its own probes, which wait for no disk. */
+  readonly quorumEchoed: (afterMs: number) => void
   readonly lease: Lease
   readonly gate: Gate
   grants: Grants
