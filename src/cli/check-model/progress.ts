@@ -1,11 +1,12 @@
 /**
  * Shows the progress of `check:model`. On a terminal, a block of lines is redrawn in place. In a file or pipe, a line is added when a
- * search ends. In addition, every few seconds a line is added for each running search.
+ * search ends. In addition, every few seconds a line is added for each running search, and one for the whole run.
  */
 import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { Job } from "../engines/engine.ts"
 import { differencesFromManifest, differencesInCounts, differencesInVerdict, isDecided, labelOf } from "./judge.ts"
 import { isOrdinary } from "./manifest.ts"
+import { remainingSeconds } from "./remaining-time.ts"
 
 const count = (value: number): string => Math.round(value).toLocaleString("en-US")
 
@@ -82,7 +83,7 @@ type ProgressDisplay = {
   readonly started: (job: Job, now: number) => void
   readonly progressed: (job: Job, progress: Progress, now: number) => void
   /** Prints the line of a job, and `details` below it. Expected violations and mutants get no line, so that a real violation stands out. */
-  readonly finished: (job: Job, result: RunResult, details?: readonly string[]) => void
+  readonly finished: (job: Job, result: RunResult, now: number, details?: readonly string[]) => void
   /** Redraws the lines on a terminal. In a file or pipe, adds a line for each running job, at most every `plainEveryMs`. */
   readonly tick: (now: number) => void
   /** Erases the redrawn lines. */
@@ -91,37 +92,48 @@ type ProgressDisplay = {
 
 const plainEveryMs = 5000
 
-/** Creates the display for `total` jobs. */
-export const makeProgressDisplay = (screen: Screen, total: number): ProgressDisplay => {
+/** Creates the display for these jobs. */
+export const makeProgressDisplay = (screen: Screen, jobs: readonly Job[]): ProgressDisplay => {
   const running = new Map<Job, { readonly since: number; report: TimedProgress | null }>()
-  let done = 0
+  const ended = new Map<Job, number>()
+  let begun: number | null = null
   let drawn = 0
   let lastPlain: number | null = null
+  const prefix = (): string => `[${ended.size}/${jobs.length}] `
   const erase = (): void => {
     // `\r` moves the cursor back to the first column, because the terminal may have echoed typed characters such as ^C.
     if (drawn > 0) screen.write(`\r\u001b[${drawn}A\u001b[J`)
     drawn = 0
   }
   const lines = (now: number, width = Number.POSITIVE_INFINITY): readonly string[] => {
-    const prefix = `[${done}/${total}] `
-    return [...running].map(([job, { since, report }]) => prefix + progressLine(job, report, (now - since) / 1000, width - prefix.length))
+    const elapsed = new Map(Array.from(running, ([job, { since }]) => [job, (now - since) / 1000]))
+    const ofJobs = Array.from(
+      running,
+      ([job, { report }]) => prefix() + progressLine(job, report, elapsed.get(job)!, width - prefix().length),
+    )
+    if (jobs.length === 1 || begun === null || running.size === 0) return ofJobs
+    const left = remainingSeconds(jobs, ended, elapsed)
+    // Seconds would pretend a precision that the estimate lacks.
+    const estimate = left < 1 ? "" : `  about ${left < 90 ? duration(left) : duration(60 * Math.round(left / 60)).replace(" 0 s", "")} left`
+    return [...ofJobs, `${prefix()}whole run  ${duration((now - begun) / 1000)}${estimate}`.slice(0, width)]
   }
   return {
     started: (job, now) => {
       running.set(job, { since: now, report: null })
+      begun ??= now
       lastPlain ??= now
     },
     progressed: (job, progress, now) => {
       const entry = running.get(job)
       if (entry !== undefined) entry.report = { progress, seconds: (now - entry.since) / 1000 }
     },
-    finished: (job, result, details = []) => {
+    finished: (job, result, now, details = []) => {
+      ended.set(job, (now - (running.get(job)?.since ?? now)) / 1000)
       running.delete(job)
-      done += 1
       const outcome = { ...job, result }
       if (!isOrdinary(job.model) && isDecided(outcome) && differencesFromManifest(outcome).length + details.length === 0) return
       erase()
-      screen.write(`[${done}/${total}] ${[finishedLine(job, result), ...details].join("\n")}\n`)
+      screen.write(`${prefix()}${[finishedLine(job, result), ...details].join("\n")}\n`)
     },
     tick: (now) => {
       if (screen.live) {

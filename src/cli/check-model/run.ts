@@ -68,7 +68,7 @@ export const runPlan = ({ jobs, order, engines, workers, stopsEarly, show }: Pla
     Effect.gen(function* () {
       const results = new Map<Job, RunResult>()
       const todo = jobs.filter((job) => isAssigned(job.model, job.engine)).sort((a, b) => order.indexOf(a.model) - order.indexOf(b.model))
-      const display = makeProgressDisplay(screen, todo.length)
+      const display = makeProgressDisplay(screen, todo)
       const stop = yield* Deferred.make<void>()
       yield* Effect.addFinalizer(() => Effect.sync(display.close))
       yield* Effect.sync(() => display.tick(performance.now())).pipe(Effect.repeat(Schedule.spaced("200 millis")), Effect.forkScoped)
@@ -80,7 +80,7 @@ export const runPlan = ({ jobs, order, engines, workers, stopsEarly, show }: Pla
         const isUnexpected = differencesInVerdict({ ...job, result: found }).length > 0
         const result = isUnexpected || job.isExplained === true ? yield* Effect.promise(() => explained(job, found)) : found
         results.set(job, result)
-        display.finished(job, result, result.verdict === "violated" ? show(job, result) : [])
+        display.finished(job, result, performance.now(), result.verdict === "violated" ? show(job, result) : [])
         if (stopsEarly && (isUnexpected || result.verdict === "error")) yield* Deferred.succeed(stop, undefined)
       })
       yield* Effect.raceFirst(Deferred.await(stop), Effect.forEach(todo, check, { concurrency: workers, discard: true }))

@@ -11,26 +11,27 @@ const progress = { generated: 2000, distinct: 30, queue: 12, depth: 3 }
 describe("the progress display without a terminal", () => {
   it("prints a line every five seconds, and at the end of a job", () => {
     const { written, screen: plain } = screen(false)
-    const display = makeProgressDisplay(plain, 2)
     const one = job()
+    const display = makeProgressDisplay(plain, [one, job(model({ seconds: 2249 }))])
     display.started(one, 0)
     display.tick(200)
     display.progressed(one, progress, 4000)
     display.tick(5000)
     display.tick(5200)
-    display.finished(one, held)
+    display.finished(one, held, 6000)
     display.tick(20_000)
     expect(written).toEqual([
       "[0/2] Election three-servers (embedded)  2,000 generated  30 distinct  12 queued  8 states/s  5 s  about 11 s left\n",
+      "[0/2] whole run  5 s  about 3 min left\n",
       "[1/2] Election three-servers (embedded)  holds  120 distinct  diameter 9  1.3 s\n",
     ])
   })
 
   it("marks an unexpected violation, and is silent about an expected one", () => {
     const { written, screen: plain } = screen(false)
-    const display = makeProgressDisplay(plain, 2)
-    display.finished(job(mutant), broken)
-    display.finished(job(), broken, ["the run"])
+    const display = makeProgressDisplay(plain, [job(mutant), job()])
+    display.finished(job(mutant), broken, 0)
+    display.finished(job(), broken, 0, ["the run"])
     expect(written).toEqual([expect.stringMatching(/^\[2\/2\] UNEXPECTED .* violated: OrderIsTotal.*\nthe run\n$/)])
   })
 })
@@ -38,22 +39,22 @@ describe("the progress display without a terminal", () => {
 describe("the progress display on a terminal", () => {
   it("redraws its lines in place, cuts them to the width, and erases them at the end", () => {
     const { written, screen: live } = screen(true)
-    const display = makeProgressDisplay(live, 2)
     const [one, two] = [job(), job(mutant)]
+    const display = makeProgressDisplay(live, [one, two])
     display.started(one, 0)
     display.started(two, 0)
     display.progressed(one, progress, 900)
     display.tick(1000)
     const block = written.join("")
-    expect(block.split("\n")).toHaveLength(3)
+    expect(block.split("\n")).toHaveLength(4)
     for (const line of block.split("\n")) expect(line.length).toBeLessThan(60)
     display.tick(1200)
-    expect(written[1]).toBe("\r\u001b[2A\u001b[J")
-    display.finished(one, held)
+    expect(written[1]).toBe("\r\u001b[3A\u001b[J")
+    display.finished(one, held, 1300)
     expect(written.at(-1)).toContain("[1/2] Election three-servers")
     display.tick(1400)
     display.close()
-    expect(written.at(-1)).toBe("\r\u001b[1A\u001b[J")
+    expect(written.at(-1)).toBe("\r\u001b[2A\u001b[J")
   })
 })
 
