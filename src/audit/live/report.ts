@@ -87,12 +87,16 @@ const judgementLines = (result: Result, explanationOf: (violation: Violation) =>
 export const factsOf = ({ servers, totals, faults, nodes, unchecked }: LiveReport): readonly (readonly [name: string, value: string])[] => {
   const { answers, events, acknowledged, refused, unknown, sessions, expired } = totals
   const causes = Object.entries(faults).map(([name, times]) => `${name} ${count(times)}`)
+  const cause = " (clients also disconnect on purpose)"
   return [
     ["servers", servers.map((server) => `${server.id} (${formatAddress(server)})`).join(", ")],
     ["sessions", `${count(sessions)}, of which ${count(expired)} expired`],
     ["replies", `${count(answers)}, and ${counted(events, "watch event")}`],
-    ["writes", `${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} without a reply`],
-    ["faults", causes.length === 0 ? "none" : causes.join(", ")],
+    [
+      "writes",
+      `${count(acknowledged)} acknowledged, ${count(refused)} refused, ${count(unknown)} without a reply${unknown === 0 ? "" : cause}`,
+    ],
+    ["faults", causes.length === 0 ? "none injected by the audit" : causes.join(", ")],
     ["final tree", nodes === null ? "unknown" : counted(nodes, "node")],
     ...unchecked.map((reason) => ["unchecked", reason] as const),
   ]
