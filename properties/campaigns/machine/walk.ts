@@ -13,7 +13,7 @@ import { isRepairMutant } from "../../worlds/mutants/machine.ts"
 import { membersText } from "../../engine/report/members.ts"
 import { changeOf } from "../../worlds/zab/checks/change.ts"
 import { coreRules, CoreRun, isRule, repairRules } from "../../worlds/zab/checks/core.ts"
-import { invariantNames, twins } from "../../worlds/zab/checks/invariants.ts"
+import { invariantNames, twins, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { unbounded, type World as ZabWorld } from "../../worlds/zab/world/world.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
@@ -362,7 +362,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     isCommand: isFault,
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
-      lines: options.subject === undefined ? [] : checkedText(options.subject, options),
+      lines: options.subject === undefined ? [twinsCaveat] : checkedText(options.subject, options),
       tables: {
         events: Object.entries(events),
         "actions of the servers": Object.entries(counted).filter(([, times]) => times > 0),

@@ -22,7 +22,7 @@ import { openRun, traceOfRun } from "../../worlds/traces/zab/recording.ts"
 import { changeOf } from "../../worlds/zab/checks/change.ts"
 import { coreRules, coreRunFor } from "../../worlds/zab/checks/core.ts"
 import { equal } from "../../worlds/zab/checks/histories.ts"
-import { allViolated, firstViolated, invariantNames, type InvariantName, twins } from "../../worlds/zab/checks/invariants.ts"
+import { allViolated, firstViolated, invariantNames, type InvariantName, twins, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf, judgeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden, mutantsIn, rulesFor } from "../../worlds/zab/hosting/hosting.ts"
 import { lines, stepsOf } from "../../worlds/zab/report/lines.ts"
@@ -351,11 +351,11 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     }),
     picture: (initial, steps) => zabRun(initial, steps, true),
     trace: ({ stage }, events, about) => traceOfRun(stage, events, about),
-    summary: (tally, { subject, only, validate }) => ({
+    summary: (tally, { subject, only, validate, formulas }) => ({
       // All properties of another implementation follow from its packets, its disk and its tree, except for its recent commits.
       lines:
         subject === undefined
-          ? []
+          ? [twinsCaveat, ...(formulas === 0 ? [] : [`About one of ${formulas} runs was also checked with the formulas (--formulas).`])]
           : [
               `checked properties: ${only ?? [...propertyNames, ...(validate > 0 ? [notNext] : [])].join(", ")}`,
               `not checked: ${[...(validate === 0 ? ["the steps, because of --validate 0"] : []), hidden].join("; ")}`,

@@ -61,6 +61,7 @@ export const exploreDefaultServer = async (some = parts, print = (line: string):
     print(`\n${feature}`)
     for (const [at, names] of each.entries()) if (names.length > 0) print(`  ${some[at]!.exploration.name}: ${names.join(", ")}`)
   }
+  for (const { caveat } of some.map(({ exploration }) => exploration)) if (caveat !== undefined) print(`\n${caveat}`)
   print(`\nAll properties hold in the ${count(states)} states of ${counted(bounds, "bound")}.`)
   print(problems.length === 0 ? "Each action of each feature was taken." : `NOT COVERED:\n  ${problems.join("\n  ")}`)
   return problems.length === 0 ? 0 : 1

@@ -2,7 +2,7 @@
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../worlds/mutants/server.ts"
 import { coreRules, repairRules } from "../../worlds/zab/checks/core.ts"
-import { stateNames as invariants } from "../../worlds/zab/checks/invariants.ts"
+import { stateNames as invariants, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { boundNames } from "../../worlds/machine/bounds.ts"
 import { boundsOfMutants, defaultBoundNames } from "../../worlds/machine/default/bounds.ts"
 import { decisionProperties } from "../../worlds/machine/default/judge.ts"
@@ -15,6 +15,7 @@ import { membersText } from "../../engine/report/members.ts"
 export const machineExploration: Exploration<Task["bound"], string> = {
   name: "machine",
   section: "Server state machines",
+  caveat: twinsCaveat,
   about: `Runs the server state machine (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
 step with the proved cores. The bounds from notices-return on have all safety extensions.`,

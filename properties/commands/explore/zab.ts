@@ -4,7 +4,7 @@ import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds
 import { type BoundName, boundNames } from "../../worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
 import { coreRules } from "../../worlds/zab/checks/core.ts"
-import { stateNames } from "../../worlds/zab/checks/invariants.ts"
+import { stateNames, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden } from "../../worlds/zab/hosting/hosting.ts"
 import { lines } from "../../worlds/zab/report/lines.ts"
@@ -14,6 +14,7 @@ import { membersText } from "../../engine/report/members.ts"
 export const zabExploration: Exploration<BoundName, ZabMutantName> = {
   name: "zab",
   section: "Synchronization",
+  caveat: twinsCaveat,
   about: `Runs the code of Zab in every state that simulated servers can reach within a bound, and checks the invariants of module
 SyncProperties in each state. Compares each step with the proved module ZabCore.`,
   aboutBounds: "spec/models.md describes the bounds that begin with sync",

@@ -50,12 +50,14 @@ export type Exploration<B extends string, M extends string> = ExplorationNames<B
   readonly goal: { readonly actions: readonly string[]; readonly missing: string }
   /** The checked and unchecked properties of another implementation, for the report. `only` are those that the user has selected. */
   readonly notes?: (file: string, only: readonly string[] | undefined) => readonly string[]
+  /** A limit of the check, for a report without a violation. */
+  readonly caveat?: string
   /** The trace of a path, as text. */
   readonly traceOf?: (task: ExplorationTask<B, M>, path: readonly number[]) => string
 }
 
 /** The part of an exploration that its report needs. */
-type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "goal" | "notes">
+type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "goal" | "notes" | "caveat">
 
 /** The largest amount of memory that this process has used, in bytes. */
 const memory = (): number => process.resourceUsage().maxRSS * 1024
@@ -121,7 +123,7 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
 }
 
 const asText = (
-  { name, section, threadsMax, goal, notes }: Reported,
+  { name, section, threadsMax, goal, notes, caveat }: Reported,
   options: Options,
   found: Found,
   run: Explained | undefined,
@@ -135,6 +137,7 @@ const asText = (
     `${count(distinct)} distinct states, ${count(generated)} generated, diameter ${diameter}, ${seconds.toFixed(1)} s, ${perSecond(distinct, seconds)} states/s${threads}, ${count(memory() / 1e6)} MB of memory.`,
     `Steps: ${taken.join(", ")}.`,
     `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
+    ...(caveat === undefined || found.outcome._tag !== "Holds" || options.task.subject !== undefined ? [] : [caveat]),
   ]
   const [result, command] = [verdict(found, options.limits, goal), commandOf(name, options)]
   if (found.outcome._tag !== "Violated" || run === undefined) return [result, ...statistics, `Repeat with: ${command}`, ""].join("\n")

@@ -57,3 +57,7 @@ export const allViolated = (before: World | undefined, world: World): readonly I
   const change = changeOf(before, world)
   return invariantNames.filter((name) => !twins[name](change))
 }
+
+/** Tells a user who has edited a formula that a check has not read it. */
+export const twinsCaveat =
+  "The invariants of SyncProperties.tla were checked as TypeScript functions, which ignore edits of that module; npm run check:model checks those."

@@ -13,6 +13,7 @@ const explored = async (part: Partial<Part>) => {
 
 it("lists each feature with its bounds", async () => {
   const { code, text } = await explored({ actions: { bootstrap: machine.actions.bootstrap! } })
+  expect(text).toContain("which ignore edits of that module")
   expect(text).toMatch(/\nbootstrap\n {2}machine: standalone\n[^]*Each action of each feature was taken/)
   expect(code).toBe(0)
 })
