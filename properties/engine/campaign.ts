@@ -181,6 +181,8 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
   /** The expected actions, faults and situations that never occurred. */
   readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
+  /** The value of `neededSteps` for these options. */
+  readonly neededStepsOf?: (options: Options) => number
   /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
   readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
   /** Repeats the run of `--replay`; undefined without this option. */
@@ -405,7 +407,10 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   }
 
   const judged = (sum: Tally, violations: number) =>
-    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, campaign)
+    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, {
+      ...campaign,
+      neededSteps: campaign.neededStepsOf?.(options),
+    })
   const found = await search<Options, Tally, Finding>({
     about: campaign.nameOf(options),
     program: campaign.program,

@@ -14,6 +14,8 @@ export const minSubjectSteps = 20_000
 export type NeededWork = {
   /** The CPU time after which a missing situation is a failure. */
   readonly neededSeconds?: number
+  /** The steps that such a failure needs as well, because a slow machine takes fewer in that time. */
+  readonly neededSteps?: number | undefined
   /** The runs that another implementation needs to pass, instead of `minSubjectSteps`. */
   readonly neededRuns?: number
 }
@@ -31,7 +33,7 @@ export const judgementOf = <Missing>(
   violations: number,
   mutant: string | undefined,
   subject?: string,
-  { neededSeconds = minCpuSeconds, neededRuns }: NeededWork = {},
+  { neededSeconds = minCpuSeconds, neededSteps = 0, neededRuns }: NeededWork = {},
 ): Judgement<Missing> => {
   const missing = mutant === undefined && subject === undefined ? expected : []
   if (violations > 0) return { exitCode: 1, sentence: "a property is violated", missing }
@@ -45,5 +47,6 @@ export const judgementOf = <Missing>(
   if (missing.length === 0) return { exitCode: 0, sentence: "no property is violated, and all expected situations occurred", missing }
   if (cpuMs < 1000 * neededSeconds)
     return { exitCode: 2, sentence: `not enough time to decide: ${neededSeconds} s of CPU time are needed`, missing }
+  if (steps < neededSteps) return { exitCode: 2, sentence: `not enough time to decide: ${count(neededSteps)} steps are needed`, missing }
   return { exitCode: 1, sentence: "some expected situations never occurred", missing }
 }

@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   unlinkSync,
   utimesSync,
   writeFileSync,
@@ -86,9 +87,18 @@ describe("bin/zoocheck", () => {
     expect(output()).toBe(source)
   })
 
-  it("runs the sources if there is no bundle", () => {
+  it("runs the sources if there is no bundle, or only a part of it", () => {
     put(source, 0)
     expect(output()).toBe(source)
+    put(bundle, 1)
+    put("dist/unfinished", 1)
+    expect(output()).toBe(source)
+  })
+
+  it("names the remedy in a clone that is not installed", () => {
+    put(source, 0)
+    put("package-lock.json", 0)
+    expect(output()).toMatch(/^zoocheck is not installed in this clone yet; run npm ci /)
   })
 
   it("passes signals and exit codes on if Node.js starts it, as with Yarn", async () => {
@@ -203,6 +213,23 @@ describe("bin/prepare", () => {
     expect(outputDuring("exec")).toBe("")
   })
 
+  it("does nothing for npx in a clone that is not installed, because a failure would break later calls", () => {
+    put(source, 0)
+    expect(outputDuring("exec", [])).toBe("")
+  })
+
+  it("builds again after an interrupted build, and for a package if the specification has links", () => {
+    putBuildFiles()
+    put(source, 0)
+    put(bundle, 1)
+    put("dist/unfinished", 1)
+    expect([outputDuring("ci"), outputDuring("ci")]).toEqual(["npm run build", ""])
+    mkdirSync(join(root, "spec"))
+    symlinkSync("zab/Sync.tla", join(root, "spec/Sync.tla"))
+    writeFileSync(join(root, "npm.sh"), "echo $ZOOCHECK_BUILD")
+    expect(outputDuring("ci")).toBe("npm run build\npackage")
+  })
+
   it.each([
     ["Alpine", 'Object.defineProperty(process, "platform", { value: "linux" }); process.report.getReport = () => ({ header: {} })'],
     ["Windows", 'Object.defineProperty(process, "platform", { value: "win32" })'],
@@ -252,7 +279,7 @@ describe("bin/prepare", () => {
   it("fails if the build fails, and leaves no part of it", () => {
     putBuildFiles()
     put(source, 0)
-    writeFileSync(join(root, "npm.sh"), `mkdir dist && touch ${bundle}; exit 1`)
+    writeFileSync(join(root, "npm.sh"), `mkdir -p dist && touch ${bundle}; exit 1`)
     expect(outputDuring("ci")).toMatch(/the build has failed\nexit 1$/)
     expect(existsSync(join(root, bundle))).toBe(false)
   })

@@ -28,8 +28,8 @@ describe("the tiers", () => {
   it("are run by .ci/run and by the release procedure, without a filter", () => {
     expect(read(".ci/run").split("\n")).toEqual(expect.arrayContaining(["npm test", "npm run test:slow"]))
     expect(/\n## Make a release\n(.*?)(?:\n## |$)/s.exec(read("docs/contributing.md"))?.[1]).toContain("`npm run test:nightly -- --fresh`")
-    for (const script of ["test", "test:slow"]) expect(scripts[script]).toMatch(/^vitest run(?: --project \S+)+$/)
-    expect(scripts["test:nightly"]).toBe("node tools/nightly/main.ts")
+    for (const script of ["test", "test:slow"]) expect(scripts[script]).toMatch(/^node bin\/run \S+vitest\.mjs run(?: --project \S+)+$/)
+    expect(scripts["test:nightly"]).toBe("node bin/run tools/nightly/main.ts")
   })
 
   it("include every project", () => {

@@ -1,5 +1,5 @@
 /** The borders between the folders of `spec`, derived configurations, and the copies that the build writes. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join, relative } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
@@ -8,7 +8,7 @@ import { derivedConfiguration } from "../../src/cli/spec/configuration.ts"
 import { writeCopies } from "../../src/cli/spec/copies.ts"
 import { modulesOf, modulesUsedIn } from "../../src/cli/spec/dependencies.ts"
 import { inputOf } from "../../src/cli/spec/load.ts"
-import { findModule, modelNamed, moduleFiles, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
+import { findModule, modelNamed, moduleFiles, specFolder, specManifest, specSearchPath } from "../../src/cli/spec/files.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "zoocheck-spec-"))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -82,20 +82,12 @@ describe("a derived configuration", () => {
   })
 })
 
-it("the copies have the paths of earlier manuals, and need no library", async () => {
-  writeCopies(folder)
+it.each(["links", "files"] as const)("the copies have the paths of earlier manuals, and need no library: %s", async (form) => {
+  for (const part of specManifest().library) cpSync(join(specFolder, part), join(folder, part), { recursive: true })
+  writeCopies(form, folder)
   const isComplete = (name: string): boolean =>
     existsSync(join(folder, `${name}.tla`)) && usedBy(join(folder, `${name}.tla`)).every(isComplete)
   expect(["ZabCoreProof", "RepairProof", "ReconfigurationProof", "Election"].map(isComplete)).toEqual([true, true, true, true])
   const model = { module: join(folder, "models/MCVoteOrder.tla"), config: join(folder, "models/mutant-vote-order-not-total.cfg") }
   expect((await checkFiles(model)).outcome._tag).toBe("InvariantViolated")
-})
-
-it("the build keeps an edited copy", () => {
-  writeCopies(folder)
-  writeFileSync(join(folder, "Leading.tla"), "an idea")
-  expect(writeCopies(folder)).toEqual([expect.stringContaining("Leading.tla is a copy")])
-  expect(writeCopies(folder)).toEqual([])
-  const kept = readdirSync(folder).filter((name) => name.includes(".edited"))
-  expect(kept.map((name) => readFileSync(join(folder, name), "utf8"))).toEqual(["an idea"])
 })

@@ -61,7 +61,8 @@ describe("the published package", () => {
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "zoocheck-package-"))
     const clone = join(folder, "clone")
-    for (const name of readdirSync(root)) if (!notCopied.has(name)) cpSync(join(root, name), join(clone, name), { recursive: true })
+    for (const name of readdirSync(root))
+      if (!notCopied.has(name)) cpSync(join(root, name), join(clone, name), { recursive: true, verbatimSymlinks: true })
     symlinkSync(join(root, "node_modules"), join(clone, "node_modules"))
     expect(run("npm", ["pack", "--silent", "--pack-destination", folder], clone)).toMatchObject({ status: 0 })
 
@@ -200,6 +201,19 @@ describe("the published package", () => {
     const named = code.flatMap((file) => Array.from(textOf(file).matchAll(/inPackage\("(dist\/[^"]+)"\)/g), ([, path = ""]) => path))
     expect(named.length).toBeGreaterThan(5)
     expect(named.filter((path) => !existsSync(join(packageFolder, path)))).toEqual([])
+  })
+
+  it("contains the copies of the specification, and its checks give no verdict while one is edited", () => {
+    const [copy, original] = ["spec/SyncProperties.tla", "spec/zab/SyncProperties.tla"]
+    expect([textOf(copy), textOf("spec/models/SyncProperties.tla")]).toEqual([textOf(original), textOf(original)])
+    onTestFinished(() => cpSync(join(packageFolder, original), join(packageFolder, copy)))
+    writeFileSync(join(packageFolder, copy), "an idea")
+    const refusal = {
+      status: 2,
+      output: expect.stringMatching(`^[^\\n]*${copy} differs from its original, \\S*${original}.*\\n$`) as unknown,
+    }
+    for (const args of [["check-model", "--model", "sync"], ["campaign"], ["explore", "zab"], ["check-trace", "none"]])
+      expect({ args, ...zoocheck(...args) }).toEqual({ args, ...refusal })
   })
 
   it("contains the files that its README links to", () => {

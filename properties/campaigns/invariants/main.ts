@@ -78,6 +78,7 @@ step by step. Without --seconds and --minutes, the search continues after a minu
   ],
   // These runs are long, so the usual time has too few of them for the rarest situations.
   neededSeconds: 180,
+  neededStepsOf: (given) => (hasSiblings(given) ? 1_500_000 : 0),
   replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
   // The corpus has runs of state machines. The seed repeats a run of the storage.
   keep: (finding) => {

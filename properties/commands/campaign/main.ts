@@ -1,8 +1,9 @@
-/** `npm run campaign -- NAME [options]`: starts a campaign. */
+/** `npm run campaign -- [NAME] [options]`: starts a campaign. */
 import { type Campaign, campaigns } from "./campaigns.ts"
 import { withStoredCampaign } from "./stored-runs.ts"
+import { hasEditedCopies } from "../edited-copies.ts"
 import { withWorld } from "../subject-worlds.ts"
-import { known, runWithHelp, UsageError } from "../../engine/options.ts"
+import { known, runWithHelp } from "../../engine/options.ts"
 
 const nameWidth = 18
 
@@ -15,10 +16,10 @@ const linesOf = (group: Campaign["group"]): string =>
     )
     .join("\n")
 
-const usage = `npm run campaign -- NAME [options]
+const usage = `npm run campaign -- [NAME] [options]
 npm run campaign -- --subject FILE [options]
 
-Runs random tests with faults. The main campaigns are:
+Runs random tests with faults. Without a name, runs invariants. The main campaigns are:
 
 ${linesOf("main")}
 
@@ -61,7 +62,8 @@ const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n-
 const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
 
 void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
-  const [name = "", ...rest] = await withWorld("campaign", withStoredCampaign(args))
-  if (name === "" || name.startsWith("--")) throw new UsageError("the name of a campaign is missing")
-  return run(name, rest)
+  const given = await withWorld("campaign", withStoredCampaign(args))
+  const [name, ...rest] = given
+  if (hasEditedCopies()) return 2
+  return name === undefined || name.startsWith("--") ? run("invariants", given) : run(name, rest)
 }).then((code) => (process.exitCode = code))

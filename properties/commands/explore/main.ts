@@ -5,6 +5,7 @@
 import { exploreDefaultServer } from "./default-server.ts"
 import { exploreFailover, failoverCommand } from "./failover.ts"
 import { driftCommand } from "./drift/command.ts"
+import { hasEditedCopies } from "../edited-copies.ts"
 import { withWorld } from "../subject-worlds.ts"
 import { known, runWithHelp, UsageError } from "../../engine/options.ts"
 import { electionsExploration } from "./elections.ts"
@@ -47,6 +48,7 @@ npm run explore -- NAME --help lists the options.
 `
 
 const run = async (given: readonly string[]): Promise<number> => {
+  if (hasEditedCopies()) return 2
   if (given.length === 0) return (await exploreDefaultServer()) || (console.log(), exploreFailover())
   if (given[0] === "failover") return failoverCommand(given.slice(1))
   if (given[0] === "drift") return driftCommand(given.slice(1))

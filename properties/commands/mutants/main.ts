@@ -1,4 +1,5 @@
 /** `npm run mutants`: explores every mutant within its bound, and prints the property that it violates. */
+import { hasEditedCopies } from "../edited-copies.ts"
 import { runMutants, type Searched } from "../../engine/mutants/results.ts"
 import { flag, helpOf, known, readWords, runWithHelp } from "../../engine/options.ts"
 import { election } from "./election.ts"
@@ -48,6 +49,8 @@ const run = async <Name extends string>(protocol: MutatedProtocol<Name>, names: 
   }
   return runMutants(chosen, search, write ? protocol.explorations : undefined)
 }
+
+if (hasEditedCopies()) process.exit(2)
 
 const args = process.argv.slice(2)
 

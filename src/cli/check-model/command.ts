@@ -27,6 +27,7 @@ import { inOrder, isAssigned, reproduceCommand, selectModels, unknownNames } fro
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
 import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
+import { editedCopies, hasCopies, refreshCopies } from "../spec/copies.ts"
 import { styleOf } from "../report/layout.ts"
 
 const positive = Schema.Finite.check(Schema.isGreaterThan(0))
@@ -156,6 +157,9 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   if (error !== null) return yield* fail(error)
   const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(selected, specDirectory)]
   if (missingFileLines.length > 0) return yield* fail(missingFileLines.map((line) => `${manifestName}: ${line}`).join("\n"))
+  if (manifestPath === ownManifest) refreshCopies(manifest.success)
+  const edited = hasCopies(specDirectory) ? editedCopies(specDirectory, manifest.success) : []
+  if (edited.length > 0) return yield* fail(edited.join("\n"))
   const isNamed = input.model.length > 0
   const commit = Option.getOrElse(input.since, () => (input.changed ? "HEAD" : null))
   const narrowed = Result.try(() =>

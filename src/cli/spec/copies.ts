@@ -1,43 +1,132 @@
 /**
- * The build copies the specification into one folder, `spec/models`, in which any tool for TLA+ runs a model without a library path. It also
- * copies the modules directly into `spec`, where earlier releases had them. Links would not do, because a package of npm cannot contain them.
+ * The build repeats the specification in one folder, `spec/models`, in which any tool for TLA+ runs a model without a library path. It also repeats
+ * the modules directly in `spec`, where earlier releases had them. No check reads these copies, so they are links to the originals where possible.
+ *
+ * The exceptions are derived configurations, npm packages, which cannot contain links, and systems without links. `sed -i` and some editors also
+ * replace a link by a file. An edit of such a file would have no effect, so the checks refuse to run until it is gone.
  */
 import { createHash } from "node:crypto"
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
-import { basename, join } from "node:path"
-import { configurationText } from "./configuration.ts"
-import { moduleFiles, specFolder, specManifest } from "./files.ts"
+import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { basename, dirname, join, posix, relative } from "node:path"
+import type { Manifest } from "../check-model/manifest.ts"
+import { derivedConfiguration } from "./configuration.ts"
+import { modulesIn, specFolder, specManifest } from "./files.ts"
+
+/** Lists the copies, each with the checksum of its text, or with the word "link". The checksum tells an outdated copy from an edited one. */
+const listFile = "models/checksums.txt"
+
+const readme = "The files in this folder are links to the specification, or generated from it. ../README.md describes the originals.\n"
 
 const checksumOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12)
 
-/** The texts of all copies, by their paths. */
-const copies = (): ReadonlyMap<string, string> =>
-  new Map([
-    ["models/README.txt", "`npm run build` replaces the files in this folder. ../README.md describes the originals.\n"],
-    ...specManifest().models.map(({ config }) => [`models/${basename(config)}`, configurationText(join(specFolder, config))] as const),
-    ...moduleFiles().flatMap((file) => {
-      const name = basename(file)
-      return [`models/${name}`, ...(name.startsWith("MC") ? [] : [name])].map((path) => [path, readFileSync(file, "utf8")] as const)
-    }),
-  ])
+const listIn = (folder: string): ReadonlyMap<string, string> => {
+  const text = existsSync(join(folder, listFile)) ? readFileSync(join(folder, listFile), "utf8") : ""
+  return new Map(Array.from(text.matchAll(/^(\w+) (.+\.(?:tla|cfg))$/gm), ([, checksum = "", path = ""]) => [path, checksum]))
+}
 
-/** Replaces the copies below `target`. An edited copy is kept under another name, and the result has a warning for it. */
-export const writeCopies = (target: string): readonly string[] => {
-  const texts = copies()
-  const list = join(target, "models/checksums.txt")
-  const warnings: string[] = []
-  for (const [, checksum, path = ""] of existsSync(list) ? readFileSync(list, "utf8").matchAll(/^(\w+) (.+)\n/gm) : []) {
-    const file = join(target, path)
-    if (!existsSync(file)) continue
-    const text = readFileSync(file, "utf8")
-    if (checksumOf(text) !== checksum && text !== texts.get(path)) {
-      const kept = `${file}.edited-${checksumOf(text)}`
-      renameSync(file, kept)
-      warnings.push(`${file} is a copy, which no check reads. Your edit is now in ${basename(kept)}; repeat it in the original.`)
-    } else if (!texts.has(path)) rmSync(file)
+/** The original of each copy. All paths are relative to the folder of the manifest. */
+const originalsIn = (folder: string, { library = [], models }: Manifest): ReadonlyMap<string, string> =>
+  new Map(
+    [...models.map(({ config }) => config), ...library.flatMap((one) => modulesIn(join(folder, one)).map((name) => `${one}/${name}`))]
+      // An original among the copies must not be replaced by a link to itself.
+      .filter((original) => ![".", "models"].includes(posix.dirname(posix.normalize(original))))
+      .flatMap((original) => {
+        const name = basename(original)
+        const isOfModel = name.startsWith("MC") || !name.endsWith(".tla")
+        return [`models/${name}`, ...(isOfModel ? [] : [name])].map((path) => [path, original] as const)
+      }),
+  )
+
+/** The text that the copy of a file should have. Undefined if the file is missing or invalid, which the check of its model reports. */
+const copyOf = (folder: string, original: string): { readonly text: string; readonly isDerived: boolean } | undefined => {
+  const file = join(folder, original)
+  try {
+    const derived = original.endsWith(".tla") ? undefined : derivedConfiguration(file)
+    if (derived === undefined) return { text: readFileSync(file, "utf8"), isDerived: false }
+    return { text: `\\* Generated from ../${original}. Edit that file, not this one.\n${derived}`, isDerived: true }
+  } catch {
+    return undefined
   }
-  mkdirSync(join(target, "models"), { recursive: true })
-  for (const [path, text] of texts) writeFileSync(join(target, path), text)
-  writeFileSync(list, Array.from(texts, ([path, text]) => `${checksumOf(text)} ${path}\n`).join(""))
-  return warnings
+}
+
+const kindOf = (file: string) => lstatSync(file, { throwIfNoEntry: false })
+
+/** The text of a file; undefined for a link, or if there is no file. */
+const ownText = (file: string): string | undefined => (kindOf(file)?.isFile() === true ? readFileSync(file, "utf8") : undefined)
+
+/** The paths of the edited copies, with their originals. The original is undefined if it has been removed since. */
+const editsIn = (folder: string, manifest: Manifest): ReadonlyMap<string, string | undefined> => {
+  const [listed, originals] = [listIn(folder), originalsIn(folder, manifest)]
+  const isEdited = (path: string): boolean => {
+    const [text, original] = [ownText(join(folder, path)), originals.get(path)]
+    if (text === undefined || checksumOf(text) === listed.get(path)) return false
+    return original === undefined || text !== copyOf(folder, original)?.text
+  }
+  return new Map([...new Set([...originals.keys(), ...listed.keys()])].filter(isEdited).map((path) => [path, originals.get(path)]))
+}
+
+/** True if the build has written copies into this folder. */
+export const hasCopies = (folder: string): boolean => existsSync(join(folder, listFile))
+
+/** One message for each edited copy, with the remedy. */
+export const editedCopies = (folder = specFolder, manifest: Manifest = specManifest()): readonly string[] => {
+  const named = (path: string): string => relative(process.cwd(), join(folder, path))
+  return Array.from(editsIn(folder, manifest), ([path, original]) =>
+    original === undefined
+      ? `${named(path)} is an edited copy of a removed file. No check reads it, so move it elsewhere or delete it.`
+      : `${named(path)} differs from its original, ${named(original)}. Checks read only the original, so repeat your edit there, and delete the copy.`,
+  )
+}
+
+/** Replaces a file in one step, because other commands may be reading it, and because a write would follow a link. */
+const replace = (file: string, create: (temporary: string) => void): void => {
+  const temporary = join(dirname(file), `.${process.pid}.tla`)
+  rmSync(temporary, { force: true })
+  create(temporary)
+  renameSync(temporary, file)
+}
+
+const write = (file: string, text: string): void => {
+  if (ownText(file) !== text) replace(file, (temporary) => writeFileSync(temporary, text))
+}
+
+/** Returns false if the system has no links, or needs a privilege for them, as Windows does. */
+const link = (file: string, original: string): boolean => {
+  const target = relative(dirname(file), original)
+  try {
+    if (kindOf(file)?.isSymbolicLink() !== true || readlinkSync(file) !== target)
+      replace(file, (temporary) => symlinkSync(target, temporary))
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Brings the copies up to date, except for edited ones, which stay as they are. Writes nothing if nothing has changed. */
+export const writeCopies = (form: "links" | "files", folder = specFolder, manifest: Manifest = specManifest()): void => {
+  const [edits, originals, listed] = [editsIn(folder, manifest), originalsIn(folder, manifest), new Map(listIn(folder))]
+  mkdirSync(join(folder, "models"), { recursive: true })
+  for (const path of listed.keys()) {
+    if (originals.has(path) || edits.has(path)) continue
+    rmSync(join(folder, path), { force: true })
+    listed.delete(path)
+  }
+  for (const [path, original] of originals) {
+    const copy = edits.has(path) ? undefined : copyOf(folder, original)
+    if (copy === undefined) continue
+    const isLinked = form === "links" && !copy.isDerived && link(join(folder, path), join(folder, original))
+    if (!isLinked) write(join(folder, path), copy.text)
+    listed.set(path, isLinked ? "link" : checksumOf(copy.text))
+  }
+  write(join(folder, "models/README.txt"), readme)
+  write(join(folder, listFile), Array.from(listed, ([path, checksum]) => `${checksum} ${path}\n`).join(""))
+}
+
+/** Updates the copies between builds, after an edit of an original or a checkout. No check depends on them, so a read-only folder is no error. */
+export const refreshCopies = (manifest: Manifest): void => {
+  try {
+    writeCopies(existsSync(join(specFolder, "../src")) ? "links" : "files", specFolder, manifest)
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error
+  }
 }

@@ -15,9 +15,12 @@ export const specManifest = (): Required<Manifest> =>
 /** All folders with modules. */
 export const specSearchPath = (): readonly string[] => specManifest().library.map((folder) => join(specFolder, folder))
 
+/** The file names of the modules in a folder. */
+export const modulesIn = (folder: string): readonly string[] => readdirSync(folder).filter((name) => name.endsWith(".tla"))
+
 /** The files of all modules. */
 export const moduleFiles = (): readonly string[] =>
-  specSearchPath().flatMap((folder) => readdirSync(folder).flatMap((name) => (name.endsWith(".tla") ? [join(folder, name)] : [])))
+  specSearchPath().flatMap((folder) => modulesIn(folder).map((name) => join(folder, name)))
 
 /** The file of a module; undefined if the specification has no such module. */
 export const findModule = (name: string): string | undefined =>

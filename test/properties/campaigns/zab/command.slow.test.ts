@@ -75,6 +75,11 @@ describe("the result of a campaign", () => {
     expect(judgementOf(counters.empty(), { mutant: "SnapWhenEqual" }, 0).exitCode).toBe(0)
   })
 
+  it("stays undecided on a slow machine until the necessary steps are done", () => {
+    const after = (steps: number) => judgementWith(["rare"], { cpuMs: 1e9, runs: 1, steps }, 0, mutant, undefined, { neededSteps: 100 })
+    expect([after(99).exitCode, after(100).exitCode]).toEqual([2, 1])
+  })
+
   it("adds the counts of all threads", () => {
     const sum = full()
     counters.add(sum, { ...full(), runs: 3, slowest: 9 })

@@ -28,6 +28,11 @@ type Json = {
   }[]
 } & { readonly [key: string]: unknown }
 
+it("npm run campaign runs invariants if no campaign is named", async () => {
+  const { out } = await campaign("--seconds", "1", "--seed", "1", "--threads", "1", "--no-keep", "--json")
+  expect(JSON.parse(out)).toMatchObject({ campaign: "invariants", violations: [] })
+})
+
 describe("npm run campaign -- elections", () => {
   it("writes the trace of its first run, however few runs it validates", async () => {
     const folder = mkdtempSync(join(tmpdir(), "campaign-"))
