@@ -76,3 +76,13 @@ export const nodeFiles: Files = { fs, promises: fs.promises, startFlushThread, l
  */
 export const blockBytesOf = ({ bsize, frsize = 0 }: { readonly bsize: number; readonly frsize?: number }): number =>
   frsize > 0 ? frsize : bsize
+
+/** True if this process may create files in the folder. */
+export const isWritable = (folder: string, files: Files): boolean => {
+  try {
+    files.fs.accessSync(folder, fs.constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}

@@ -1,10 +1,9 @@
 /** The command `zoocheck image-variables`, which only docker-entrypoint.sh calls. Prints the translated variables as commands of the shell. */
 import { existsSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { nodeFiles } from "../../platform/files.ts"
+import { isWritable, nodeFiles } from "../../platform/files.ts"
 import { readNamed } from "../../platform/small-files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
-import { isWritable } from "../zk-server/script-paths.ts"
 import { translate } from "./variables.ts"
 
 /** Distinguishes the zoo.cfg of an earlier start of this container from a mounted one. */

@@ -1,8 +1,7 @@
 /** Paths of a server's configuration, process id file and output, as in ZooKeeper's scripts. (Apache: zkEnv.sh, zkServer.sh.) */
-import { constants } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { type Files, nodeFiles } from "../../platform/files.ts"
+import { type Files, isWritable, nodeFiles } from "../../platform/files.ts"
 import { type Machine, nodeMachine } from "../../platform/machine.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 
@@ -24,16 +23,6 @@ export const pidFileOf = (dataDir: string, { ZOOPIDFILE: named = "" }: Environme
 
 /** The folder that contains `bin`. */
 const installation = fileURLToPath(new URL("../../..", import.meta.url))
-
-/** True if this process may create files in the folder. */
-export const isWritable = (folder: string, files: Files): boolean => {
-  try {
-    files.fs.accessSync(folder, constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
-}
 
 /**
  * The folder for logs: ZOO_LOG_DIR, or else `logs` beside `bin`, as for ZooKeeper. Without ZOO_LOG_DIR, it is `logs` in the data directory

@@ -2,8 +2,8 @@
  * Writes the members to the configuration files after a reconfiguration, so that the server also uses them after a restart. (Apache:
  * QuorumPeer.setQuorumVerifier, QuorumPeerConfig.writeDynamicConfig, editStaticConfig, backupOldConfig.)
  */
-import { dirname } from "node:path"
-import type { Files } from "../../platform/files.ts"
+import { dirname, resolve } from "node:path"
+import { type Files, isWritable } from "../../platform/files.ts"
 import { isMarked, textOf } from "../../platform/small-files.ts"
 import { syncFolder } from "../disk/folders.ts"
 import { configurationText, isMembershipKey, type Membership } from "./membership.ts"
@@ -65,6 +65,7 @@ const replace = async (files: Files, path: string, content: Buffer, mode: number
  * - The name of the new file is the name of the configuration file, with `.dynamic.` and the version appended. Older dynamic files stay.
  * - `peerType` is removed from the configuration, and so is `clientPort` if the line of this server (`own`) contains the client port.
  * - If the configuration listed the members itself, it is first copied to a file that ends in `.bak`.
+ * - If the configuration file is a link in a read-only folder, as in a container, the new files are beside its target.
  *
  * If a file cannot be read or written, rejects with the system's error. Even then, the configuration file has either its old or its new
  * content. Calls must not overlap.
@@ -73,12 +74,13 @@ export const writeMembers = async (file: string, membership: Membership, own: Se
   const target = await files.promises.realpath(file)
   const { text: configuration, encoding } = await readText(target, files)
   const mode = (await files.promises.stat(target)).mode & 0o777
+  const stem = target === resolve(file) || isWritable(dirname(file), files) ? file : target
   if (!parseProperties(configuration).entries.some(({ key }) => key === "dynamicConfigFile"))
-    await replace(files, `${file}.bak`, await files.promises.readFile(target), mode)
+    await replace(files, `${stem}.bak`, await files.promises.readFile(target), mode)
 
   // The last line is the version, which is omitted because it is in the file's name. As in ZooKeeper, the other lines are sorted.
   const lines = configurationText(membership).split("\n").slice(0, -1).toSorted()
-  const dynamicFile = `${file}.dynamic.${membership.version.toString(16)}`
+  const dynamicFile = `${stem}.dynamic.${membership.version.toString(16)}`
   await replace(files, dynamicFile, Buffer.from(lines.join("\n")), mode)
 
   const obsolete = new Set(["peerType", ...(own === undefined || own.client === null ? [] : ["clientPort", "clientPortAddress"])])

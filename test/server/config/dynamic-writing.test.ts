@@ -208,6 +208,19 @@ describe("zoo.cfg after a change of the members", () => {
     expect((await loaded()).settings.version).toBe(three.version)
   })
 
+  it("gets the other files beside it if a link in a read-only folder points to it", async () => {
+    writeFileSync(join(folder, "data/zoo.cfg"), `${common()}${static3}`)
+    symlinkSync("data/zoo.cfg", file)
+    const accessSync: typeof nodeFiles.fs.accessSync = (path, mode) => {
+      if (path === folder) throw Object.assign(new Error("read-only file system"), { code: "EROFS" })
+      nodeFiles.fs.accessSync(path, mode)
+    }
+    await writeMembers(file, three, three.servers[0], { ...nodeFiles, fs: { ...nodeFiles.fs, accessSync } })
+    expect(readdirSync(folder)).toEqual(["data", "zoo.cfg"])
+    expect(readdirSync(join(folder, "data"))).toEqual(["myid", "zoo.cfg", "zoo.cfg.bak", "zoo.cfg.dynamic.10000000a"])
+    expect((await loaded()).settings.version).toBe(three.version)
+  })
+
   it("contains the absolute path of the new file, even with special characters", async () => {
     mkdirSync(join(folder, "k\u00f6nig \\ \u{1f981}"))
     file = join(folder, "k\u00f6nig \\ \u{1f981}", "zoo.cfg")
