@@ -104,13 +104,26 @@ id_of() {
 # Without ZOO_MY_ID, the id is that of the server.N line with the name of this host, or with 0.0.0.0. If the lines have other names, such as those of
 # load balancers, the number of a pod in a stateful set counts: zookeeper-2 is server 3.
 myid=$ZOO_DATA_DIR/myid
+host=${HOSTNAME%%.*}
 if [ ! -f "$myid" ] && [ -w "$ZOO_DATA_DIR" ]; then
-  host=${HOSTNAME%%.*}
-  own=$(id_of '[0-9]+' "${host}[.:]|0\.0\.0\.0:")
-  case $host in *-[0-9] | *-[1-9][0-9]) own=${own:-$(id_of $((${host##*-} + 1)) .)} ;; esac
-  echo "${ZOO_MY_ID:-${own:-1}}" >"$myid"
-elif [ -r "$myid" ] && [ "${ZOO_MY_ID:-$(cat "$myid")}" != "$(cat "$myid")" ]; then
-  echo "$myid: contains $(cat "$myid"), so ZOO_MY_ID=$ZOO_MY_ID has no effect; correct one of them" >&2
+  own=${ZOO_MY_ID:-$(id_of '[0-9]+' "${host}[.:]|0\.0\.0\.0:")}
+  case $own:$host in :*-[0-9] | :*-[1-9][0-9])
+    next=$((${host##*-} + 1)) sibling="${host%-*}-[0-9]+[.:]"
+    [ -n "$(id_of "$next" "$sibling")" ] || own=$(id_of "$next" .)
+    # A further pod of an ensemble would keep the default id, which belongs to another pod.
+    if [ -z "$own" ] && [ -n "$(id_of '[0-9]+' "$sibling")${KUBERNETES_SERVICE_HOST:+$(id_of '[2-9]|[1-9][0-9]+' .)}" ]; then
+      refuse "$host: no server.N line names this host; add its line to the members, or set ZOO_MY_ID"
+    fi
+    ;;
+  esac
+  echo "${own:-1}" >"$myid"
+elif [ -r "$myid" ]; then
+  kept=$(head -n 1 "$myid" | tr -cd 0-9) own=$(id_of '[0-9]+' "${host}[.:]" 2>/dev/null)
+  if [ "${ZOO_MY_ID:-$kept}" != "$kept" ]; then
+    echo "$myid: contains $kept, so ZOO_MY_ID=$ZOO_MY_ID has no effect; correct one of them" >&2
+  elif [ -n "$own" ] && [ -z "$(id_of "$kept" "${host}[.:]|0\.0\.0\.0:")" ]; then
+    echo "$myid: contains $kept, but the line of $host is server.$own; correct the line, or use another volume" >&2
+  fi
 fi
 
 # As the first process, tini ends the processes that an interrupted health check leaves behind.

@@ -102,9 +102,35 @@ describe("myid", () => {
     ["the id of the line with the address 0.0.0.0", { ZOO_SERVERS: ZOO_SERVERS.replace("zookeeper-1.zookeeper", "0.0.0.0") }, "2"],
     ["that id if the host name is complete", { ZOO_SERVERS, HOSTNAME: "zookeeper-1.zookeeper.default.svc.cluster.local" }, "2"],
     ["the number of the pod plus 1 if no line has its name", { ZOO_SERVERS: byAddress, HOSTNAME: "zookeeper-2" }, "3"],
+    ["1 outside Kubernetes if the lines have other names", { ZOO_SERVERS: byAddress, HOSTNAME: "host-57" }, "1"],
+    ["1 for a standalone server in any pod", { HOSTNAME: "zookeeper-3", KUBERNETES_SERVICE_HOST: "192.0.2.1" }, "1"],
     ["1 if that number belongs to no server", { HOSTNAME: "zookeeper-7d4b9c-24567" }, "1"],
   ])("contains %s", async (_name, variables, id) => {
     expect(await myidOf(containerWith(variables))).toBe(id)
+  })
+
+  it.each([
+    ["its siblings", { ZOO_SERVERS }],
+    ["its only sibling", { ZOO_SERVERS: "server.1=zookeeper-0.zookeeper:2888:3888;2181" }],
+    ["a sibling with its number plus 1", { ZOO_SERVERS: ZOO_SERVERS.replace("server.3", "server.4") }],
+    ["other addresses", { ZOO_SERVERS: byAddress, KUBERNETES_SERVICE_HOST: "192.0.2.1" }],
+  ])("is not written for a further pod if the lines only name %s", async (_name, variables) => {
+    const { folder, start } = containerWith({ ...variables, HOSTNAME: "zookeeper-3" })
+    const { ended, err } = start("true")
+    expect([await ended, err(), existsSync(join(folder, "data/myid"))]).toEqual([
+      2,
+      "zookeeper-3: no server.N line names this host; add its line to the members, or set ZOO_MY_ID\n",
+      false,
+    ])
+  })
+
+  it("is not changed if it exists, and a warning names the line of this host with another id", async () => {
+    const { folder, start } = containerWith({ ZOO_SERVERS, HOSTNAME: "zookeeper-2" })
+    const file = join(folder, "data/myid")
+    writeFileSync(file, "1\n")
+    const { ended, out, err } = start("cat", file)
+    const warning = `${file}: contains 1, but the line of zookeeper-2 is server.3; correct the line, or use another volume\n`
+    expect([await ended, out(), err()]).toEqual([0, "1\n", warning])
   })
 
   it("contains the id of a line in the dynamic configuration", async () => {
