@@ -47,19 +47,21 @@ it("kubernetes.yaml forms an ensemble, and its readiness probe and its wait befo
     readonly kind: "StatefulSet"
     readonly spec: { readonly replicas: number; readonly template: { readonly spec: { readonly containers: readonly [Pod] } } }
   }
-  type Resource = StatefulSet | { readonly kind: "Service" | "PodDisruptionBudget" }
+  type ConfigMap = { readonly kind: "ConfigMap"; readonly data: Readonly<Record<string, string>> }
+  type Resource = StatefulSet | ConfigMap | { readonly kind: "Service" | "PodDisruptionBudget" }
   const resources = parseAllDocuments(example).map((document) => document.toJS() as Resource)
-  expect(resources.map(({ kind }) => kind)).toEqual(["Service", "Service", "PodDisruptionBudget", "StatefulSet"])
+  expect(resources.map(({ kind }) => kind)).toEqual(["ConfigMap", "Service", "Service", "PodDisruptionBudget", "StatefulSet"])
+  const members = resources.find((resource) => resource.kind === "ConfigMap")?.data
   for (const resource of resources) {
     if (resource.kind !== "StatefulSet") continue
     const { replicas, template } = resource.spec
     const { env, readinessProbe, lifecycle } = template.spec.containers[0]
-    const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]))
+    const variables = { ...members, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) }
     const servers = Array.from({ length: replicas }, (_, at) => ({ host: `zookeeper-${at}`, variables }))
     const { command } = lifecycle.preStop.exec
     await formEnsemble(servers, ["sh", "-c", `${readinessProbe.exec.command.join(" ")} && "$@" | grep ^yes:`, "sh", ...command])
     const [port] = await freePorts(1)
     const dead = containerWith({ ZOO_SERVERS: `server.1=127.0.0.1:2888:3888;127.0.0.1:${port}` }).start(...command)
-    expect([await dead.ended, dead.err()]).toEqual([0, expect.stringContaining(`no server answers at port ${port}`)])
+    expect([await dead.ended, dead.out()]).toEqual([0, expect.stringContaining("It is probably not running")])
   }
 })
