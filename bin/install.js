@@ -36,28 +36,36 @@ const isInstalled = () => Boolean(process.features.typescript) && hasDependencie
 
 const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP"]
 
-/** Waits for a process, and returns its exit code as a shell would. Meanwhile, `forward` gets the signals that would end this process. */
-const statusOf = async (child, forward = (signal) => child.kill(signal)) => {
-  for (const signal of endingSignals) process.on(signal, forward)
-  const [code, signal] = await once(child, "close").finally(() => endingSignals.forEach((one) => process.off(one, forward)))
+/**
+ * Starts a process, and returns its exit code as a shell would. Meanwhile, `forward` gets the signals that would end this process. It listens before
+ * the start, or an early signal would leave the child behind.
+ */
+const statusOf = async (start, forward = (child, signal) => child.kill(signal)) => {
+  const listener = (signal) => forward(child, signal)
+  for (const signal of endingSignals) process.on(signal, listener)
+  const child = start()
+  const [code, signal] = await once(child, "close").finally(() => endingSignals.forEach((one) => process.off(one, listener)))
   return code ?? 128 + signals[signal]
 }
 
 /** Runs a step, and shows its output only if it fails. Ends this process after a signal. */
 const step = async (name, command, args) => {
   const isWindows = process.platform === "win32"
-  // With its own process group, all processes of the step can be ended. They could otherwise disturb the next installation.
-  const child = spawn(command, args, {
-    cwd: root,
-    env: { ...process.env, npm_command: "ci", npm_config_local_prefix: root },
-    stdio: ["ignore", "pipe", "pipe"],
-    detached: !isWindows,
-    shell: isWindows && command === "npm",
-  })
   let output = ""
   let received
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes) => (output += bytes))
-  const status = await statusOf(child, (signal) => {
+  const start = () => {
+    // With its own process group, all processes of the step can be ended. They could otherwise disturb the next installation.
+    const child = spawn(command, args, {
+      cwd: root,
+      env: { ...process.env, npm_command: "ci", npm_config_local_prefix: root },
+      stdio: ["ignore", "pipe", "pipe"],
+      detached: !isWindows,
+      shell: isWindows && command === "npm",
+    })
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes) => (output += bytes))
+    return child
+  }
+  const status = await statusOf(start, (child, signal) => {
     if (received === undefined && child.exitCode === null) process.kill(isWindows ? child.pid : -child.pid, "SIGKILL")
     received = signal
   })
