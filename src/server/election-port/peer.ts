@@ -14,14 +14,13 @@ import type { ServerId } from "../../base/ensemble.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Heartbeat, heartbeatVersion, type Origin, originVersion } from "../../protocol/extensions/messages.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import { type Address, formatAddress } from "../../wire/address.ts"
+import type { Address } from "../../wire/address.ts"
 import type { Refused } from "../../wire/decoding.ts"
-import { encodeHandshake } from "../../wire/handshake.ts"
 import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../wire/heartbeat.ts"
 import { decodeNotification, encodeNotification, frame, takeFrame } from "../../wire/notification.ts"
 import { originIn, withOrigin } from "../../wire/origin.ts"
-import { type Connection, connectionOver } from "./connection.ts"
-import { dial, type Dialing } from "./dialing.ts"
+import { callsOf } from "./calls.ts"
+import type { Connection } from "./connection.ts"
 import type { Origins, Settings } from "./election-port.ts"
 import type { CountersInUse, ElectionPortEvent, Rejection } from "./events.ts"
 
@@ -88,21 +87,15 @@ const unansweredMax = { count: 3, ms: 5000 }
  */
 const encryptedStepMs = 5000
 
-/** The time for which a server waits for the call that it has asked for, in ms. Apache's servers close the request within a round trip. */
-const callBackMs = 1000
-
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
-  const { self, ownAddress, settings, slices, counters, origins, onNotification, onHeartbeat, onEvent, reject, opened, unused } =
-    dependencies
+  const { settings, counters, origins, onNotification, onHeartbeat, onEvent, reject, unused } = dependencies
   const { clock } = settings.system
   let connection: Connection | null = null
   /** A second connection, on which no notification has arrived yet. */
   let claimant: { readonly connection: Connection; readonly openedBy: "us" | "peer" } | null = null
   /** The connection with which the peer has asked for a call, until a call succeeds or a notification arrives on it. */
   let request: { readonly connection: Connection; readonly expiry: NodeJS.Timeout } | null = null
-  let dialing: Dialing | null = null
-  let obstacle: string | undefined
   let queued: Notification | null = null
   /** The last notification that was sent. */
   let last: Notification | null = null
@@ -112,13 +105,14 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   let unansweredSinceMs: number | null = null
   /** The connection on which the peer has announced heartbeats. A new one can lead to another version. */
   let announced: Connection | null = null
+  /** The last connection on which a notification has arrived. */
+  let answering: Connection | null = null
   /** The heartbeat that waits until the system has taken the last message. */
   let heartbeat: Heartbeat | null = null
   /** The last heartbeat that was written to the present connection. */
   let written: Heartbeat | null = null
   /** The heartbeats since the last one of the peer. */
   let unanswered: { readonly count: number; readonly sinceMs: number; readonly isLeading: boolean } | null = null
-  let closed = false
 
   /** Encodes a notification when it is sent, because a repeated one needs the present origin. */
   const bytesOf = (notification: Notification): Uint8Array => {
@@ -182,7 +176,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (unansweredSinceMs !== null && clock.now() - unansweredSinceMs >= settings.connectTimeoutMs) disconnect()
   }
 
-  const isUsed = (): boolean => connection !== null || dialing !== null || request !== null
+  const isUsed = (): boolean => connection !== null || calls.isCalling() || request !== null
   const checkUnused = (): void => {
     if (!isUsed()) unused(peer)
   }
@@ -219,7 +213,6 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
           if (heard._tag === "Refused") return refuse(heard)
           unansweredSinceMs = null
           unanswered = null
-          obstacle = undefined
           onHeartbeat(id, heard.value)
           return taking.taken
         }
@@ -236,11 +229,11 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
         } else if (request?.connection === current) {
           if (origins?.isForeign(origin) === true && connection !== null) return refuseForeign(current)
           takeRequest()
-          dialing?.cancel()
-          dialing = null
+          calls.cancel()
           use(current, "peer")
         }
-        obstacle = undefined
+        if (connection === current) answering = current
+        calls.answered()
         if (decoding.value.version === heartbeatVersion && connection === current) announced = current
         onNotification(id, decoding.value, origin)
         return taking.taken
@@ -301,86 +294,19 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     readFrom(next)
   }
 
-  /** Sends the handshake to a peer with a larger id. That peer then connects to this server, and closes this connection. */
-  const askForCall = (current: Connection, handshake: Uint8Array): void => {
-    const deadline = clock.setTimeout(() => {
-      if (connection !== null || !current.idle()) return current.close()
-      dialing = null
-      establish(current, "us")
-    }, callBackMs)
-    dialing = { cancel: current.close }
-    current.enter({
-      take: (bytes) => bytes.length,
-      closed: () => {
-        clock.clearTimeout(deadline)
-        dialing = null
-        checkUnused()
-      },
-    })
-    if (handshake.length > 0) current.write(handshake, () => undefined)
-  }
-
-  const dialFailed = (why: string, isMistake: boolean): void => {
-    dialing = null
-    obstacle = why
-    counters.dialFailed += 1
-    onEvent({ _tag: "DialFailed", peer: id, why, ...(isMistake ? { isMistake } : {}) })
-    checkUnused()
-  }
-
-  /** Uses a new connection. `handshake` is empty if it was already sent. */
-  const begin = (socket: Socket, handshake: Uint8Array): void => {
-    dialing = null
-    const current = connectionOver(socket, slices, (why) =>
-      onEvent({ _tag: "DialFailed", peer: id, why: `${current.remote}: TLS handshake: ${why}`, isMistake: true }),
-    )
-    if (id > self) {
-      // If the peer has connected in the meantime, a handshake would only make it connect again.
-      if (connection === null) askForCall(current, handshake)
-      // An abrupt end would drop the last message of the TLS handshake, and the peer would log a failure.
-      else if (settings.security?.dial) current.write(new Uint8Array(0), current.close)
-      else current.close()
-    } else {
+  const calls = callsOf(id, configured, dependencies, {
+    isConnected: () => connection !== null,
+    connected: (next, handshake) => {
       // With TLS, even an empty write can cause a `data` event, for which no phase has begun yet.
-      if (handshake.length > 0) current.write(handshake, flush)
-      establish(current, "us")
+      if (handshake.length > 0) next.write(handshake, flush)
+      establish(next, "us")
       takeRequest()?.close()
-    }
-  }
-
-  const answered = (socket: Socket, host: string, place: string): void => {
-    const cause = id > self ? `; it must call this server at ${formatAddress(ownAddress())}` : ""
-    obstacle = `${place} accepts connections, but does not answer${cause}`
-    const handshake = encodeHandshake({ layout: "V1", sid: self, addresses: [ownAddress()] })
-    const logIn = settings.security?.logIn ?? null
-    if (logIn === null || (id > self && connection !== null)) return begin(socket, handshake)
-    dialing = { cancel: () => socket.destroy() }
-    socket.write(handshake)
-    logIn(socket, host, settings.connectTimeoutMs, (wrong) => {
-      if (closed) return
-      if (wrong === null) begin(socket, new Uint8Array(0))
-      else dialFailed(wrong, true)
-    })
-  }
-
-  const startDialing = (addresses: readonly Address[]): void => {
-    if (closed || dialing !== null) return
-    counters.dialed += 1
-    dialing = dial({
-      system: settings.system,
-      addresses,
-      timeoutMs: settings.connectTimeoutMs,
-      keepAlive: settings.keepAlive,
-      secure: settings.security?.dial ?? null,
-      name: configured?.host,
-      opened,
-      connected: answered,
-      failed: dialFailed,
-    })
-  }
+    },
+    ended: checkUnused,
+  })
 
   const call = (addresses: readonly Address[]): void => {
-    if (connection === null) startDialing(addresses)
+    if (connection === null) calls.start(addresses)
   }
 
   const peer: Peer = {
@@ -420,10 +346,11 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     connectBack: (next, addresses) => {
       takeRequest()?.close()
       request = { connection: next, expiry: clock.setTimeout(next.close, settings.connectTimeoutMs) }
-      startDialing(addresses)
+      calls.start(addresses)
       readFrom(next)
     },
-    obstacle: () => obstacle,
+    // A call can fail beside a connection that the peer has opened.
+    obstacle: () => (connection !== null && connection === answering ? undefined : calls.obstacle()),
     lookingAgain: () => {
       unansweredSinceMs = null
       // A cut-off leader learns of its end when the network works again. TCP's next attempt on this connection can take as long as the
@@ -437,8 +364,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       if (queued?.peerEpoch === 0) queued = instead
     },
     close: () => {
-      closed = true
-      dialing?.cancel()
+      calls.close()
       takeRequest()?.close()
       closeClaimant()
       disconnect()

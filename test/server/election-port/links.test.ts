@@ -34,7 +34,7 @@ describe("the connection to a larger id", () => {
     one.send(2, note(1))
     await two.untilEvent("DialFailed")
     expect([one.obstacle(2), two.obstacle(1)]).toEqual([
-      `127.0.0.1:${two.address.port} accepts connections, but does not answer; it must call this server at 0.0.0.0:${ownPort}`,
+      `127.0.0.1:${two.address.port} accepts connections, but does not answer; it may be unable to call this server at 0.0.0.0:${ownPort}`,
       `127.0.0.1:${former}: ECONNREFUSED`,
     ])
     await two.untilEvent("Received")
