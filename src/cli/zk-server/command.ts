@@ -195,7 +195,7 @@ const queryStatus = async ({ address, tls }: ClientAddress, { out, err, environm
   out(`Client port found: ${address.port}. Client address: ${name}. Client SSL: ${isSecure}.\n`)
   const answer = await askServer({ address, tls }, environment)
   // A wrong digest leaves the mode in the last line, and the exit code 0: under a wrong leader, probes would remove the right servers.
-  const lines = [/^(?:Wrong digest|Memory): .*$/gm, /^(?:Zxid|Mode|Refused|Disk \w+): .*$/gm].flatMap(
+  const lines = [/^(?:Wrong digest|Memory|Members): .*$/gm, /^(?:Zxid|Mode|Refused|Disk \w+): .*$/gm].flatMap(
     (pattern) => answer.match(pattern) ?? [],
   )
   if (lines.some((line) => line.startsWith("Mode"))) {

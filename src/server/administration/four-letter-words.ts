@@ -106,6 +106,7 @@ const serverLines = (status: ServerStatus): string => {
     ),
     mode === "leader" ? `Proposal sizes last/min/max: ${lastProposalBytes}/${minProposalBytes}/${maxProposalBytes}\n` : "",
     refusalLines(status),
+    noteLine("Members", status.ensemble?.changeWarnings?.()[0]),
     digestLine(status),
     noteLine("Memory", memoryWarning(status.pool)),
     diskLine(status),

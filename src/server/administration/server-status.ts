@@ -31,6 +31,8 @@ type EnsembleStatus = {
   readonly differs?: (id: ServerId) => boolean
   /** A line for each voter that this server cannot reach, while it stays outside. */
   readonly obstacles?: () => readonly string[]
+  /** The dangers of a membership change by restarts. */
+  readonly changeWarnings?: () => readonly string[]
 }
 
 export type ServerStatus = {

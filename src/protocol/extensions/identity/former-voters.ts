@@ -36,11 +36,10 @@ export const formerBeside = (state: State, identity: Identity, voters: Voters): 
 }
 
 /**
- * True if the former voters can commit nothing that this server lacks: those that remain have
- * restarted with the new list, and have not been in a later epoch. The server must be in an
- * established epoch. (Spec: MayForget in module Shortage.)
+ * The remaining former voters that are not known to have restarted with the new list, or that have
+ * been in a later epoch. The server must be in an established epoch.
  */
-export const mayForgetFormer = (view: View, { voters, former = [], origins }: Identity): boolean => {
+export const unchangedVoters = (view: View, { voters, former = [], origins }: Identity): Voters => {
   const { state } = view
   const hasChanged = (id: ServerId): boolean => {
     if (!areSame(listedBy(state, id), voters)) return false
@@ -50,5 +49,8 @@ export const mayForgetFormer = (view: View, { voters, former = [], origins }: Id
       (origins[id]?.files ?? "intact") === "intact" && last !== undefined && last.peerEpoch <= state.zab.currentEpoch
     )
   }
-  return former.filter((id) => voters.includes(id)).every(hasChanged)
+  return former.filter((id) => voters.includes(id) && !hasChanged(id))
 }
+
+/** True if the former voters can commit nothing that this server lacks. (Spec: MayForget in module Shortage.) */
+export const mayForgetFormer = (view: View, identity: Identity): boolean => unchangedVoters(view, identity).length === 0
