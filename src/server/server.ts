@@ -32,6 +32,8 @@ import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
 import { openEndpoints } from "./parts/endpoints.ts"
+import { backupMembersIn } from "./members/backup-members.ts"
+import { changeWarningsOf } from "./members/changes-by-restarts.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/fail-over-tracing.ts"
@@ -114,11 +116,13 @@ export const open = Effect.fnUntraced(function* ({
   const stats = serverStats(clocksOf(clock), system.sizes)
   const updateMetrics = protocolMetrics(stats)
   const roleConflicts = roleConflictsOf()
+  const changeWarnings = changeWarningsOf(clock, log)
   const eventLog = eventLogOf(log, config, clock, roleConflicts)
 
   // The data, the members that it names, and the files with an operator's requests.
   const database = yield* openFiles(settings, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
+    backupMembers: (found, hasValidEpochs) => backupMembersIn(found, settings, hasValidEpochs),
     done: (done) => {
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
       if (isReplaced) tree().progress = progress
@@ -217,6 +221,7 @@ export const open = Effect.fnUntraced(function* ({
     okToStop: peerPorts.okToStop,
     differs: peerPorts.differs,
     obstacles: peerPorts.obstacles.texts,
+    changeWarnings: changeWarnings.texts,
   }
   yield* openEndpoints({
     status: {
@@ -281,6 +286,7 @@ export const open = Effect.fnUntraced(function* ({
       zabTracing?.record(step)
       eventLog.step(step)
       peerPorts.obstacles.step(step)
+      changeWarnings.step(step)
       updateMetrics(step)
       zabHost.stepped()
       onStep(step)

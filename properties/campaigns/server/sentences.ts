@@ -60,6 +60,7 @@ const sentences: Readonly<Record<string, string>> = {
   FullDiskIsAnnounced: "A server warns before its disk is full",
   NoFalseAlarm: "A server reports no damage in intact files",
   ServersKeepRunning: "No server ends unless a fault ends it",
+  BackupBringsNoMembers: "Restored servers take their members from their own files, and later reconfigurations take effect",
   WritesAreServed: "After an operator's procedure, the servers serve the writes that it must keep",
   WritesAreTraceable: "A write that the ensemble no longer serves is in a file that a warning names",
   NoForeignNodes: "A server serves no node of another history",

@@ -195,10 +195,10 @@ server/client-port/frames.ts
 -      end = space.length
 +      end = 0`,
   DialsOnce: mutant("after a failed attempt to connect to another server, a server never tries again")`
-server/election-port/peer.ts
--  const dialFailed = (why: string, isMistake: boolean): void => {
+server/election-port/calls.ts
+-  const failed = (why: string, isMistake: boolean): void => {
 -    dialing = null
-+  const dialFailed = (why: string, isMistake: boolean): void => {`,
++  const failed = (why: string, isMistake: boolean): void => {`,
   SnapshotUnordered: mutant("a snapshot is sent before earlier packets")`
 server/quorum-port/send-queue.ts
 -      endBlock()
@@ -354,6 +354,30 @@ protocol/server/order.ts
 protocol/extensions/identity/origins.ts
 -id !== noId && id !== identity.id
 +false`,
+  BackupBringsMembers: mutant("a restored server takes the members of its backup", withProcedures)`
+server/members/backup-members.ts
+-if (hasValidEpochs && !(wouldWin && isElsewhere)) return undefined
++if (hasValidEpochs || !hasValidEpochs) return undefined`,
+  BackupBringsAddresses: mutant("a restored server calls the addresses in the initial configuration of its backup", withProcedures)`
+server/members/reconfiguration.ts
+-membership === undefined || isInitial(membership) ? undefined : read(membership)
++read(membership)`,
+  FilesOutrankChanges: mutant("after a restore, reconfigurations get lower versions than the configuration files", withProcedures)`
+server/members/backup-members.ts
+-epoch <= usedEpochMax ? epoch : 0
++0`,
+  OnlyCallsBack: mutant("a server reaches a smaller id only by a call to its name", withProcedures)`
+server/election-port/calls.ts
+-if (owner.isConnected() || !current.idle()) return current.close()
++if (deadline !== undefined) return current.close()`,
+  PausedVoterOverlooked: mutant("new servers do not wait for a voter that accepts connections", withProcedures)`
+protocol/extensions/bootstrap/bootstrap.ts
+-moreMs > 0 &&
++moreMs > startingMs &&`,
+  UnreachedSuccessor: mutant("a stopped leader names a successor that the others have not reached", withNames)`
+protocol/extensions/hand-over/choice.ts
+-.findLast((id) => hasQuorum(id, Boolean))
++.at(-1)`,
   EmptyTreeWins: mutant("a new installation defends its empty tree against a restored backup", withProcedures)`
 protocol/extensions/identity/origins.ts
 -if (identity?.isEmpty !== true || !hasPast) return undefined

@@ -58,7 +58,7 @@ export const configurationRules: readonly Rule[] = [
         {
           what: `${configuration.path} is ${isOlder ? "older" : "newer"} than /zookeeper/config, which has the version ${stored.version.toString(16)}`,
           consequence: isOlder
-            ? "The server was stopped during a reconfiguration. At its start it learns the new members from its log or from the other servers."
+            ? "The server was stopped during a reconfiguration. At its start it learns the new members from its log or from the other servers. If the data is a restored backup, the file counts."
             : "The data of the server does not contain the last reconfiguration, for example because a backup was restored. The server gets the missing transactions from the leader.",
           action: "Nothing.",
         },

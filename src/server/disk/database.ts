@@ -26,6 +26,7 @@ import { type FileStep, inLog, truncateTo } from "../../store/storage/file-step.
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
 import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
 import { appendAll, defaultLogSettings, flush, type LogSettings, type LogWriter, logWriter, roll } from "../../store/storage/log-writer.ts"
+import type { Tree } from "../../store/tree/tree.ts"
 import { removeEpochs } from "../../store/storage/loss.ts"
 import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
@@ -48,6 +49,7 @@ import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import { receiverOf, type Reception, SnapshotRefused } from "./received.ts"
+import { dropMembers, hasValidEpochs } from "./restoring.ts"
 import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { type Change, keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
@@ -81,6 +83,8 @@ export type DatabaseOptions = {
   readonly snapshotOmitted?: (why: string, lacksMemory: boolean) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
+  /** Returns a line for the log if the members in the recovered tree are those of a backup. They are then removed from the data. */
+  readonly backupMembers?: (tree: Tree, hasValidEpochs: boolean) => string | undefined
   /** Called when files were set aside, before the leader's history replaces them. */
   readonly setAside?: (kept: SetAside) => void
   /** Called when files that were only kept as a precaution were removed from a full disk. */
@@ -117,6 +121,8 @@ export type Database = {
   readonly notes: readonly string[]
   /** The note about damaged files, if the server has started without them. */
   readonly refusal: string | undefined
+  /** True if the members of a backup were removed from the data at the start. */
+  readonly hasDroppedMembers: boolean
   /** The current tree. It is an empty one while a task Truncate or InstallSnapshot reads the next. */
   readonly state: () => ReplayedTree
   /** True if no client has ever changed the server's data. It is also right while the next tree is read. */
@@ -218,14 +224,17 @@ const ignoreUnreadable = (error: unknown): undefined => {
   throw error
 }
 
-type RecoveryOptions = Pick<DatabaseOptions, "windowSize" | "alone" | "repairs" | "trustsEmpty" | "freed" | "folderUnsynced">
+type RecoveryOptions = Pick<
+  DatabaseOptions,
+  "windowSize" | "alone" | "repairs" | "trustsEmpty" | "freed" | "folderUnsynced" | "backupMembers" | "setAside"
+>
 
 /** Recovers the files at the start. Returns the result, and functions that read and change the files later. */
 const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
   system: System,
-  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed, folderUnsynced }: RecoveryOptions,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed, folderUnsynced, ...restoring }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
   const names = (): Promise<FileNames> => readFolders(folders, system.files, waits)
@@ -248,9 +257,14 @@ const recoverFolders = async (
   }
 
   for (const folder of [folders.data, folders.log]) makeFolder(folder, system.files)
-  const onDisk = await recover()
+  let onDisk = await recover()
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
+  const droppedMembers = onDisk._tag === "Refused" ? undefined : restoring.backupMembers?.(onDisk.state.tree, hasValidEpochs(onDisk))
+  if (droppedMembers !== undefined && onDisk._tag === "Recovered") {
+    await dropMembers({ ...restoring, system, folders, waits, disk, names }, onDisk)
+    onDisk = await read()
+  }
   // A refused recovery can leave a whole tree behind, and the leader's arrives soon.
   if (onDisk._tag === "Refused") system.machine.collectGarbage()
   const repair = repairOf({ folders, disk, names, read }, onDisk)
@@ -292,7 +306,22 @@ const recoverFolders = async (
     const reading = readFiles((files) => missingTxns(files, learner, bytesMax, sizes.protocol.firstCounter, system.sizes.missingTxnsMax))
     return (await waits.unlessStalled(reading).catch(ignoreUnreadable))?.map(asTxn)
   }
-  return { disk, freeSpace, names, readFiles, refusedFor, rebuild, readAfter, read, repair, first, recovered, identity, logs }
+  return {
+    disk,
+    freeSpace,
+    names,
+    readFiles,
+    refusedFor,
+    rebuild,
+    readAfter,
+    read,
+    repair,
+    first,
+    recovered,
+    identity,
+    logs,
+    droppedMembers,
+  }
 }
 
 type OpenFolders = Pick<Awaited<ReturnType<typeof recoverFolders>>, "disk" | "names" | "repair" | "freeSpace">
@@ -565,7 +594,8 @@ export const openDatabase = async ({
     recovered: found.recovered,
     identity: found.identity,
     loss: repair.found?.why,
-    notes: [...first.notes.map(noteText), ...repair.warnings],
+    notes: [...first.notes.map(noteText), ...repair.warnings].concat(found.droppedMembers ?? []),
+    hasDroppedMembers: found.droppedMembers !== undefined,
     refusal: repair.hasDamagedFiles() ? repair.warnings[0] : undefined,
     state: () => state,
     hasAlwaysBeenEmpty: () => state !== placeholder && hasAlwaysBeenEmpty(state.tree),

@@ -133,6 +133,8 @@ export type Keeper = {
   /** True if `demand` was called for this epoch. */
   readonly isDemanded: (epoch: number) => boolean
   readonly summarize: (tree: Tree) => Promise<Summary>
+  /** Sets all snapshots and logs aside, before a snapshot of the same tree replaces them. */
+  readonly keepAll: () => Promise<void>
   /** Sets the files aside, if necessary, before the history is truncated after `zxid`, or replaced by a tree. */
   readonly keep: (present: Present, zxid: Zxid.Zxid, change: Change) => Promise<void>
 }
@@ -291,6 +293,11 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     },
     isDemanded: (epoch) => demanded?.epoch === epoch,
     summarize,
+    keepAll: async () => {
+      const files = await names()
+      await removeAll(isReplaced, files)
+      setAside?.({ why: undefined, tree: undefined, patterns: await keepAs(replacedPrefix, files, Zxid.zero, undefined) })
+    },
     keep,
   }
 }

@@ -109,7 +109,11 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
 
   const read = (membership: Membership | undefined): VersionedConfiguration | undefined =>
     membership === undefined ? undefined : configurationOf(membership, hasNewAddresses(lineIn(membership)))
-  const inTree = (): VersionedConfiguration | undefined => (reconfigEnabled ? read(membershipOfTree(tree())) : undefined)
+  const inTree = (): VersionedConfiguration | undefined => {
+    const membership = reconfigEnabled ? membershipOfTree(tree()) : undefined
+    // An initial configuration is only a copy of some server's files. In a backup, it has the addresses of other machines.
+    return membership === undefined || isInitial(membership) ? undefined : read(membership)
+  }
   const first = membersAtStart(own, configurationOf(settings), inTree())
   const known = (): Known => knownNow() ?? first
   const members = (): Membership => lastMembers(known())

@@ -23,7 +23,10 @@ import type { System } from "../system/system.ts"
 export class DiskError extends Data.TaggedError("DiskError")<{ readonly message: string }> {}
 
 /** Callbacks for completed and failed disk operations. `alone` is true for a standalone server. */
-export type DiskEvents = Pick<DatabaseOptions, "done" | "repaired" | "alone" | "dropTail" | "replacing" | "snapshotRefused"> & {
+export type DiskEvents = Pick<
+  DatabaseOptions,
+  "done" | "repaired" | "alone" | "dropTail" | "replacing" | "snapshotRefused" | "backupMembers"
+> & {
   /** True if the ensemble has another voter, from which this server can get lost data. */
   readonly hasOtherVoters?: boolean
   readonly failed: (error: DiskError) => void

@@ -1,6 +1,7 @@
 /** Derives the settings of the state machine (src/protocol/server) and of the ports between servers from the configuration. */
 import type { Sizes } from "../../base/sizes.ts"
 import { epochMax } from "../../base/zxid.ts"
+import { usedEpochOf } from "../members/backup-members.ts"
 import { bootstrapMs } from "../../protocol/extensions/bootstrap/bootstrap.ts"
 import type { Settings } from "../../protocol/server/state.ts"
 import { times } from "../../protocol/zookeeper/election/election.ts"
@@ -60,6 +61,7 @@ export const stateMachineSettings = (
       firstCounter,
       lastCounter,
       lastEpoch: epochMax,
+      usedEpoch: usedEpochOf(settings),
     },
     role: {
       ...pauses,

@@ -62,6 +62,8 @@ export type IncomingOptions = {
   readonly database: Pick<Database, "truncationProblem"> & Partial<Pick<Database, "receive">>
   /** Compares the own history with the leader's fingerprint; see fingerprints.ts. */
   readonly historyProblem?: (zxid: Zxid, leaders: Fingerprint) => Promise<string | undefined> | undefined
+  /** The reason why only a snapshot will do, even with the same history; undefined if there is none. */
+  readonly needsTree?: () => string | undefined
   readonly state: () => Pick<State, "zab" | "held">
   readonly feed: (input: Input) => void
   /** Closes the connection. `why` is a clause for the log. */
@@ -102,6 +104,7 @@ const formatError = ({ payload }: TxnBytes): string | undefined => {
 export const incomingOf = ({
   database,
   historyProblem,
+  needsTree,
   state,
   feed,
   refuse,
@@ -137,6 +140,8 @@ export const incomingOf = ({
   const checkContinuation = (connection: Connection, packet: Extract<Packet, { readonly _tag: "DIFF" | "TRUNC" }>): void => {
     const from = connection.peer
     const zxid = packet._tag === "TRUNC" ? packet.zxid : state().zab.processed
+    const lack = needsTree?.()
+    if (lack !== undefined) return feed({ _tag: "TruncationImpossible", from, zxid, why: lack })
     const doubt = fingerprint && historyProblem?.(zxid, fingerprint)
     if (packet._tag === "DIFF" && doubt === undefined) return feed({ _tag: "Received", from, packet })
     const problem = async (): Promise<string | undefined> =>

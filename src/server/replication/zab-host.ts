@@ -97,6 +97,11 @@ export const openZabHost = Effect.fnUntraced(function* (
   const incoming = incomingOf({
     database,
     historyProblem: (zxid, leaders) => historyProblem(database, state().zab, zxid, leaders),
+    // A leader with an earlier epoch has not been restored, so its members may be those that this server has dropped.
+    needsTree: () =>
+      database.hasDroppedMembers && state().founding.isActive && state().election.vote.peerEpoch > 0
+        ? "the restored data lacks the leader's members"
+        : undefined,
     state,
     feed,
     refuse: end,

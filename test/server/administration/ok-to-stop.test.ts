@@ -70,7 +70,7 @@ const ensembleWith = (given: Given, learnerId = 1) => {
   return { leader, learner, counts }
 }
 
-const learnerWith = (toLeader: (packet: WirePacket) => void, state = following) => {
+const learnerWith = (toLeader: (packet: WirePacket) => void, state = following, isOutside = false) => {
   const connection = { peer: 3, send: toLeader }
   return stopCheckOf({
     clock: nodeClock,
@@ -78,7 +78,7 @@ const learnerWith = (toLeader: (packet: WirePacket) => void, state = following) 
     connectionWith: () => connection,
     propose: () => undefined,
     roleConflict: () => undefined,
-    staysOutside: () => false,
+    staysOutside: () => isOutside,
   })
 }
 
@@ -160,6 +160,44 @@ describe("ok-to-stop", () => {
     })
     expect(await settled(learner.ask())).toMatchObject({ verdict: "unknown" })
     expect(await settled(learnerWith(() => undefined, looking).ask())).toMatchObject({ verdict: "not yet" })
+  })
+
+  it("lets a server that stays outside stop if it has no data, or hears a working leader", async () => {
+    const verdictIn = async (state: State, isOutside: boolean) => (await learnerWith(() => undefined, state, isOutside).ask()).verdict
+    const empty: State = { ...looking, repair: { _tag: "Unproven", atLeast: undefined }, zab: { ...looking.zab, processed: zero } }
+    const status = { ...asSent(ownStatus(viewOf(leading))), asks: false, silentBeats: 0, busyMs: 0, epoch: 1 }
+    const hearing = (isFree: boolean): State => ({
+      ...looking,
+      heartbeats: withLink(noHeartbeats, 3, afterMessage(linkOf(undefined, 0), { ...status, isFree })),
+    })
+    const states = [empty, hearing(false), hearing(true), looking]
+    expect(await Promise.all(states.map((state) => verdictIn(state, true)))).toEqual(["yes", "yes", "not yet", "not yet"])
+    expect(new Set(await Promise.all(states.map((state) => verdictIn(state, false))))).toEqual(new Set(["not yet"]))
+  })
+
+  it.each([
+    [[1, 2], "yes"],
+    [[1], "yes"],
+    [[], "not yet"],
+  ])("on a leader whose followers reach the successors %j, says %s", async (reached, expected) => {
+    let proposals = 0
+    const status = { ...asSent(ownStatus(viewOf(following))), asks: false, silentBeats: 0, busyMs: 0 }
+    const heartbeats = [1, 2].reduce((all, id) => withLink(all, id, afterMessage(linkOf(undefined, 0), status)), noHeartbeats)
+    const followerOf = (peer: number) => ({
+      peer,
+      send: ({ zxid }: WirePacket & { readonly zxid?: typeof zero }): void => {
+        if (zxid !== undefined && reached.includes(zxid.counter)) leader.received(followerOf(peer), { _tag: "PING", zxid })
+      },
+    })
+    const leader = stopCheckOf({
+      clock: nodeClock,
+      state: () => ({ ...leaderState({ logging: [1, 2, 3] }, proposals), heartbeats }),
+      connectionWith: followerOf,
+      propose: (): void => leader.compared({ ...old, counter: old.counter + (proposals += 1) }, "matches"),
+      roleConflict: () => undefined,
+      staysOutside: () => false,
+    })
+    expect((await settled(leader.ask())).verdict).toBe(expected)
   })
 
   it("leaves a client's session with such an id to the service", () => {

@@ -82,7 +82,13 @@ export const ofService: { readonly [name in Guarantee]?: string } = Object.fromE
 )
 
 /** The properties that only runs with the condition `operator` check. */
-const ofOperator = { WritesAreServed: true, WritesAreTraceable: true, NoForeignNodes: true, ServesWhenSafe: true } as const
+const ofOperator = {
+  WritesAreServed: true,
+  WritesAreTraceable: true,
+  NoForeignNodes: true,
+  ServesWhenSafe: true,
+  BackupBringsNoMembers: true,
+} as const
 
 export type PropertyName =
   | (typeof general)[number]

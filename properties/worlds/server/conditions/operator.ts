@@ -2,7 +2,7 @@
 import type { ConditionDefinition } from "../condition.ts"
 
 export const operator = {
-  about: "an operator restores backups, confuses volumes and addresses, removes old files, and changes the members by restarts",
+  about: "an operator restores backups, confuses volumes and addresses, removes old files, replaces pods, and changes the members",
   campaigns: ["server"],
   share: 0.06,
   replaces: "all",

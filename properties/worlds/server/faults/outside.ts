@@ -89,10 +89,9 @@ export const addressChanges = ({ world }: Simulation, { state, move }: Simulated
   const rollingUpdate: Row = {
     ...failOverRows.restart,
     prepare: async (leader, { random, ensemble }) => {
-      const moved = pick(
-        random,
-        ensemble.members.filter((one) => one !== leader),
-      )
+      const others = ensemble.members.filter((one) => one !== leader)
+      // Kubernetes replaces the highest id first, which is also the leader's first choice.
+      const moved = random.chance(0.3) ? pick(random, others) : others.at(-1)!
       ensemble.troubles.set([], "names", true)
       await stop(moved)
       const publish = move(moved.id)

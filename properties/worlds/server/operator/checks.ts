@@ -155,6 +155,38 @@ export const checksOf = (site: Site) => {
     expectUp,
     expectServed,
 
+    /** Sends a `reconfig` request until it is committed. */
+    reconfigure: async (server: Server, lines: readonly string[]): Promise<void> => {
+      const request = { _tag: "reconfig", joiningServers: null, leavingServers: null, newMembers: lines.join(), curConfigId: -1n } as const
+      site.note(`server ${server.number} gets a request for the members ${lines.join(" ")}`, { servers: [server.number] })
+      if ((await within(soonMs, () => withClient(server, (client) => client.ask(request)))) === undefined) await unserved([server])
+    },
+
+    /** Checks that each member soon shows exactly the members of the installation, and has never called one of the `strangers`. */
+    expectMembers: async ({ members }: Installation, strangers: readonly Server[] = []): Promise<void> => {
+      const expected = members
+        .map(({ id, host }) => `${id}=${host}`)
+        .toSorted()
+        .join()
+      for (const server of members) {
+        const involved = { servers: [server.number] }
+        const stranger = strangers.find(({ host }) => server.called.has(host))
+        if (stranger !== undefined)
+          throw new Violated("BackupBringsNoMembers", `server ${server.number} has called server ${stranger.number}`, involved)
+        let shown: string | undefined
+        const isRight = await within(soonMs, async () => {
+          const text = await withClient(server, async (client) => Buffer.from((await client.getData("/zookeeper/config")).data).toString())
+          shown = text
+            ?.match(/(?<=^server\.)[^:]+/gm)
+            ?.toSorted()
+            .join()
+          return shown === expected
+        })
+        if (isRight === undefined)
+          throw new Violated("BackupBringsNoMembers", `server ${server.number} has the members ${shown}, instead of ${expected}`, involved)
+      }
+    },
+
     /** Checks that the servers that serve one epoch have the same nodes, of whichever history. No client may write meanwhile. */
     expectOneTree: async (servers: readonly Server[]): Promise<void> => {
       const firsts = new Map<number, { readonly number: number; readonly nodes: ReadonlySet<string> }>()

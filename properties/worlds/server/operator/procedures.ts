@@ -8,123 +8,45 @@
  * - Writes while members with disjoint quorums run. Each side is a valid ensemble by its own zoo.cfg.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { statusOf } from "../../../../src/audit/live/clients/status.ts"
 import type { Random } from "../../../../src/base/random.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { someOf } from "../shape.ts"
 import type { Machine } from "../system/world.ts"
-import type { Checks } from "./checks.ts"
-import { type Installation, namesOf, numbersOf, type Nodes, noNodes, type Server, type Site } from "./site.ts"
-import { clear, type Copy, filesOf, isHistory, keepThree, nodesIn, put, type Selection, selections } from "./volumes.ts"
-
-/** All files of a server at some time, and the nodes of their history. */
-export type Backup = { readonly about: string; readonly files: readonly Copy[]; readonly nodes: Nodes }
-
-export type Operator = {
-  readonly site: Site
-  readonly checks: Checks
-  readonly random: Random
-  /** The ensemble that the procedures are about. */
-  readonly main: Installation
-  /** The backups of its present history, the oldest first. */
-  readonly backups: Backup[]
-  readonly count: (name: string) => void
-}
-
-const selectionNames = Object.keys(selections) as readonly Selection[]
+import { loseTwoVolumes } from "./pods.ts"
+import { restoreAfterReconfiguration } from "./reconfigurations.ts"
+import { type Installation, namesOf, numbersOf, noNodes, type Server } from "./site.ts"
+import {
+  age,
+  asInManual,
+  backUp,
+  type Backup,
+  empty,
+  isQuorum,
+  minorityOf,
+  type Operator,
+  restartLeader,
+  restore,
+  type Script,
+  scriptOf,
+  selectionNames,
+  shuffled,
+  start,
+  stop,
+  wholeVolume,
+  without,
+  work,
+} from "./steps.ts"
+import { clear, filesOf, isHistory, keepThree } from "./volumes.ts"
 
 /** The greatest number of members. */
 const membersMax = 6
 
-/** Less than the three seconds for which empty servers wait for a member that they cannot reach. */
-const togetherMs = 2000
-
 /** Lost writes can look like an uncommitted tail, whose files a server keeps without a warning. */
 const anyLevel = true
 
-const shuffled = (random: Random, servers: readonly Server[]): readonly Server[] => someOf(random, servers, servers.length)
-const without = (servers: readonly Server[], left: readonly Server[]): readonly Server[] => servers.filter((one) => !left.includes(one))
-const isQuorum = (servers: readonly Server[], { members }: Installation): boolean => 2 * servers.length > members.length
-const minorityOf = ({ random, main: { members } }: Operator): readonly Server[] =>
-  someOf(random, members, random.between(1, Math.floor((members.length - 1) / 2)))
-
-const leaderAmong = async (servers: readonly Server[]): Promise<Server | undefined> => {
-  const statuses = await Promise.all(servers.map(({ clientPort }) => statusOf(clientPort)))
-  return servers.find((_, at) => statuses[at]?.mode === "leader")
-}
-
-// Steps
-
-/** Starts the servers in a random order, within about this time. Sometimes the last one crashes in its first steps, and starts again. */
-const start = async ({ site, random, count }: Operator, servers: readonly Server[], withinMs = togetherMs): Promise<void> => {
-  const ordered = shuffled(random, servers)
-  for (const [index, server] of ordered.entries()) {
-    if (index > 0) await sleep(random.skewed(0, withinMs / servers.length))
-    if (index === ordered.length - 1 && random.chance(0.2) && (await site.startAndCrash(server, random)))
-      count("crashes soon after a start")
-    server.process.start()
-  }
-}
-
-const stop = async ({ site, random }: Operator, servers: readonly Server[]): Promise<void> => {
-  for (const server of shuffled(random, servers)) await site.stop(server, random)
-}
-
-/** Lets clients write, and waits until every server has logged that. */
-const work = async ({ checks, random }: Operator, installation: Installation, servers = installation.members): Promise<void> => {
-  await checks.expectServed(installation, shuffled(random, servers), random.skewed(1, 30))
-  await sleep(random.between(200, 2000))
-}
-
-/** Restarts the leader among these servers, which begins a new epoch. */
-const restartLeader = async (operator: Operator, installation: Installation, servers: readonly Server[]): Promise<void> => {
-  const leader = (await leaderAmong(servers)) ?? pick(operator.random, servers)
-  const others = without(servers, [leader])
-  await stop(operator, [leader])
-  if (isQuorum(others, installation)) await operator.checks.expectUp(others)
-  else await sleep(operator.random.skewed(0, 15_000))
-  leader.process.start()
-  await operator.checks.expectUp(servers)
-}
-
-/** Lets an ensemble go through up to `most` further epochs. Clients write in them, unless the ensemble is to stay empty. */
-const age = async (
-  operator: Operator,
-  installation: Installation,
-  servers: readonly Server[],
-  most: number,
-  isEmpty = false,
-): Promise<void> => {
-  for (let left = operator.random.between(0, most); left > 0; left -= 1) {
-    if (operator.random.chance(0.5)) await restartLeader(operator, installation, servers)
-    else {
-      await stop(operator, servers)
-      await start(operator, servers)
-    }
-    await (isEmpty ? operator.checks.expectUp(servers) : work(operator, installation, servers))
-  }
-}
-
-/** Copies the files of a running member. */
-const backUp = ({ site, random }: Operator, { members, nodes }: Installation, running = members): Backup => {
-  const server = pick(random, running)
-  const files = filesOf(site, server)
-  const inFiles = nodesIn(files.filter(isHistory))
-  const acknowledged = new Set([...nodes.acknowledged].filter((node) => inFiles.has(node)))
-  const about = `server ${server.number} at ${(site.world.now() / 1000).toFixed(3)} s`
-  return { about, files, nodes: { acknowledged, requested: new Set(nodes.requested) } }
-}
-
-/** Lets clients write to the main ensemble, and adds a backup of it. */
-export const workAndBackUp = async (operator: Operator): Promise<void> => {
-  await work(operator, operator.main)
-  operator.backups.push(backUp(operator, operator.main))
-  await work(operator, operator.main)
-}
-
 /** Installs another ensemble, and starts its servers, except those on the given machines. It often gets a later epoch than the main one. */
 const startOther = async (operator: Operator, isEmpty: boolean, machines?: ReadonlyMap<number, Machine>): Promise<Installation> => {
-  const other = operator.site.install(3, machines)
+  const other = operator.site.install(3, { machines })
   const running = other.members.filter(({ id }) => machines?.has(id) !== true)
   await start(operator, running)
   await (isEmpty ? operator.checks.expectUp(running) : work(operator, other, running))
@@ -137,35 +59,6 @@ const backupOfOther = async (operator: Operator): Promise<Backup> => {
   const backup = backUp(operator, other)
   await stop(operator, other.members)
   return backup
-}
-
-/** The files that a restore removes first, and those that it copies. */
-type Script = { readonly removed: Selection | undefined; readonly copied: Selection }
-
-/** The script of docs/backup.md. */
-const asInManual: Script = { removed: "the whole volume", copied: "the snapshots and logs" }
-
-const wholeVolume: Script = { removed: "the whole volume", copied: "the whole volume" }
-
-const scriptOf = (random: Random): Script =>
-  random.chance(0.3)
-    ? { removed: "Apache's files", copied: pick(random, ["the snapshots and logs", "Apache's files"] as const) }
-    : { removed: "the whole volume", copied: pick(random, selectionNames) }
-
-const restore = ({ site, count }: Operator, servers: readonly Server[], { about, files }: Backup, { removed, copied }: Script): void => {
-  site.note(`the operator removes ${removed ?? "nothing"} on ${namesOf(servers)}, and copies ${copied} of ${about}`, {
-    servers: numbersOf(servers),
-  })
-  count(`restores that remove ${removed ?? "nothing"}, and copy ${copied}`)
-  for (const server of servers) {
-    if (removed !== undefined) clear(site, server, removed)
-    put(site, server, files.filter(selections[copied]))
-  }
-}
-
-const empty = ({ site }: Operator, servers: readonly Server[]): void => {
-  site.note(`the operator empties ${namesOf(servers)}`, { servers: numbersOf(servers) })
-  for (const server of servers) clear(site, server, "the whole volume")
 }
 
 /** Makes a backup the history of the main ensemble. It can get a new id, so the other backups and the volumes of former members are given up. */
@@ -503,6 +396,9 @@ const ofOneHistory = {
   "keep three logs and three snapshots": cleanUp,
   "add a member, and then remove a dead one": replaceDead,
   "grow and shrink by restarts": resize,
+  "reconfigure, and restore a backup in place": (operator: Operator) => restoreAfterReconfiguration(operator, "in place"),
+  "reconfigure, and restore a backup on other servers": (operator: Operator) => restoreAfterReconfiguration(operator, "elsewhere"),
+  "replace two of three pods and their volumes": loseTwoVolumes,
 }
 
 const ofSeveralHistories = {

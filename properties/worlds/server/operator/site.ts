@@ -10,6 +10,7 @@ import type { Violation } from "../checks/properties.ts"
 import { commonSettings, serverProcessOf, type SimulatedServer, type Simulation } from "../ensemble.ts"
 import type { ServerEvent } from "../events.ts"
 import { timeLimitsOf } from "../settings.ts"
+import { nameOf, simulatedNames } from "../system/names.ts"
 import type { Route } from "../system/network.ts"
 import type { Machine, SimulatedProcess } from "../system/world.ts"
 import { violation } from "../../../engine/violation.ts"
@@ -25,6 +26,12 @@ export type Server = {
   readonly process: SimulatedServer
   readonly log: readonly string[]
   readonly events: readonly ServerEvent[]
+  /** The host in its `server.N` line. */
+  readonly host: string
+  /** The further lines in the zoo.cfg of its ensemble. */
+  readonly lines: readonly string[]
+  /** The hosts to which it has tried to connect. */
+  readonly called: ReadonlySet<string>
 }
 
 /** The nodes of a history. Each write of a run creates a node whose name no other one has. */
@@ -78,6 +85,18 @@ export type SiteOptions = {
   readonly skipsSyncs: boolean
 }
 
+type InstallOptions = {
+  /** The machines of servers that do not get a new one, by id. */
+  readonly machines?: ReadonlyMap<number, Machine> | undefined
+  readonly lines?: readonly string[]
+  /** True if the `server.N` lines have host names instead of addresses. */
+  readonly hasNames?: boolean
+}
+
+/** The `server.N` line of a server. */
+export const lineOf = ({ id, host, clientPort }: Server, role = ""): string =>
+  `server.${id}=${host}:${quorumPort}:${electionPort}${role};${clientPort}`
+
 export type Site = ReturnType<typeof siteOf>
 
 /** Creates a site without ensembles. Its functions must be called by the operator's process. */
@@ -88,8 +107,15 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
   const wrong: Violation[] = []
   let installations = 0
   const note = noteIn(entries, world.now)
+  const names = simulatedNames(simulation, (number) => servers.find((one) => one.number === number)!.machine.host)
 
-  const newServer = (name: string, id: number, number: number, machine: Machine): Server => {
+  const newServer = (name: string, id: number, number: number, machine: Machine, { lines = [], hasNames }: InstallOptions): Server => {
+    const called = new Set<string>()
+    const usual = hasNames === true ? names.within(system) : system
+    const connect: System["network"]["connect"] = (options) => {
+      called.add(options.host ?? "")
+      return usual.network.connect(options)
+    }
     const home = `/${machine.host}/${name}`
     const log: string[] = []
     const events: ServerEvent[] = []
@@ -99,7 +125,7 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
     tree.diskOf(machine.host).skipsSyncs = skipsSyncs
     const process = serverProcessOf(
       simulation,
-      system,
+      { ...usual, network: { ...usual.network, connect } },
       machine,
       `${home}/zoo.cfg`,
       () => note(`server ${number} starts`, { servers: [number] }),
@@ -118,7 +144,8 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
         ),
       () => undefined,
     )
-    const server = { id, number, machine, clientPort: firstClientPort + number, home, process, log, events }
+    const host = hasNames === true ? nameOf(number) : machine.host
+    const server = { id, number, machine, clientPort: firstClientPort + number, home, process, log, events, host, lines, called }
     servers.push(server)
     return server
   }
@@ -127,13 +154,13 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
   const losePower = ({ host }: Machine, random: Random): void => void tree.losePower(host, random)
 
   /** Writes the zoo.cfg for the next start of a server. */
-  const configure = ({ home }: Server, members: readonly Server[]): void => {
+  const configure = ({ home, lines: further }: Server, members: readonly Server[]): void => {
     const alone = members.length === 1 ? ["standaloneEnabled=false"] : []
-    const lines = members.map(({ id, machine, clientPort }) => `server.${id}=${machine.host}:${quorumPort}:${electionPort};${clientPort}`)
+    const lines = members.map((member) => lineOf(member))
     const folders = [`dataDir=${home}/data`, ...(hasLogDir ? [`dataLogDir=${home}/datalog`] : [])]
     tree.replace(
       `${home}/zoo.cfg`,
-      [...commonSettings, `tickTime=${tickTimeMs}`, ...settings, ...folders, ...alone, ...lines, ""].join("\n"),
+      [...commonSettings, `tickTime=${tickTimeMs}`, ...settings, ...further, ...folders, ...alone, ...lines, ""].join("\n"),
       world.now(),
     )
   }
@@ -147,17 +174,18 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
     /** The violations that the processes of the servers show by themselves. */
     wrong: wrong as readonly Violation[],
     note,
+    names,
     configure,
-    /** Configures a new ensemble with the ids from 1 to `size`. `machines` has the machines of servers that do not get a new one, by id. */
-    install: (size: number, machines: ReadonlyMap<number, Machine> = new Map()): Installation => {
+    /** Configures a new ensemble with the ids from 1 to `size`. */
+    install: (size: number, options: InstallOptions = {}): Installation => {
       const index = installations
       installations += 1
       const name = index === 0 ? "main" : `other${index}`
       const serverOf = (id: number, machine = world.machineAt(`10.0.${index}.${id}`)): Server => {
         const number = index * numbersEach + id
-        return servers.find((one) => one.number === number) ?? newServer(name, id, number, machine)
+        return servers.find((one) => one.number === number) ?? newServer(name, id, number, machine, options)
       }
-      const members = Array.from({ length: size }, (_, at) => serverOf(at + 1, machines.get(at + 1)))
+      const members = Array.from({ length: size }, (_, at) => serverOf(at + 1, options.machines?.get(at + 1)))
       for (const member of members) configure(member, members)
       return { name, members, nodes: noNodes(), serverOf }
     },

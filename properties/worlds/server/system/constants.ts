@@ -129,7 +129,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
   "it follows from the buffers of Node's TLS, and tests with real sockets reach it": /^server\/(?:slice|readAhead)Bytes$/,
   "it is a default for tools, which servers do not use": /^tree\/chunkBytesDefault$/,
   "a format or the system defines it":
-    /\/(?:counterMax|idMax|numberMax|successorMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
+    /\/(?:counterMax|idMax|numberMax|successorMax|usedEpochMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
   "larger input is refused, which tests of the limit check":
     /^server\/(?:answer|backup|header|held|response|store|text|token)BytesMax|^client\/frameBytesMax$|\/(?:entries|tries|limitsBytes)Max$/,
   "only damaged files reach it, which the campaign `disk` checks":

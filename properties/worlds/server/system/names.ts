@@ -29,6 +29,8 @@ export const simulatedNames = ({ world, network }: Simulation, machineOf: (id: n
   /** The number of moves of each server, and the number that the name service knows of. */
   const moves = new Map<number, number>()
   const published = new Map<number, number>()
+  /** The only machine that gets outdated answers about a server. */
+  const outdatedOn = new Map<number, string | undefined>()
   /** The servers to which the name service has ever given an address, by that address. */
   const owners = new Map<string, number>()
   const addressOf = (id: number, count = 0): string => `10.${count + 1}.${Math.floor(id / 256)}.${id % 256}`
@@ -40,11 +42,11 @@ export const simulatedNames = ({ world, network }: Simulation, machineOf: (id: n
     const answer = (): void => {
       if (service !== "answers") return found(new Error(`getaddrinfo EAI_AGAIN ${name}`), [])
       const id = idIn(name)
-      const isOwn = asking === machineOf(id)
-      if (!isOwn && state.unpublished === "missing" && published.get(id) !== moves.get(id))
-        return found(new Error(`getaddrinfo ENOTFOUND ${name}`), [])
       // A pod has its own name in /etc/hosts.
-      const address = addressOf(id, (isOwn ? moves : published).get(id))
+      const isCurrent = asking === machineOf(id) || asking !== (outdatedOn.get(id) ?? asking)
+      if (!isCurrent && state.unpublished === "missing" && published.get(id) !== moves.get(id))
+        return found(new Error(`getaddrinfo ENOTFOUND ${name}`), [])
+      const address = addressOf(id, (isCurrent ? moves : published).get(id))
       owners.set(address, id)
       found(null, [{ address, family: 4 }])
     }
@@ -63,8 +65,9 @@ export const simulatedNames = ({ world, network }: Simulation, machineOf: (id: n
 
   return {
     state,
-    /** Gives a server a new address. The name service returns the old one until the returned function is called. */
-    move: (id: number): (() => void) => {
+    /** Gives a server a new address. Until the returned function is called, the name service does not tell it to `machine`, or to any. */
+    move: (id: number, machine?: string): (() => void) => {
+      outdatedOn.set(id, machine)
       const count = (moves.get(id) ?? 0) + 1
       moves.set(id, count)
       return () => void published.set(id, count)

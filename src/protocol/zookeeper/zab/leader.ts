@@ -172,7 +172,8 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
       return { state, outputs: [] }
     assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
-    const epoch = rules.proposedEpoch(state.processed, [state.acceptedEpoch, ...told])
+    const own = Math.max(state.acceptedEpoch, state.settings.usedEpoch ?? 0)
+    const epoch = rules.proposedEpoch(state.processed, [own, ...told])
     assert(epoch > 0, "the epoch of a leader is not 0, which stands for no epoch")
     if (epoch > state.settings.lastEpoch) return { state, outputs: [] }
     return { state: { ...state, epoch }, outputs: [{ _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch } }] }

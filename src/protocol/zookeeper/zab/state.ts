@@ -38,6 +38,12 @@ export type Settings = {
    * explore all reachable states.
    */
   readonly lastEpoch: number
+  /**
+   * An epoch that the ensemble has used before its data was restored. A leader proposes a later one,
+   * because zxids are the versions of configurations. (Spec: ChooseEpoch in module ZabCore, which
+   * allows any later epoch.)
+   */
+  readonly usedEpoch?: number
 }
 
 /**
