@@ -1,4 +1,5 @@
 /** The node that contains everything that an audit creates. */
+import { setMaxListeners } from "node:events"
 import { randomBytes } from "node:crypto"
 import type { Options } from "../../client/ask.ts"
 import type { Client } from "../../client/client.ts"
@@ -89,6 +90,8 @@ export const removeAuditNode = async (client: Client, path: string, timeoutMs: n
     getChildren: (name: string, options?: Options) => counted(client.getChildren(name, options)),
   } as Pick<Client, "delete" | "getChildren">
   const isOver = signal === undefined ? stopping.signal : AbortSignal.any([stopping.signal, signal])
+  // Each parallel deletion listens, and Node.js 20 would warn of a leak.
+  setMaxListeners(0, isOver)
   try {
     for (;;)
       try {
