@@ -26,7 +26,7 @@ it("runs the three uses while port 2181 is taken", { timeout }, async () => {
   expect({ code, output: output() }).toEqual({ code: 0, output: expect.stringMatching(parts) as unknown })
 })
 
-it.each(["$ npm run campaign", "$ npx zoocheck audit"])("leaves nothing behind after a signal at %s", { timeout }, async (text) => {
+it.each(["$ npm run campaign", "was killed"])("leaves nothing behind after a signal at %s", { timeout }, async (text) => {
   const { child, output, ended } = start()
   await vi.waitFor(() => expect(output()).toContain(text), { timeout })
   child.kill("SIGINT")

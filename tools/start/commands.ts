@@ -13,14 +13,15 @@ const programs: Readonly<Record<string, readonly string[]>> = {
   "npx zoocheck ": ["/bin/sh", "bin/zoocheck"],
 }
 
-const running = new Set<ChildProcess>()
+/** The running commands, with the signals that stop them. */
+const running = new Map<ChildProcess, NodeJS.Signals>()
 let interruptedCode: number | undefined
 
-/** Stops the commands, the latest first, so that the audit does not wait for servers that are gone. Then ends this process. */
+/** Stops the commands, and then ends this process. */
 const interrupt = async (code: number): Promise<void> => {
   if (interruptedCode !== undefined) return
   interruptedCode = code
-  for (const child of [...running].reverse()) if (running.has(child) && child.kill()) await once(child, "close")
+  await Promise.all(Array.from(running, ([child, signal]) => (child.kill(signal), once(child, "close"))))
   process.exit(code)
 }
 
@@ -35,7 +36,7 @@ type Started = {
   readonly stop: () => Promise<number>
 }
 
-export const start = (line: string, place: "foreground" | "background"): Started => {
+export const start = (line: string, place: "foreground" | "background", stopSignal: NodeJS.Signals = "SIGTERM"): Started => {
   const [prefix, [program, ...first]] = Object.entries(programs).find(([one]) => line.startsWith(one))!
   const isBackground = place === "background"
   console.log(`$ ${line}${isBackground ? " &" : ""}`)
@@ -43,15 +44,15 @@ export const start = (line: string, place: "foreground" | "background"): Started
     cwd: root,
     stdio: ["ignore", isBackground ? "pipe" : "inherit", "inherit"],
   })
-  running.add(child)
+  running.set(child, stopSignal)
   const ended = new Promise<number>((resolve) =>
     child.on("close", (code, signal) => {
       running.delete(child)
       if (interruptedCode === undefined) resolve(code ?? 128 + constants.signals[signal!])
     }),
   )
-  return { output: child.stdout, ended, stop: () => (child.kill(), ended) }
+  return { output: child.stdout, ended, stop: () => (child.kill(stopSignal), ended) }
 }
 
 /** Runs a command, and returns its exit code. */
-export const run = (line: string): Promise<number> => start(line, "foreground").ended
+export const run = (line: string, stopSignal?: NodeJS.Signals): Promise<number> => start(line, "foreground", stopSignal).ended

@@ -28,7 +28,8 @@ const audit = async (slowness: number): Promise<number> => {
     const killsBefore = kills
     const limit = slowness === 1 ? "" : ` --timeout ${30 * slowness}`
     console.log()
-    const code = await run(`npx zoocheck audit live ${servers} --seconds ${18 * slowness}${limit}`)
+    // After a gentler signal, the audit would try to remove its nodes from servers that are gone.
+    const code = await run(`npx zoocheck audit live ${servers} --seconds ${18 * slowness}${limit}`, "SIGKILL")
     return code || (await ensemble.stop()) || (kills > killsBefore ? 0 : undecided)
   } finally {
     await ensemble.stop()
