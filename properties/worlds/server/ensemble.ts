@@ -115,6 +115,7 @@ export const serverProcessOf = (
   let threats = 0
   let isLoaded = false
   let startedAtMs = 0
+  let lastLine = ""
   let tellEnd: (code: number | string) => void = () => undefined
   let gone: Promise<number | string> = Promise.resolve(0)
 
@@ -130,6 +131,12 @@ export const serverProcessOf = (
     observe(step)
   }
 
+  /** True if the last line of the log reports a failure of a file in which this process reads a wrong byte. */
+  const namesFlippedFile = (reader: SimulatedProcess): boolean => {
+    const file = tree.find(/disk operation failed: (\/[^\s,:]+)/.exec(lastLine)?.[1] ?? "/")
+    return file?._tag === "File" && file.flipped?.reader === reader
+  }
+
   const over = (code: number | string): void => {
     const ended = process
     if (ended === undefined) return
@@ -137,14 +144,18 @@ export const serverProcessOf = (
     setTrouble("down", true)
     setTrouble("frozen", false)
     if (code === 0 && Number.isFinite(tree.diskOf(machine.host).fileBytesMax)) reach("regular stops on a full disk")
-    if (!isExpected && threats === 0) onUnexpectedEnd(code)
+    if (!isExpected && threats === 0) {
+      // A truncation reads the log, and may find a flipped byte before the scrubbing does. A service manager then restarts the server.
+      if (code === 3 && namesFlippedFile(ended)) world.schedule(observer, 0, phases.arrival, () => server.start())
+      else onUnexpectedEnd(code)
+    }
     // The code that waits for this end runs in the clients' process, so `tell` is called there.
     const tell = tellEnd
     world.schedule(observer, 0, phases.arrival, () => tell(code))
     world.end(ended)
   }
   setTrouble("down", true)
-  return {
+  const server: SimulatedServer = {
     running: () => process,
     startedAtMs: () => startedAtMs,
     expectEnd: () => {
@@ -177,6 +188,7 @@ export const serverProcessOf = (
           system,
           (text) => {
             isLoaded = true
+            lastLine = text
             for (const line of text.split("\n")) if (line !== "") onLine(line)
           },
           { onStep, onEvent: happened, onOpen },
@@ -218,6 +230,7 @@ export const serverProcessOf = (
     },
     ended: () => gone as Promise<number>,
   }
+  return server
 }
 
 export type SimulatedOptions = EnsembleOptions & {
