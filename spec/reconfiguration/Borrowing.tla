@@ -51,9 +51,13 @@ NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |->
 
 IsQuorum(set, voters) == 2 * Cardinality(set \cap voters) > Cardinality(voters)
 
+Voters(v) == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters
+
 HasOtherVoters(v, n) == n.configuration.voters # v.last.voters
-HasRole(v, n)        == ~n.isLooking
 IsNewer(v, n)        == n.configuration.version > v.last.version
+
+\* The initial configuration of a server that joins is only a guess, so it counts only as an answer.
+HasRole(v, n) == ~n.isLooking /\ (n.configuration.version > 0 \/ n.from \in Voters(v))
 
 \* A candidate of a later epoch lacks the change that has removed it, so that change is probably lost.
 HasLaterEpoch(v, n) == n.epoch > Max({v.epoch, EpochOf(v.last.version)})
@@ -96,7 +100,6 @@ AfterTimer(l) ==
 
 AfterDecision(l) == IF l.borrowed # None THEN [Pause(l) EXCEPT !.postponed = l.borrowed] ELSE l
 
-Voters(v)  == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.voters
 IsGuest(v) == v.loan.borrowed # None \/ v.isUnlisted
 
 \* A server whose own log removes it still proposes itself.

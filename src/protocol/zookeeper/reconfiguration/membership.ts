@@ -330,6 +330,8 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
         return membersStep({ ...members, isUnlisted: true }, input)
       if (!hasOtherMembers(members, configuration)) return members
       if (state === "LOOKING" && !mayNeedVote(members, input)) return members
+      // The files of a server that joins are only a guess. It greets the voters, and would interrupt their election.
+      if (isInitial(configuration) && state !== "LOOKING" && !isVoter((borrowed ?? last).ensemble, from)) return members
       // An older configuration does not end an attempt: another guest announces its own as soon as it follows.
       if (borrowed !== undefined && orderOf(configuration) < orderOf(borrowed)) return members
       if (borrowed !== undefined && orderOf(configuration) === orderOf(borrowed)) {
