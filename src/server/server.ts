@@ -32,7 +32,7 @@ import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
 import { openEndpoints } from "./parts/endpoints.ts"
-import { backupMembersIn } from "./members/backup-members.ts"
+import { backupMembersOf } from "./members/backup-members.ts"
 import { changeWarningsOf } from "./members/changes-by-restarts.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
@@ -122,7 +122,7 @@ export const open = Effect.fnUntraced(function* ({
   // The data, the members that it names, and the files with an operator's requests.
   const database = yield* openFiles(settings, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
-    backupMembers: (found, hasValidEpochs) => backupMembersIn(found, settings, hasValidEpochs),
+    backupMembers: backupMembersOf(settings),
     done: (done) => {
       const isReplaced = done._tag === "Truncated" || done._tag === "SnapshotInstalled"
       if (isReplaced) tree().progress = progress

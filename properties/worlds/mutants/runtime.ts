@@ -356,8 +356,8 @@ protocol/extensions/identity/origins.ts
 +false`,
   BackupBringsMembers: mutant("a restored server takes the members of its backup", withProcedures)`
 server/members/backup-members.ts
--if (hasValidEpochs && !(wouldWin && isElsewhere)) return undefined
-+if (hasValidEpochs || !hasValidEpochs) return undefined`,
+-if (stored === undefined || isInitial(stored) ||
++if (stored === undefined || !isInitial(stored) || isInitial(stored) ||`,
   BackupBringsAddresses: mutant("a restored server calls the addresses in the initial configuration of its backup", withProcedures)`
 server/members/reconfiguration.ts
 -membership === undefined || isInitial(membership) ? undefined : read(membership)

@@ -26,7 +26,6 @@ import { type FileStep, inLog, truncateTo } from "../../store/storage/file-step.
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
 import { forgetLogs, recordLog } from "../../store/storage/log-record.ts"
 import { appendAll, defaultLogSettings, flush, type LogSettings, type LogWriter, logWriter, roll } from "../../store/storage/log-writer.ts"
-import type { Tree } from "../../store/tree/tree.ts"
 import { removeEpochs } from "../../store/storage/loss.ts"
 import { type EpochFile, writeEpoch } from "../../store/storage/number-file.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
@@ -49,7 +48,7 @@ import { fileWaits, type FileWaits } from "./file-waits.ts"
 import { makeFolder, readFolders } from "./folders.ts"
 import { purgeFolders } from "./purging.ts"
 import { receiverOf, type Reception, SnapshotRefused } from "./received.ts"
-import { dropMembers, hasValidEpochs } from "./restoring.ts"
+import { type BackupMembers, settleMembers } from "./restoring.ts"
 import { certainDefect, defectIn, mayBeRestored, repairOf, usableData } from "./repair.ts"
 import type { ScrubbedFiles } from "./scrubbing.ts"
 import { type Change, keeperOf, type SetAside, spaceFreerOf } from "./setting-aside.ts"
@@ -83,8 +82,8 @@ export type DatabaseOptions = {
   readonly snapshotOmitted?: (why: string, lacksMemory: boolean) => void
   /** Called after transactions were written and synced, with their number. */
   readonly flushed?: (tookMs: number, transactions: number) => void
-  /** Returns a line for the log if the members in the recovered tree are those of a backup. They are then removed from the data. */
-  readonly backupMembers?: (tree: Tree, hasValidEpochs: boolean) => string | undefined
+  /** Finds the members of a backup in the recovered tree. They are then removed from the data. */
+  readonly backupMembers?: BackupMembers
   /** Called when files were set aside, before the leader's history replaces them. */
   readonly setAside?: (kept: SetAside) => void
   /** Called when files that were only kept as a precaution were removed from a full disk. */
@@ -234,7 +233,7 @@ const recoverFolders = async (
   folders: Folders,
   waits: FileWaits,
   system: System,
-  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed, folderUnsynced, ...restoring }: RecoveryOptions,
+  { windowSize, alone = false, repairs = false, trustsEmpty = false, freed, folderUnsynced, backupMembers, ...restoring }: RecoveryOptions,
 ) => {
   const sizes = system.sizes.store
   const names = (): Promise<FileNames> => readFolders(folders, system.files, waits)
@@ -260,11 +259,9 @@ const recoverFolders = async (
   let onDisk = await recover()
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
-  const droppedMembers = onDisk._tag === "Refused" ? undefined : restoring.backupMembers?.(onDisk.state.tree, hasValidEpochs(onDisk))
-  if (droppedMembers !== undefined && onDisk._tag === "Recovered") {
-    await dropMembers({ ...restoring, system, folders, waits, disk, names }, onDisk)
-    onDisk = await read()
-  }
+  const keeping = { ...restoring, system, folders, waits, disk, names }
+  const members = onDisk._tag === "Refused" ? undefined : backupMembers && (await settleMembers(keeping, backupMembers, onDisk))
+  if (members?.drops === true) onDisk = await read()
   // A refused recovery can leave a whole tree behind, and the leader's arrives soon.
   if (onDisk._tag === "Refused") system.machine.collectGarbage()
   const repair = repairOf({ folders, disk, names, read }, onDisk)
@@ -320,7 +317,7 @@ const recoverFolders = async (
     recovered,
     identity,
     logs,
-    droppedMembers,
+    members,
   }
 }
 
@@ -594,8 +591,8 @@ export const openDatabase = async ({
     recovered: found.recovered,
     identity: found.identity,
     loss: repair.found?.why,
-    notes: [...first.notes.map(noteText), ...repair.warnings].concat(found.droppedMembers ?? []),
-    hasDroppedMembers: found.droppedMembers !== undefined,
+    notes: [...first.notes.map(noteText), ...repair.warnings].concat(found.members?.text ?? []),
+    hasDroppedMembers: found.members?.drops === true,
     refusal: repair.hasDamagedFiles() ? repair.warnings[0] : undefined,
     state: () => state,
     hasAlwaysBeenEmpty: () => state !== placeholder && hasAlwaysBeenEmpty(state.tree),
