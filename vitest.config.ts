@@ -75,9 +75,11 @@ const isShared = (file: string): boolean => isIn(sharing, file) && !isIn(isolate
 
 const isEmulated = (file: string): boolean => file.startsWith("test/emulated/")
 
+const isInCluster = (file: string): boolean => file.startsWith("test/container/cluster/")
+
 /** Two projects for the files of one tier: `NAME` gives each file a process of its own, and `NAME-shared` does not. */
 const projectsOf = (name: string) => {
-  const files = testFiles.filter((file) => tierOf(file) === name && !isEmulated(file))
+  const files = testFiles.filter((file) => tierOf(file) === name && !isEmulated(file) && !isInCluster(file))
   return [
     { ...settings, ...(name === "quick" && withMocks), name, include: files.filter((file) => !isShared(file)) },
     { ...settings, name: `${name}-shared`, include: files.filter(isShared), isolate: false },
@@ -97,6 +99,8 @@ export const projects = [
   },
   // An emulated machine needs a core and gigabytes of memory, so these files run one after another, and after all others.
   { ...settings, name: "nightly-emulated", include: testFiles.filter(isEmulated), maxWorkers: 1, sequence: { groupOrder: 1 } },
+  // A Kubernetes cluster needs all cores, and the pauses that its tests print would otherwise show the load of other tests.
+  { ...settings, name: "nightly-cluster", include: testFiles.filter(isInCluster), maxWorkers: 1, sequence: { groupOrder: 2 } },
 ]
 
 export default defineConfig({

@@ -16,6 +16,7 @@ const descriptions = {
   cc: "a C compiler on Linux",
   chromium: "Chromium",
   clients: "other ZooKeeper clients",
+  cluster: "the programs for a Kubernetes cluster",
   containers: "Docker or Podman, and the base image of the Dockerfile",
   cvc5: "the solver cvc5; pip install cvc5==1.4.2 installs it",
   emulation: "the programs for an emulated machine",

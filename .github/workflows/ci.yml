@@ -80,7 +80,9 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends default-jdk-headless maven zookeeper libslf4j-java \
             python3-kazoo python3-pip python3-pytest python3-pytest-timeout python3-mock python3-objgraph python3-eventlet python3-gevent \
-            qemu-system-x86 qemu-user mmdebstrap fakeroot e2fsprogs
+            qemu-system-x86 qemu-user mmdebstrap fakeroot e2fsprogs nftables iproute2
+      # The programs of Kubernetes come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - uses: dtolnay/rust-toolchain@stable
       - uses: actions/setup-go@v6
         with:

@@ -11,7 +11,7 @@ const PATH = `${process.env["PATH"]}:/usr/sbin:/sbin`
 
 const programs = ["qemu-system-x86_64", "mmdebstrap", "fakeroot", "mkfs.ext4", "setpriv"]
 
-const isInstalled = (program: string): boolean => PATH.split(":").some((folder) => existsSync(join(folder, program)))
+export const isInstalled = (program: string): boolean => PATH.split(":").some((folder) => existsSync(join(folder, program)))
 
 /** Options that skip the tests if something is missing. @throws instead, if ZOOCHECK_EMULATION is "required" */
 export const needsEmulation = (...morePrograms: readonly string[]): TestOptions => {
