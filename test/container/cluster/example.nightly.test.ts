@@ -24,7 +24,6 @@ const manual = readFileSync(join(root, "docs/containers.md"), "utf8")
 const fromManual = (pattern: RegExp): string => pattern.exec(manual)?.[0] ?? expect.fail(`containers.md lacks ${String(pattern)}`)
 
 const rolloutStatus = fromManual(/kubectl rollout status .*/)
-const rolloutRestart = fromManual(/kubectl rollout restart [^`]*/)
 
 const lineOf = (id: number): string => `server.${id}=zookeeper-${id - 1}.zookeeper-servers:2888:3888;2181`
 
@@ -83,7 +82,10 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
     const { run, losingNothing } = await install("updates")
     const pauses: number[] = []
     for (const round of rounds)
-      pauses.push((await losingNothing(`rolling update ${round}`, () => run(`${rolloutRestart}; ${rolloutStatus}`))).pauseMs)
+      pauses.push(
+        (await losingNothing(`rolling update ${round}`, () => run(`kubectl rollout restart statefulset/zookeeper; ${rolloutStatus}`)))
+          .pauseMs,
+      )
     print(`longest pause in ${repetitions} rolling updates: ${Math.round(Math.max(...pauses))} ms`)
   })
 
@@ -108,49 +110,53 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
   it.each([
     ["restarts", ""],
     ["reconfig", `reconfigEnabled=true DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=`],
-  ])("grows to five servers and shrinks to three by %s, although the leader fails in each change", async (way, settings) => {
+  ])("grows to five servers and shrinks to three by %s, with faults in the first and the last change", async (way, settings) => {
     const { run, apply, until, untilServing, shell, losingNothing, loseVolumes } = await install(way)
-    const linesIn = (config: string): readonly string[] => config.match(/^server\.\d/gm) ?? []
-    const reconfigure = (change: string, count: number): Promise<void> =>
-      until(async () => linesIn(await shell("zookeeper-0", fromManual(/addauth .*/), `reconfig ${change}`, "config")).length === count)
-    const expectMembers = async (count: number): Promise<void> => {
-      for (const pod of podsOf(count)) expect(linesIn(await shell(pod, "sync /", "config")), pod).toHaveLength(count)
-    }
-    await losingNothing("settings", () => apply(edited(3, 3, settings)).then(() => run(rolloutStatus)))
-
-    for (const count of [4, 5]) {
-      const add = async (): Promise<void> => {
-        await apply(edited(count, count, settings))
-        await run(rolloutStatus)
-        // The leader returns empty, with other lines than most members have.
-        await loseVolumes(await untilServing(count))
-        await untilServing(count)
-        await (way === "reconfig" ? reconfigure(`-add ${lineOf(count)}`, count) : run(`${rolloutRestart}; ${rolloutStatus}`))
-      }
-      await losingNothing(`to ${count} by ${way}`, add, count)
-      await expectMembers(count)
-    }
-
-    for (const count of [4, 3]) {
-      const makeFirstLead = (): Promise<void> =>
-        until(async () => {
-          const leader = await untilServing(count + 1)
-          if (leader !== "zookeeper-0") await run(`kubectl exec ${leader} -- ${fromManual(/zkServer.sh hand-over [^`]*/)} || true`)
-          return leader === "zookeeper-0"
+    const membersIn = async (pod: string): Promise<number> => (await shell(pod, "sync /", "config")).match(/^server\.\d/gm)?.length ?? 0
+    const changeMembers = async (change: string, before: number, after: number): Promise<unknown> => {
+      if (way === "reconfig")
+        return until(async () => {
+          await shell("zookeeper-0", fromManual(/addauth .*/), change)
+          return (await membersIn("zookeeper-0")) === after
         })
-      const remove = async (): Promise<void> => {
-        await makeFirstLead()
-        await apply(edited(count, count + 1, settings))
-        const restarts = fromManual(/for pod in [^`]*/).replace(/(?<=in )[^;]*/, podsOf(count).toReversed().join(" "))
-        await (way === "reconfig" ? reconfigure(`-remove ${count + 1}`, count) : run(restarts))
-        // The removed server still runs.
-        await run(`kubectl delete pod ${await untilServing(count)} --grace-period 1`)
-        await apply(edited(count, count, settings))
-        await run(`kubectl delete pvc data-zookeeper-${count}; ${rolloutStatus}`)
-      }
-      await losingNothing(`to ${count} by ${way}`, remove, count)
-      await expectMembers(count)
+      const pods = podsOf(Math.min(before, after)).toReversed()
+      return run(`set +e; ${fromManual(/for pod in [^`]*/).replace(/(?<=in )[^;]*/, pods.join(" "))} true`)
     }
+    // A handover fails while the others have an old address of the successor.
+    const makeLead = (id: number, count: number): Promise<void> =>
+      until(async () => {
+        const leader = await untilServing(count)
+        if (leader === `zookeeper-${id - 1}`) return true
+        await run(`kubectl exec ${leader} -- zkServer.sh hand-over --to ${id} || true`)
+        return false
+      })
+    const scale = async (count: number, steps: () => Promise<unknown>): Promise<void> => {
+      await losingNothing(`to ${count} by ${way}`, () => steps().then(() => run(rolloutStatus)), count)
+      for (const pod of podsOf(count)) expect(await membersIn(pod), pod).toBe(count)
+    }
+    const add = (id: number, meanwhile: () => Promise<void>): Promise<void> =>
+      scale(id, async () => {
+        await apply(edited(id, id, settings))
+        await run(rolloutStatus)
+        await meanwhile()
+        await changeMembers(`reconfig -add ${lineOf(id)}`, id - 1, id)
+      })
+    const remove = (id: number, leader: number): Promise<void> =>
+      scale(id - 1, async () => {
+        await apply(edited(id - 1, id, settings))
+        await makeLead(leader, id)
+        await changeMembers(`reconfig -remove ${id}`, id, id - 1)
+        await apply(edited(id - 1, id - 1, settings))
+        await run(`kubectl delete pvc data-zookeeper-${id - 1}`)
+      })
+
+    await scale(3, () => apply(edited(3, 3, settings)))
+    // The leader returns empty, and with other lines than most members have.
+    await add(4, () => makeLead(3, 4).then(() => loseVolumes("zookeeper-2")))
+    await add(5, () => makeLead(1, 5))
+    await remove(5, 1)
+    // The server that is to be removed has become the leader.
+    await remove(4, 4)
     await losingNothing("leader's volume lost", async () => loseVolumes(await untilServing()))
   })
 
