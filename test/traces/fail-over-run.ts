@@ -50,11 +50,13 @@ const events: readonly Event[] = [
   // Server 1 does not hear its leader, which keeps its quorum.
   { _tag: "Block", links: [[2, 0]] },
   ...heal,
-  // The operator's choice cannot log the last write, so server 1 takes over.
+  // The operator's choice cannot log the last write, so an election follows, which server 3 wins again.
   at(2, "Hang"),
   at(3, "Write"),
   { _tag: "HandOver", server: 2, other: 1, untrusted: 0 },
   ...heal,
+  { _tag: "HandOver", server: 2, other: 0, untrusted: 0 },
+  wait,
   at(1, "Pause"),
   wait,
   wait,

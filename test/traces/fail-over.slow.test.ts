@@ -40,7 +40,13 @@ it.each([
     "true",
   ],
   ["a link counts as broken after three beats", "Report", "extensions/heartbeats/times.ts", "silenceMinMs = 700", "silenceMinMs = 500"],
-  ["a leader names a successor that lacks its last write", "HandOver", "extensions/hand-over/successor.ts", "!behind.includes(id) && ", ""],
+  [
+    "a leader names a successor that lacks its last write",
+    "HandOver",
+    "extensions/hand-over/successor.ts",
+    " && !participantsBehind(view.state).includes(id)",
+    "",
+  ],
   ["the servers follow another server than the successor", "Appoint", "zookeeper/peer/steps.ts", "leader: end.successor", "leader: 2"],
 ] as const)("it rejects the run if %s", async (_, action, file, from, to) => {
   expect(await checked({ file: `protocol/${file}`, from, to })).toMatchObject({ code: 1, rejected: [action] })

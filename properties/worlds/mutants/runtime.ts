@@ -376,8 +376,8 @@ protocol/extensions/bootstrap/bootstrap.ts
 +moreMs > startingMs &&`,
   UnreachedSuccessor: mutant("a stopped leader names a successor that the others have not reached", withNames)`
 protocol/extensions/hand-over/choice.ts
--.findLast((id) => hasQuorum(id, Boolean))
-+.at(-1)`,
+-tried.findLast((id) => hasQuorum(id, Boolean))
++tried.at(-1)`,
   EmptyTreeWins: mutant("a new installation defends its empty tree against a restored backup", withProcedures)`
 protocol/extensions/identity/origins.ts
 -if (identity?.isEmpty !== true || !hasPast) return undefined

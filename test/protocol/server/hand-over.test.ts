@@ -61,19 +61,21 @@ it("a stop ends the trial", () => {
   expect([refusals(stopped), stopped.lines]).toEqual([["this server does not lead any more"], ["hands over to server 3"]])
 })
 
-it("during a stop, the followers try each other, while writes continue", () => {
-  const { outputs, state } = run(healthy, stop)
-  expect(outputs.filter(({ _tag }) => _tag === "Zab")).toEqual([
-    { _tag: "Zab", output: { _tag: "Send", to: 3, packet: { _tag: "PING", zxid: at(-4, 2) } } },
-    { _tag: "Zab", output: { _tag: "Send", to: 2, packet: { _tag: "PING", zxid: at(-4, 3) } } },
-  ])
-  expect([proposes(state), proposes(run(state, otherResult(-4)).state)]).toEqual([true, true])
+it("during a stop, the followers try the best candidate, and later the other one, while writes continue", () => {
+  const pingsIn = ({ outputs }: Run) => outputs.filter(({ _tag }) => _tag === "Zab")
+  const trial = (to: number, successor: number) => [
+    { _tag: "Zab", output: { _tag: "Send", to, packet: { _tag: "PING", zxid: at(-4, successor) } } },
+  ]
+  const first = run(healthy, stop)
+  const later = run(first.state, timeOver)
+  expect([pingsIn(first), pingsIn(later), pingsIn(run(first.state, result(-5)))]).toEqual([trial(2, 3), trial(3, 2), trial(3, 2)])
+  expect([proposes(first.state), proposes(later.state)]).toEqual([true, true])
 })
 
 it.each<[string, Input[], number | undefined]>([
-  ["both are reached", [otherResult(-4), result(-4)], 3],
+  ["the best one is reached", [result(-4)], 3],
   ["the best one cannot be reached", [result(-5), otherResult(-4)], 2],
-  ["the address of the best one is silent", [otherResult(-4), timeOver], 2],
+  ["the address of the best one is silent", [timeOver, otherResult(-4)], 2],
   ["the links are slow", [timeOver, result(-4)], 3],
   ["neither can be reached", [result(-5), otherResult(-5)], undefined],
   ["both addresses are silent", [timeOver, timeOver], undefined],

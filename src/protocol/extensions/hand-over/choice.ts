@@ -1,7 +1,7 @@
 /**
  * The choice of a successor during a stop. A stop cannot be refused like an operator's request, so
- * the followers try all candidates at once, while the leader continues to lead. It takes the best
- * candidate that a quorum has reached. Without one, it names nobody, and an election follows.
+ * the followers try the best candidate, and soon all others, while the leader continues to lead. It
+ * takes a candidate that a quorum has reached. Without one, it names nobody, and an election follows.
  */
 import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
 import { setTimer } from "../../zookeeper/peer/state.ts"
@@ -11,7 +11,7 @@ import { candidatesOf, intactLearners, isUpToDate } from "./successor.ts"
 /** The time in which a quorum must reach a candidate. Service managers kill a server that needs long to stop. */
 export const choiceMs = 2000
 
-/** The part of this time in which the leader waits for the best candidate, although another one was reached. */
+/** The part of this time in which only the best candidate is tried. Trials that the hand-over cuts short would cause warnings. */
 const preferenceMs = 500
 
 type Choosing = Extract<HandOver, { _tag: "Choosing" }>
@@ -35,18 +35,24 @@ export const trialsOf = (view: View): Choosing["trials"] => {
 }
 
 const begin = (step: Step): Choosing => {
-  const choosing = { _tag: "Choosing", trials: trialsOf(step), isLate: false } as const
-  if (choosing.trials.length === 0) return choosing
-  step.set({ handOver: choosing })
-  step.emit(setTimer("handOver", preferenceMs))
-  for (const { successor, server } of choosing.trials) if (server !== successor) step.tell(server, "Trial", successor)
+  const choosing = { _tag: "Choosing", trials: trialsOf(step), asked: [], isLate: false } as const
+  if (choosing.trials.length > 0) step.emit(setTimer("handOver", preferenceMs))
   return choosing
+}
+
+/** Asks the followers to try those of the candidates that they have not tried yet. */
+const ask = (step: Step, choosing: Choosing, candidates: readonly ServerId[]): void => {
+  const due = candidates.filter((id) => !choosing.asked.includes(id))
+  if (due.length > 0) step.set({ handOver: { ...choosing, asked: [...choosing.asked, ...due] } })
+  for (const { successor, server } of choosing.trials)
+    if (server !== successor && due.includes(successor)) step.tell(server, "Trial", successor)
 }
 
 /** Begins or judges the trials. Returns the successor; undefined if there is none. */
 export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" => {
   const { handOver } = step.state
-  const { trials, isLate } = handOver?._tag === "Choosing" ? handOver : begin(step)
+  const choosing = handOver?._tag === "Choosing" ? handOver : begin(step)
+  const { trials, isLate } = choosing
   // Followers can leave or begin to stop meanwhile.
   const present = intactLearners(step)
   const hasQuorum = (id: ServerId, counts: (hasPassed: boolean | undefined) => boolean): boolean =>
@@ -61,7 +67,10 @@ export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" =>
     (id) => present.includes(id) && hasQuorum(id, (hasPassed) => hasPassed !== false),
   )
   if (possible.length === 0) return undefined
-  return (isLate ? possible : possible.slice(-1)).findLast((id) => hasQuorum(id, Boolean)) ?? "not yet"
+  const tried = isLate ? possible : possible.slice(-1)
+  const reached = tried.findLast((id) => hasQuorum(id, Boolean))
+  if (reached === undefined) ask(step, choosing, tried)
+  return reached ?? "not yet"
 }
 
 /** Ends the preference for the best candidate, and at its second call the trials without a result. */

@@ -32,7 +32,7 @@ export type HandOver =
     }
   /** The leader finishes the synchronization of a participant. */
   | { readonly _tag: "Synchronizing" }
-  /** The followers try to connect to all candidates. `isLate` is true once any of them will do. */
+  /** The followers try to connect to the candidates in `asked`. `isLate` is true once any of them will do. */
   | {
       readonly _tag: "Choosing"
       readonly trials: readonly {
@@ -40,6 +40,7 @@ export type HandOver =
         readonly server: ServerId
         readonly hasPassed: boolean | undefined
       }[]
+      readonly asked: readonly ServerId[]
       readonly isLate: boolean
     }
   /** The leader waits for any proposal, so that the followers in `unasked` acknowledge its log. */
