@@ -47,7 +47,7 @@ it.each([
 it.each([
   [
     "server --replay properties/corpus/server/mutant-LogUnsynced.json",
-    /correct would be: file: the sync of [^]*sends ACK \d+\.\d+ to server[^]*! AdvertisedIsDurable is violated here/,
+    /correct would be: .*file: the sync of [^]*sends ACK \d+\.\d+ to server[^]*! AdvertisedIsDurable is violated here/,
   ],
   [
     "leases --replay properties/corpus/leases/mutant-WriteMadeTwice.json",

@@ -16,19 +16,23 @@ const settingsOf = (hosts: string, version: string, reconfigEnabled = true) =>
 const tree = emptyTree()
 setConfiguration(tree, Buffer.from(textOf("abc", "200000005")), zero, 0n)
 
-it.each<readonly [string, string, string, Volume, boolean | undefined]>([
-  ["a backup on other machines", "xyz", "0", "without epochs", true],
-  ["a backup with fewer of the same machines", "ab", "0", "without epochs", true],
-  ["a backup with its dynamic file, and edited addresses", "xyz", "200000005", "without epochs", true],
-  ["a backup with its unchanged dynamic file", "abc", "200000005", "without epochs", undefined],
-  ["a whole volume on other machines", "xyz", "0", "other lines", true],
-  ["Apache's files on other machines", "xyz", "0", "of Apache", true],
-  ["a container that has reset the lines with which a renamed member began", "x", "0", "same lines", undefined],
-  ["the same container after an upgrade, which only gets a warning", "x", "0", "unknown lines", false],
-  ["a container with edited lines", "ab", "0", "other lines", undefined],
-  ["a crash before the files got the last of two reconfigurations", "xyz", "200000003", "other lines", undefined],
-])("%s", (_, hosts, version, volume, drops) => {
-  expect(backupMembersOf(settingsOf(hosts, version)).judge(tree, volume)?.drops).toBe(drops)
+it.each<readonly [string, string, string, boolean, Volume["lines"], boolean | undefined]>([
+  ["a backup on other machines", "xyz", "0", false, "of Apache", true],
+  ["a backup with fewer of the same machines", "ab", "0", false, "of Apache", true],
+  ["a backup with its dynamic file, and edited addresses", "xyz", "200000005", false, "of Apache", true],
+  ["a backup with its unchanged dynamic file", "abc", "200000005", false, "of Apache", undefined],
+  ["a whole volume on other machines", "xyz", "0", true, "other", true],
+  ["Apache's files on other machines", "xyz", "0", true, "of Apache", true],
+  ["a backup beside the records of another installation", "xyz", "0", false, "same", true],
+  ["a container that has returned to its first lines", "a", "0", true, "same", undefined],
+  ["the same container with a damaged epoch file", "a", "0", false, "same", undefined],
+  ["the same container after all members were renamed", "x", "0", true, "same", undefined],
+  ["both together, which only gets a warning", "x", "0", false, "same", false],
+  ["the renamed container after an upgrade", "x", "0", true, "unknown", false],
+  ["a container with edited lines", "ab", "0", true, "other", undefined],
+  ["a crash before the files got the last of two reconfigurations", "xyz", "200000003", true, "other", false],
+])("%s", (_, hosts, version, hasValidEpochs, lines, drops) => {
+  expect(backupMembersOf(settingsOf(hosts, version)).judge(tree, { hasValidEpochs, lines })?.drops).toBe(drops)
 })
 
 it("only the version of a reconfiguration raises the next epoch", () => {

@@ -61,7 +61,7 @@ describe("a server whose name has several addresses", () => {
 
   it("is reached for an election", async () => {
     expect(await called("zoo2.test", 3000)).toBe("127.0.0.1")
-    expect(await called("silent.test", 400)).toBe("no answer within 400 ms")
+    expect(await called("silent.test", 400)).toBe(`silent.test:${port} at 127.0.0.2: no answer within 400 ms`)
     expect(await called("missing.test", 3000)).toBe(`missing.test:${port}: missing.test has no address`)
   })
 

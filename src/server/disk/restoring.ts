@@ -17,7 +17,7 @@ import { keeperOf, type KeeperOptions } from "./setting-aside.ts"
 import { freeTree } from "./tree-memory.ts"
 
 /** The past of a volume, as its files show it. Versions up to 0.4.0 record no lines, and neither does a server without `reconfigEnabled`. */
-export type Volume = "without epochs" | "same lines" | "other lines" | "unknown lines" | "of Apache"
+export type Volume = { readonly hasValidEpochs: boolean; readonly lines: "same" | "other" | "unknown" | "of Apache" }
 
 /** The decision about the members in a tree, with a line for the log. */
 type Verdict = { readonly drops: boolean; readonly text: string }
@@ -35,10 +35,10 @@ export type BackupMembers = {
 const isRecord = (name: string): boolean => /^lines-[\da-f]{8}$/.test(name)
 
 const volumeOf = ({ loss, epochs }: Recovered<ReplayedTree>, names: readonly string[], record: string): Volume => {
-  if (loss !== undefined && (!loss.hasEpochFiles || loss.epochDefect !== undefined || epochs.accepted === 0)) return "without epochs"
+  const hasValidEpochs = loss === undefined || (loss.hasEpochFiles && loss.epochDefect === undefined && epochs.accepted > 0)
   const records = names.filter(isRecord)
-  if (records.length > 0) return records.every((one) => one === record) ? "same lines" : "other lines"
-  return identityIn(names).voters.length > 0 ? "unknown lines" : "of Apache"
+  if (records.length > 0) return { hasValidEpochs, lines: records.every((one) => one === record) ? "same" : "other" }
+  return { hasValidEpochs, lines: identityIn(names).voters.length > 0 ? "unknown" : "of Apache" }
 }
 
 /**

@@ -4,10 +4,11 @@
  * (Apache: reads only its files.)
  */
 import { crc32 } from "node:zlib"
+import { votersOf } from "../../base/ensemble.ts"
 import { isInitial } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import type { ServerConfig } from "../config/load.ts"
 import { configurationText, type Membership } from "../config/membership.ts"
-import type { BackupMembers } from "../disk/restoring.ts"
+import type { BackupMembers, Volume } from "../disk/restoring.ts"
 import { membershipOfTree } from "./members.ts"
 
 type Settings = ServerConfig["settings"]
@@ -16,10 +17,18 @@ const addressesOf = ({ servers }: Membership): readonly string[] =>
   servers.map(({ id, host, electionPort }) => `${id} ${host.toLowerCase()} ${electionPort}`).toSorted()
 
 /**
- * Creates the decision for a server with these settings. A backup has no valid epoch files. A copy of a whole volume has them, and shows
- * itself only on other machines: none of its members has an address that the files list. That alone is no proof, because a reconfiguration
- * can rename all members. So the volume must also have run with other lines, or never under zoocheck.
+ * True if a volume is a backup, although it has valid epoch files, or has run with the server's lines. That is possible only if all its
+ * members are elsewhere, and even that is no proof, because a reconfiguration can rename all members.
  */
+const isForeign = (settings: Settings, stored: Membership, { hasValidEpochs, lines }: Volume): boolean => {
+  // A script has replaced only ZooKeeper's files, or an epoch file is damaged. After a wrong guess, a single voter would lead at once.
+  if (lines === "same") return !hasValidEpochs && votersOf(settings.ensemble).length > 1
+  // Other versions come from reconfigurations of this server, which can also have changed its lines.
+  if (!isInitial(settings) && settings.version !== stored.version) return false
+  return lines === "other" || (lines === "of Apache" && settings.reconfigEnabled)
+}
+
+/** Creates the decision for a server with these settings. A backup has neither valid epoch files, nor the record of the server's lines. */
 export const backupMembersOf = (settings: Settings): BackupMembers => ({
   lines: crc32(addressesOf(settings).join()),
   recordsLines: settings.reconfigEnabled,
@@ -28,15 +37,14 @@ export const backupMembersOf = (settings: Settings): BackupMembers => ({
     const stored = membershipOfTree(tree)
     if (stored === undefined || isInitial(stored) || configurationText(stored) === configurationText(settings)) return undefined
     const members = stored.servers.map(({ id, host }) => `${id} at ${host}`).join(", ")
-    const text = `the data looks like a restored backup, so this server takes its members from ${settings.file}, and ignores those in the data: ${members}`
-    if (volume === "without epochs") return { drops: true, text }
     const isElsewhere = !addressesOf(stored).some((address) => addressesOf(settings).includes(address))
-    // Other versions come from reconfigurations of this server, which can also have changed the lines since its last start.
-    if (!isElsewhere || volume === "same lines" || !(isInitial(settings) || settings.version === stored.version)) return undefined
-    if (volume === "other lines") return { drops: true, text }
-    if (!settings.reconfigEnabled) return undefined
-    if (volume === "of Apache") return { drops: true, text }
-    const remedy = "if the data is a copy from other machines, stop this server, and delete its files acceptedEpoch and currentEpoch"
+    if ((!volume.hasValidEpochs && volume.lines !== "same") || (isElsewhere && isForeign(settings, stored, volume))) {
+      const text = `the data looks like a restored backup, so this server takes its members from ${settings.file}, and ignores those in the data: ${members}`
+      return { drops: true, text }
+    }
+    const isUsed = settings.reconfigEnabled && (isInitial(settings) || stored.version >= settings.version)
+    if (!isElsewhere || !isUsed || (volume.lines === "same" && volume.hasValidEpochs)) return undefined
+    const remedy = "if the data is a copy from other machines, stop this server, and keep only the files snapshot.* and log.* in version-2"
     return { drops: false, text: `the members in the data, ${members}, replace all those in ${settings.file}; ${remedy}` }
   },
 })

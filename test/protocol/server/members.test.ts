@@ -53,6 +53,11 @@ describe("effectiveConfiguration", () => {
     expect(effectiveConfiguration(membersAtStart(own, inFiles, numbered))).toBe(inFiles)
   })
 
+  it("prefers a reconfiguration that is committed now to files of a time that a restore has undone", () => {
+    const committed = after(membersAtStart(own, five, undefined), append(four), { _tag: "Applied", configuration: four, isCommitted: true })
+    expect(effectiveConfiguration(after(committed, give("Truncate"), replaced(four)))).toBe(four)
+  })
+
   it("returns the previous configuration if the last one is truncated", () => {
     expect(effectiveConfiguration(after(start(four), append(five), give("Truncate"), replaced(four)))).toBe(four)
     expect(effectiveConfiguration(after(start(), append(five), give("Truncate"), replaced()))).toBe(inFiles)

@@ -1,13 +1,13 @@
 /** Restores of an ensemble whose members have changed by `reconfig`, before or after the backup. */
 import { pick } from "../../../engine/ensembles.ts"
 import { type Installation, lineOf, type Server } from "./site.ts"
-import { age, backUp, type Operator, restartLeader, restore, scriptOf, start, stop, without, work } from "./steps.ts"
+import { age, asInManual, backUp, type Operator, restartLeader, restore, scriptOf, start, stop, without, work } from "./steps.ts"
 import { clear } from "./volumes.ts"
 
 const lines = ["reconfigEnabled=true", "skipACL=yes"]
 
-/** Adds a fourth participant, or removes one of four. */
-const changeMembers = async (operator: Operator, installation: Installation): Promise<void> => {
+/** Adds a fourth participant, or removes one of four. With `missesOne`, another member is down meanwhile. */
+const changeMembers = async (operator: Operator, installation: Installation, missesOne = false): Promise<void> => {
   const { site, random, checks } = operator
   const { members } = installation
   const leaving = members.length > 3 ? [pick(random, members)] : []
@@ -19,11 +19,14 @@ const changeMembers = async (operator: Operator, installation: Installation): Pr
     server.process.start()
     await checks.expectUp([server])
   }
+  const absent = missesOne ? [pick(random, without(members, leaving))] : []
+  await stop(operator, absent)
   await checks.reconfigure(
-    pick(random, without(members, leaving)),
+    pick(random, without(members, [...leaving, ...absent])),
     next.map((member) => lineOf(member)),
   )
   installation.members = next
+  await start(operator, absent)
   await checks.expectMembers(installation)
   await stop(operator, leaving)
   await work(operator, installation)
@@ -55,7 +58,10 @@ export const restoreAfterReconfiguration = async (operator: Operator, place: "in
   const restored = place === "in place" ? original : site.install(3, { lines })
   const { members: first } = restored
   if (place === "in place" || random.chance(0.5)) await stop(operator, original.members)
-  restore(operator, first, backup, scriptOf(random))
+  // A rebuilt machine has the same lines, but without the version of the others' files.
+  const rebuilt = place === "in place" && random.chance(0.3) ? first.slice(-1) : []
+  restore(operator, first, backup, rebuilt.length > 0 ? asInManual : scriptOf(random))
+  for (const server of rebuilt) site.configure(server, first)
   restored.nodes = { acknowledged: new Set(backup.nodes.acknowledged), requested: new Set(backup.nodes.requested) }
   const startAndCheck = async (): Promise<void> => {
     await start(operator, restored.members, 10_000)
@@ -71,7 +77,7 @@ export const restoreAfterReconfiguration = async (operator: Operator, place: "in
   }
   await startAndCheck()
   if (random.chance(0.5)) await restart()
-  await changeMembers(operator, restored)
+  await changeMembers(operator, restored, rebuilt.length === 0 && random.chance(0.5))
   await restartLeader(operator, restored, restored.members)
   await checks.expectMembers(restored, strangers)
   await restart()

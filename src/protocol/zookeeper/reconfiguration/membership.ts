@@ -322,7 +322,10 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       }
     case "Applied": {
       const now = { ...members, inTree: input.configuration }
-      return input.isCommitted ? withCommittedRole(now) : now
+      if (!input.isCommitted) return now
+      // A commit is the newest configuration. After a restore, the files can have a higher version all the same.
+      const isOutranked = orderOf(members.inFiles) > input.configuration.version
+      return withCommittedRole(isOutranked ? { ...now, inFiles: input.configuration } : now)
     }
     case "NotificationReceived": {
       const { from, state, configuration } = input
