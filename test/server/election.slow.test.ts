@@ -68,7 +68,10 @@ describe("three servers", () => {
     const lossOf = (id: ServerId): string | undefined => three.lines(id).find((line) => line.includes("lost its leader"))
     // With fake timers, the time limit for closing the client's connection is never reached.
     vi.useFakeTimers({ toFake: ["setTimeout"] })
-    const stopped = three.running.get(3)?.stop()
+    const leader = three.running.get(3) ?? expect.fail("server 3 runs")
+    const stopped = leader.stop()
+    // Only the trial of the successor gets its time.
+    while (["none", "requested"].includes(leader.state().stop)) await vi.advanceTimersByTimeAsync(1)
     await three.until(() => [1, 2].every((id) => lossOf(id) !== undefined))
     vi.useRealTimers()
     for (const id of [1, 2])

@@ -59,12 +59,12 @@ const elections = async (servers: Ensemble, isOver: () => boolean): Promise<numb
   for (const id of [3, 1, 2]) await servers.start(id)
   await servers.untilFollowing(3)
   while (!isOver()) {
-    // The flooded server 1 keeps running. The other two lead alternately.
+    // The flooded server 1 keeps running. The other two lead alternately, unless the flood delays a trial of the successor.
     const leader = servers.running.get(3)?.state().election.state === "LEADING" ? 3 : 2
     await servers.running.get(leader)?.stop()
-    await servers.untilFollowing(leader === 3 ? 2 : 3)
+    await servers.untilAgreed()
     await servers.start(leader)
-    await servers.untilFollowing(leader === 3 ? 2 : 3)
+    await servers.untilAgreed()
     elected += 1
   }
   return elected
