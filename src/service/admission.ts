@@ -17,7 +17,7 @@
  *
  * The window is about what the ensemble has answered in the last half second. So the queues behind
  * it stay that short, whether a link, a disk or a processor is the limit, and PINGs and ACKs do not
- * wait long behind data.
+ * wait long behind data. The window also has a fixed part, `busyOutstandingBytes`.
  *
  * Requests and answers share the *room*: the free memory of the pool. Each of them may always use a
  * spare part of it, so one of any size gets through. (Apache counts only the requests.)

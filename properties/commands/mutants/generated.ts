@@ -1,4 +1,7 @@
-/** `npm run mutants -- generated`: measures the properties of fast-check with mutants that Stryker generates from the protocol or the service. */
+/**
+ * `npm run mutants -- generated`: measures the properties of fast-check with mutants that Stryker generates from the protocol or the service.
+ * There is no target rate, because a check that merely duplicated the code would raise it.
+ */
 import { readdirSync, readFileSync } from "node:fs"
 import { Worker } from "node:worker_threads"
 import { Instrumenter } from "@stryker-mutator/instrumenter"

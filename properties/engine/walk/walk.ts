@@ -1,6 +1,9 @@
 /**
  * Random walks: runs that choose random events of an explored world, and check each state. fast-check generates, shrinks and repeats them. A campaign
  * describes its world by a `Walk`. The other files of this folder play, shorten, store, compare and report the runs, in the same way for each world.
+ *
+ * The search has no coverage feedback, because only a few hundred runs fit into a minute, and a variation of an earlier run must first
+ * repeat its prefix.
  */
 import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"

@@ -1,6 +1,6 @@
 /**
  * The values that these extensions add to ZooKeeper's messages between servers. docs/extensions.md
- * has the encodings, and the reaction of Apache's servers.
+ * has an overview of the encodings.
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -137,7 +137,7 @@ export const intactVersion = 0x10005
  * PING without reading it.
  */
 const epochs = {
-  /** The number of a confirmation. */
+  /** The number of a confirmation. The echoes of a quorum confirm that the sender still leads. */
   Confirmation: -2,
   /** The id of the successor. */
   HandOver: -3,
@@ -156,6 +156,8 @@ const epochs = {
   /**
    * The fingerprint of the leader's history at the zxid from which the next packet, a DIFF or a
    * TRUNC, continues; see src/store/storage/fingerprint.ts. Earlier versions ignore both parts.
+   * The header is the CRC-32 of the transaction's first 28 bytes, and the digest part is the low
+   * half of its digest.
    */
   HistoryHeader: -17,
   HistoryDigest: -18,

@@ -2,6 +2,10 @@
  * Removes the members of a backup from a server's data, before the server contacts any other. The logs would bring them back at the next
  * start, or pass them on to a learner, so a snapshot replaces all files.
  *
+ * A server prefers the last configuration in its log to its files. A restored server must not, and must still know this after a restart.
+ * Removing the configuration from the data also suits earlier versions and Apache ZooKeeper. Versions of configurations are zxids, so a
+ * leader also chooses a later epoch than the version in its files has.
+ *
  * The empty file `lines-CRC` records the addresses in the last `server.N` lines that an operator has written. It tells a volume that was
  * copied to other machines from one whose container has returned to these lines.
  */

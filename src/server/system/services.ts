@@ -18,7 +18,7 @@ export class SystemClock extends Context.Service<SystemClock, System["clock"]>()
 export class Randomness extends Context.Service<Randomness, System["randomness"]>()("zoocheck/Randomness") {}
 /** The names of host and user, the memory, and signals. */
 export class Machine extends Context.Service<Machine, System["machine"]>()("zoocheck/Machine") {}
-/** The sizes of buffers and blocks, also those of the store. */
+/** The sizes of buffers and blocks, also those of the store. A simulated run has too little data to fill the real buffers. */
 export class Sizes extends Context.Service<Sizes, System["sizes"]>()("zoocheck/Sizes") {}
 
 export type Services = Files | Network | SystemClock | Randomness | Machine | Sizes

@@ -44,7 +44,9 @@ export const isFailedRequest = (bytes: Uint8Array, from: number): boolean =>
  * - The link (three bytes) identifies the last transaction before this log. It reveals a missing log even at the beginning of an epoch,
  *   where the counters of the transactions cannot reveal it.
  * - The durable mark (five bytes) is the offset up to which the file was flushed. Invalid bytes before this offset are damage. Invalid
- * bytes after it can be an incomplete write, which was never acknowledged.
+ *   bytes after it can be an incomplete write, which was never acknowledged. Without the mark, a log whose last block was zeroed or cut
+ *   off would look like a valid shorter log, and the server would vote without transactions that it has acknowledged. Each flush
+ *   therefore writes two blocks, which adds 5 to 9 % to the latency of a single write.
  */
 const linkAt = 8
 export const durableMarkAt = 11

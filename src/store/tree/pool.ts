@@ -4,6 +4,10 @@
  *
  *     │ tree, sessions, watches, connections ···►                     │ reserve │
  *                                              ◄··· queues, requests and answers
+ *
+ * Fixed budgets for nodes, watches and connections would reject ordinary workloads while most memory is free, because few ensembles need
+ * all three. A full server rejects a new watch rather than closing the connection, because the client would take its watches to the next
+ * server and displace another client there.
  */
 
 /** All sizes are in bytes. */

@@ -20,6 +20,9 @@
  * server under repair then *fills* their quorum: it votes for the best of them, and returns with
  * that leader's new epoch. (Spec: ReturnAsFiller. fillers.ts has the leader's part.)
  *
+ * No file marks a repair, because that file could be lost too. The server writes no epoch files, so
+ * it is still under repair after a restart.
+ *
  * Apache's servers vote with the files that they find, so an empty disk can lose committed writes.
  *
  * This extension guards data. (Spec: LoseDisk and Return in module RepairCore.)

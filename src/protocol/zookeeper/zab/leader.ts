@@ -5,6 +5,11 @@
  *   FOLLOWERINFO from a quorum     → write acceptedEpoch  → LEADERINFO
  *   ACKEPOCH from a quorum         → write currentEpoch   → DIFF | TRUNC | SNAP … NEWLEADER
  *   ACK of NEWLEADER from a quorum → epoch is established → UPTODATE
+ *
+ * Apache's leader has a thread for each learner, while other threads propose and commit, and several
+ * bugs come from this concurrency. This leader queues all packets of a synchronization in one step,
+ * in an order that Apache's leader can produce too. The transactions of a DIFF are then all in
+ * memory at once, so its size is limited.
  */
 import { assert } from "../../../base/assert.ts"
 import { type Ensemble, isQuorum, isVoter, positionOf, type ServerId, weightOf } from "../../../base/ensemble.ts"

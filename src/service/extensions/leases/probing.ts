@@ -20,7 +20,10 @@ import { timeOfCall } from "../../time.ts"
 import { answerProbe } from "./granting.ts"
 import type { Lease, Leases, Report } from "./state.ts"
 
-/** The ids in a check, and in any other probe. */
+/**
+ * The ids in a check (-2^63), and in any other probe. The timeout field of a probe identifies the
+ * learner's process. The PING with the heard sessions has the zxid -1.
+ */
 export const probeSession = firstReserved
 export const leaseSession = probeSession + 1n
 
