@@ -187,6 +187,7 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
       await run(rolloutStatus)
     })
     expect(await versions()).toEqual([true, true, true])
+    expect(await run("kubectl logs --selector app=zookeeper --tail=-1")).not.toContain("has lost files")
     // Ordered pods would wait for each other here.
     await losingNothing("all pods deleted", () => run("kubectl delete pods --all --grace-period 1"))
   })

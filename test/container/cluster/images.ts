@@ -80,6 +80,8 @@ export const saveServerImage = async (archive: string): Promise<void> => {
 export const saveApacheImage = async (archive: string): Promise<void> => {
   const files = await unpack({ suite: "bookworm", packages: ["zookeeper", "netcat-openbsd", "tini"] })
   await onHost("cp", [join(root, "docker-entrypoint.sh"), files])
+  // The entry point would take Debian's folder for the volume of Confluent's image, and the volumes would stay empty.
+  await onHost("rm", ["--recursive", "var/lib/zookeeper"], { cwd: files })
   await onHost("mkdir", ["--mode=777", "conf", "data", "datalog", "logs"], { cwd: files })
   const classPath = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
   const Cmd = ["java", "-Xmx256m", "-cp", classPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/conf/zoo.cfg"]
