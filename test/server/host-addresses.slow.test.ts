@@ -10,6 +10,7 @@ import { connectToLeader } from "../../src/server/quorum-port/leader-connection.
 import { defaultSettings } from "../../src/server/quorum-port/settings.ts"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
+import { member, note, openPort } from "./election-port/harness.ts"
 import { silenceAddress } from "./silent-address.ts"
 
 const { lookup } = dns
@@ -63,6 +64,17 @@ describe("a server whose name has several addresses", () => {
     expect(await called("zoo2.test", 3000)).toBe("127.0.0.1")
     expect(await called("silent.test", 400)).toBe(`silent.test:${port} at 127.0.0.2: no answer within 400 ms`)
     expect(await called("missing.test", 3000)).toBe(`missing.test:${port}: missing.test has no address`)
+  })
+
+  it("is called again by an election port after the time limit of a silent address", async () => {
+    const members = [member(1), { id: 2, host: "127.0.0.2", electionPort: port }]
+    const own = await openPort({ self: 1, members, settings: { connectTimeoutMs: 20 } })
+    own.send(2, note(1))
+    await own.untilEvent("DialFailed")
+    expect(own.events.entries).toMatchObject([{ peer: 2, why: `127.0.0.2:${port}: no answer within 20 ms` }])
+    own.send(2, note(2))
+    await own.untilEvent("DialFailed", 2)
+    expect(own.counters).toMatchObject({ dialed: 2, dialFailed: 2 })
   })
 
   /** Connects as a learner does. Returns the first event. */

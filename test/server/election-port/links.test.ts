@@ -74,18 +74,6 @@ describe("the connection to a larger id", () => {
     expect(await (await two.accepted()).handshake()).toMatchObject({ sid: 1 })
   })
 
-  it("fails after the connection timeout if the server is unreachable", async () => {
-    // A reserved address. The network may return an error or nothing.
-    const members = [member(1), { id: 2, host: "192.0.2.1", electionPort: 3888 }]
-    const port = await openPort({ self: 1, members, settings: { connectTimeoutMs: 20 } })
-    port.send(2, note(1))
-    await port.untilEvent("DialFailed")
-    expect(port.events.entries).toMatchObject([{ peer: 2, why: expect.stringMatching(/^no answer within 20 ms$|^192\.0\.2\.1:3888: E/) }])
-    port.send(2, note(2))
-    await port.untilEvent("DialFailed", 2)
-    expect(port.counters).toMatchObject({ dialed: 2, dialFailed: 2 })
-  })
-
   it("fails with a mistake if the host name is unknown", async () => {
     const members = [member(1), { id: 2, host: "zoo2.invalid", electionPort: 3888 }]
     // A name server that does not answer takes longer than the default limit.
