@@ -26,6 +26,8 @@ it.each<readonly [string, string, string, boolean, Volume["lines"], boolean | un
   ["a backup beside the records of another installation", "xyz", "0", false, "same", true],
   ["a container that has returned to its first lines", "a", "0", true, "same", undefined],
   ["the same container with a damaged epoch file", "a", "0", false, "same", undefined],
+  ["the same damage at the first start after an upgrade", "a", "0", false, "unknown", undefined],
+  ["a backup on a single server", "x", "0", false, "of Apache", true],
   ["the same container after all members were renamed", "x", "0", true, "same", undefined],
   ["both together, which only gets a warning", "x", "0", false, "same", false],
   ["the renamed container after an upgrade", "x", "0", true, "unknown", false],

@@ -11,7 +11,6 @@
  */
 import * as Zxid from "../../base/zxid.ts"
 import { durably, renewRecord } from "../../store/storage/file-step.ts"
-import { identityIn } from "../../store/storage/identity-record.ts"
 import { removeEpochs } from "../../store/storage/loss.ts"
 import type { Recovered } from "../../store/storage/recovery.ts"
 import { type ReplayedTree, treeReplica } from "../../store/storage/replica.ts"
@@ -42,7 +41,7 @@ const volumeOf = ({ loss, epochs }: Recovered<ReplayedTree>, names: readonly str
   const hasValidEpochs = loss === undefined || (loss.hasEpochFiles && loss.epochDefect === undefined && epochs.accepted > 0)
   const records = names.filter(isRecord)
   if (records.length > 0) return { hasValidEpochs, lines: records.every((one) => one === record) ? "same" : "other" }
-  return { hasValidEpochs, lines: identityIn(names).voters.length > 0 ? "unknown" : "of Apache" }
+  return { hasValidEpochs, lines: names.some((name) => name.startsWith("voters-")) ? "unknown" : "of Apache" }
 }
 
 /**

@@ -21,8 +21,8 @@ const addressesOf = ({ servers }: Membership): readonly string[] =>
  * members are elsewhere, and even that is no proof, because a reconfiguration can rename all members.
  */
 const isForeign = (settings: Settings, stored: Membership, { hasValidEpochs, lines }: Volume): boolean => {
-  // A script has replaced only ZooKeeper's files, or an epoch file is damaged. After a wrong guess, a single voter would lead at once.
-  if (lines === "same") return !hasValidEpochs && votersOf(settings.ensemble).length > 1
+  // A script has replaced only ZooKeeper's files, or an epoch file is damaged.
+  if (lines === "same") return !hasValidEpochs
   // Other versions come from reconfigurations of this server, which can also have changed its lines.
   if (!isInitial(settings) && settings.version !== stored.version) return false
   return lines === "other" || (lines === "of Apache" && settings.reconfigEnabled)
@@ -38,7 +38,9 @@ export const backupMembersOf = (settings: Settings): BackupMembers => ({
     if (stored === undefined || isInitial(stored) || configurationText(stored) === configurationText(settings)) return undefined
     const members = stored.servers.map(({ id, host }) => `${id} at ${host}`).join(", ")
     const isElsewhere = !addressesOf(stored).some((address) => addressesOf(settings).includes(address))
-    if ((!volume.hasValidEpochs && volume.lines !== "same") || (isElsewhere && isForeign(settings, stored, volume))) {
+    const looksRestored = (!volume.hasValidEpochs && volume.lines !== "same") || (isElsewhere && isForeign(settings, stored, volume))
+    // With zoocheck's records, it can still be the server's own volume. A single voter would then lead beside its ensemble.
+    if (looksRestored && (volume.lines === "of Apache" || votersOf(settings.ensemble).length > 1)) {
       const text = `the data looks like a restored backup, so this server takes its members from ${settings.file}, and ignores those in the data: ${members}`
       return { drops: true, text }
     }

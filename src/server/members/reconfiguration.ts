@@ -276,7 +276,7 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       // The ensemble may have been reconfigured while this server was not connected, or the new epoch commits a change of an earlier one.
       const committed = committedMembers(now)
       if (reconfigEnabled && committed.version > announced && !isInitial(committed)) announce(committed)
-      if (committed.version > settings.version) writing = write(committed)
+      if (committed.version !== settings.version) writing = write(committed)
     },
   }
 }

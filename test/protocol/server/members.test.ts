@@ -53,9 +53,10 @@ describe("effectiveConfiguration", () => {
     expect(effectiveConfiguration(membersAtStart(own, inFiles, numbered))).toBe(inFiles)
   })
 
-  it("prefers a reconfiguration that is committed now to files of a time that a restore has undone", () => {
-    const committed = after(membersAtStart(own, five, undefined), append(four), { _tag: "Applied", configuration: four, isCommitted: true })
-    expect(effectiveConfiguration(after(committed, give("Truncate"), replaced(four)))).toBe(four)
+  it("returns the log's configuration once a leader has taken back the higher version of the files", () => {
+    const undone: MembersInput = { _tag: "VersionGiven", configuration: { ...five, version: 0n } }
+    expect(effectiveConfiguration(after(membersAtStart(own, five, four), undone))).toBe(four)
+    expect(effectiveConfiguration(after(membersAtStart(own, five, undefined), undone, give("InstallSnapshot"), replaced(four)))).toBe(four)
   })
 
   it("returns the previous configuration if the last one is truncated", () => {

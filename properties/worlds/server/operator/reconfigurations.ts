@@ -77,7 +77,7 @@ export const restoreAfterReconfiguration = async (operator: Operator, place: "in
   }
   await startAndCheck()
   if (random.chance(0.5)) await restart()
-  await changeMembers(operator, restored, rebuilt.length === 0 && random.chance(0.5))
+  await changeMembers(operator, restored, random.chance(0.5))
   await restartLeader(operator, restored, restored.members)
   await checks.expectMembers(restored, strangers)
   await restart()

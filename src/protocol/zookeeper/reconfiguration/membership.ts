@@ -150,8 +150,8 @@ export type MembersInput =
   /** The leader of this server has sent its configuration with NEWLEADER. */
   | { readonly _tag: "LeaderAnnounced"; readonly configuration: VersionedConfiguration }
   /**
-   * The leader, which can be this server, gives a version to the initial configuration.
-   * `configuration` contains it.
+   * The leader, which can be this server, gives a version to the configuration in the files, or
+   * takes it back. `configuration` contains the new one.
    */
   | { readonly _tag: "VersionGiven"; readonly configuration: VersionedConfiguration }
   /** The election is over: this server leads or follows. */
@@ -322,10 +322,7 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       }
     case "Applied": {
       const now = { ...members, inTree: input.configuration }
-      if (!input.isCommitted) return now
-      // A commit is the newest configuration. After a restore, the files can have a higher version all the same.
-      const isOutranked = orderOf(members.inFiles) > input.configuration.version
-      return withCommittedRole(isOutranked ? { ...now, inFiles: input.configuration } : now)
+      return input.isCommitted ? withCommittedRole(now) : now
     }
     case "NotificationReceived": {
       const { from, state, configuration } = input
@@ -351,8 +348,11 @@ export const membersStep = (members: Members, input: MembersInput): Members => {
       const isUnlisted = omits(input.configuration, members)
       return isUnlisted === members.isUnlisted ? members : { ...members, isUnlisted }
     }
-    case "VersionGiven":
-      return { ...members, inFiles: input.configuration, last: isInitial(last) ? input.configuration : last }
+    case "VersionGiven": {
+      const inFiles = input.configuration
+      const isOfFiles = isInitial(last) || last === members.inFiles
+      return { ...members, inFiles, last: isOfFiles ? newest(inFiles, members.inTree) : last }
+    }
     case "LeaderFound":
       if (borrowed !== undefined) return pausing({ ...members, foundWith: borrowed, postponed: borrowed }, borrowed)
       return members.foundWith === undefined ? members : { ...members, foundWith: undefined }
@@ -418,7 +418,12 @@ export const eventsOfZab = (
   const isAnnounced = action === "HearNewLeader" && input._tag === "Received" && input.packet._tag === "NEWLEADER"
   const leaders = isAnnounced ? reader.inText(input.packet.config) : undefined
   if (leaders !== undefined) events.push({ _tag: "LeaderAnnounced", configuration: leaders })
-  const version = versionGiven(members, state, leaders)
+  // A leader has every committed configuration. So a higher version in the files is from a time that a
+  // restore has undone, and would outrank the next reconfigurations.
+  const isUndone = leaders !== undefined && orderOf(members.inFiles) > orderOf(leaders)
+  const inFiles = isUndone ? reader.withVersion(members.inFiles, 0n) : members.inFiles
+  if (isUndone) events.push({ _tag: "VersionGiven", configuration: inFiles })
+  const version = versionGiven(isUndone ? { ...members, inFiles } : members, state, leaders)
   // Apache's servers also adopt the addresses in a configuration with a version. So it gets one
   // only if every server can use them.
   if (version !== undefined && reader.isForAll(members.inFiles))
