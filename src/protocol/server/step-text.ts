@@ -1,7 +1,7 @@
 /** Texts about the steps of a server, for its log. */
 import { nobody } from "../../base/ensemble.ts"
 import * as Zxid from "../../base/zxid.ts"
-import { drains } from "../extensions/hand-over/state.ts"
+import { choiceOf, drains } from "../extensions/hand-over/state.ts"
 import { participantsBehind } from "../extensions/hand-over/successor.ts"
 import { backoffWarnings } from "../extensions/heartbeats/backoff.ts"
 import { failuresOf } from "../extensions/heartbeats/state.ts"
@@ -29,7 +29,7 @@ const noLines: readonly string[] = []
 const shutdownLines = (state: State): readonly string[] => {
   const behind = state.zab.role === "LEADING" ? participantsBehind(state) : []
   if (state.stop === "none" || (state.stop === "closing" && !drains(state)) || behind.length === 0) return noLines
-  if (state.handOver?._tag === "Choosing") return noLines
+  if (choiceOf(state) !== undefined) return noLines
   const servers = serversText(behind)
   const lines = {
     requested: `continues to lead until ${servers} can follow`,

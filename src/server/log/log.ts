@@ -75,9 +75,9 @@ export const isPowerOfTen = (n: number): boolean => /^10*$/.test(String(n))
 
 /**
  * Reasons that also occur in a healthy ensemble, and are no warnings: two servers connect to each other at the same time and drop one
- * connection, clients connect before the server serves them, or a server tries the quorum port before a hand-over.
+ * connection, clients connect before the server serves them, or a server tries the quorum port before a hand-over, or for `ok-to-stop`.
  */
-const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving", "ended"])
+const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving", "ended", "not-leading"])
 
 /** Reasons with a line for each connection. Only a client with a trusted certificate can cause them, and its operator needs its address. */
 const alwaysLogged: ReadonlySet<string> = new Set(["certificate_name"])

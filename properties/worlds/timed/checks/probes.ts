@@ -4,6 +4,7 @@
  */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
+import { choiceOf } from "../../../../src/protocol/extensions/hand-over/state.ts"
 import { isBroken } from "../../../../src/protocol/extensions/heartbeats/links.ts"
 import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/server/state.ts"
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
@@ -132,7 +133,7 @@ const staleInputs = (state: State): readonly Input[] => {
     ...when(repair === undefined, timer("repair"), { _tag: "ContinueRequested" }),
     ...when(leads && rolePhase._tag === "Active", timer("role")),
     ...when(handOver === undefined || !leads, timer("handOver")),
-    ...when(handOver?._tag !== "Trial" && handOver?._tag !== "Choosing" && (zab.role !== "FOLLOWING" || leaving), {
+    ...when(handOver?._tag !== "Trial" && choiceOf(state) === undefined && (zab.role !== "FOLLOWING" || leaving), {
       _tag: "SuccessorTried",
       successor: 1,
       why: "late",

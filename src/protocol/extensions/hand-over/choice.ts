@@ -5,7 +5,7 @@
  */
 import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
 import { setTimer } from "../../zookeeper/peer/state.ts"
-import type { HandOver, Step, View } from "./state.ts"
+import { type Choice, choiceOf, type Step, type View } from "./state.ts"
 import { candidatesOf, intactLearners, isUpToDate } from "./successor.ts"
 
 /** The time in which a quorum must reach a candidate. Service managers kill a server that needs long to stop. */
@@ -14,7 +14,7 @@ export const choiceMs = 2000
 /** The part of this time in which only the best candidate is tried. Trials that the hand-over cuts short would cause warnings. */
 const preferenceMs = 500
 
-type Choosing = Extract<HandOver, { _tag: "Choosing" }>
+const note = (step: Step, choice: Choice): void => step.set({ handOver: { _tag: "Synchronizing", choice } })
 
 /** True if a successor and the servers that reach it are a quorum. */
 export const isReachedByQuorum = ({ state }: View, successor: ServerId, reaching: readonly ServerId[]): boolean =>
@@ -24,7 +24,7 @@ export const isReachedByQuorum = ({ state }: View, successor: ServerId, reaching
  * The trials that show if the voters can continue without this leader. Those of the best candidate
  * come last, because a follower of an earlier version runs only its last trial.
  */
-export const trialsOf = (view: View): Choosing["trials"] => {
+export const trialsOf = (view: View): Choice["trials"] => {
   const voters = intactLearners(view).filter((id) => isVoter(view.state.zab.settings.ensemble, id))
   // The stop waits for the log of every follower that is up to date, so an election would choose the highest id.
   return candidatesOf(view, false)
@@ -34,25 +34,24 @@ export const trialsOf = (view: View): Choosing["trials"] => {
     )
 }
 
-const begin = (step: Step): Choosing => {
-  const choosing = { _tag: "Choosing", trials: trialsOf(step), asked: [], isLate: false } as const
-  if (choosing.trials.length > 0) step.emit(setTimer("handOver", preferenceMs))
-  return choosing
+const begin = (step: Step): Choice => {
+  const choice = { trials: trialsOf(step), asked: [], isLate: false } as const
+  if (choice.trials.length > 0) step.emit(setTimer("handOver", preferenceMs))
+  return choice
 }
 
 /** Asks the followers to try those of the candidates that they have not tried yet. */
-const ask = (step: Step, choosing: Choosing, candidates: readonly ServerId[]): void => {
-  const due = candidates.filter((id) => !choosing.asked.includes(id))
-  if (due.length > 0) step.set({ handOver: { ...choosing, asked: [...choosing.asked, ...due] } })
-  for (const { successor, server } of choosing.trials)
+const ask = (step: Step, choice: Choice, candidates: readonly ServerId[]): void => {
+  const due = candidates.filter((id) => !choice.asked.includes(id))
+  if (due.length > 0) note(step, { ...choice, asked: [...choice.asked, ...due] })
+  for (const { successor, server } of choice.trials)
     if (server !== successor && due.includes(successor)) step.tell(server, "Trial", successor)
 }
 
 /** Begins or judges the trials. Returns the successor; undefined if there is none. */
 export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" => {
-  const { handOver } = step.state
-  const choosing = handOver?._tag === "Choosing" ? handOver : begin(step)
-  const { trials, isLate } = choosing
+  const choice = choiceOf(step.state) ?? begin(step)
+  const { trials, isLate } = choice
   // Followers can leave or begin to stop meanwhile.
   const present = intactLearners(step)
   const hasQuorum = (id: ServerId, counts: (hasPassed: boolean | undefined) => boolean): boolean =>
@@ -69,21 +68,21 @@ export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" =>
   if (possible.length === 0) return undefined
   const tried = isLate ? possible : possible.slice(-1)
   const reached = tried.findLast((id) => hasQuorum(id, Boolean))
-  if (reached === undefined) ask(step, choosing, tried)
+  if (reached === undefined) ask(step, choice, tried)
   return reached ?? "not yet"
 }
 
 /** Ends the preference for the best candidate, and at its second call the trials without a result. */
-export const choiceTimerEnded = (step: Step, choosing: Choosing): void => {
-  const trials = choosing.isLate ? choosing.trials.filter(({ hasPassed }) => hasPassed !== undefined) : choosing.trials
-  step.set({ handOver: { ...choosing, trials, isLate: true } })
-  if (!choosing.isLate) step.emit(setTimer("handOver", choiceMs - preferenceMs))
+export const choiceTimerEnded = (step: Step, choice: Choice): void => {
+  const trials = choice.isLate ? choice.trials.filter(({ hasPassed }) => hasPassed !== undefined) : choice.trials
+  note(step, { ...choice, trials, isLate: true })
+  if (!choice.isLate) step.emit(setTimer("handOver", choiceMs - preferenceMs))
 }
 
 /** Notes a follower's result. */
-export const noteResult = (step: Step, choosing: Choosing, result: Choosing["trials"][number]): void => {
-  const trials = choosing.trials.map((one) =>
+export const noteResult = (step: Step, choice: Choice, result: Choice["trials"][number]): void => {
+  const trials = choice.trials.map((one) =>
     one.successor === result.successor && one.server === result.server ? result : one,
   )
-  step.set({ handOver: { ...choosing, trials } })
+  note(step, { ...choice, trials })
 }

@@ -18,7 +18,7 @@ import { acceptsWrites, lacksQuorum } from "../../zookeeper/peer/roles.ts"
 import { setTimer } from "../../zookeeper/peer/state.ts"
 import { limitsOf } from "../border.ts"
 import { choiceTimerEnded, chooseSuccessor } from "./choice.ts"
-import { drains, type State, type Step, type View } from "./state.ts"
+import { choiceOf, drains, type State, type Step, type View } from "./state.ts"
 import { learnersToTell, maySucceed, needsMark, participantsBehind, synchronizesParticipant } from "./successor.ts"
 import { continueTrial, giveUpTrial } from "./trial.ts"
 
@@ -105,7 +105,7 @@ const markOrClose = (step: Step, wanted: ServerId | undefined): void => {
 const continueStop = (step: Step): void => {
   const phase = step.state.handOver
   if (phase?._tag === "Draining") return close(step, phase.wanted)
-  if (phase !== undefined && phase._tag !== "Choosing" && isSynchronizing(step.state)) return
+  if (phase !== undefined && choiceOf(step.state) === undefined && isSynchronizing(step.state)) return
   if (phase?._tag === "Marking") return markOrClose(step, phase.wanted)
   const found = acceptsWrites(step.state) ? chooseSuccessor(step) : undefined
   if (found !== "not yet") markOrClose(step, found)
@@ -140,9 +140,9 @@ export const timerEnded = (step: Step): void => {
   const phase = acceptsWrites(step.state) ? step.state.handOver : undefined
   if (phase?._tag === "Trial") giveUpTrial(step, phase)
   else if (phase?._tag === "Draining") handOver(step, phase.wanted)
-  else if (phase?._tag === "Choosing") choiceTimerEnded(step, phase)
   else if (phase?._tag === "Marking") close(step, phase.wanted)
-  else if (phase?._tag === "Synchronizing") step.set({ handOver: undefined })
+  else if (phase?.choice !== undefined) choiceTimerEnded(step, phase.choice)
+  else if (phase !== undefined) step.set({ handOver: undefined })
 }
 
 /** Ends a stop when the last packets have had their time, before the peer would resign. */

@@ -14,11 +14,22 @@ import type { PeerView, RequestTransaction, TimingStep, ViewOf } from "../border
  */
 export type Stop = "none" | "requested" | "closing" | "ready"
 
+/** The followers try to connect to the candidates in `asked`. `isLate` is true once any of them will do. */
+export type Choice = {
+  readonly trials: readonly {
+    readonly successor: ServerId
+    readonly server: ServerId
+    readonly hasPassed: boolean | undefined
+  }[]
+  readonly asked: readonly ServerId[]
+  readonly isLate: boolean
+}
+
 /**
  * The phases of a leader before it names its successor. The timer `handOver` limits each of them.
  *
- *   an operator's request:  Trial ───────────────────────────────────► Draining ──► HandingOver
- *   a stop:                 Synchronizing ──► Choosing ──► Marking ──► Draining ──► HandingOver
+ *   an operator's request:  Trial ──────────────────────► Draining ──► HandingOver of the peer
+ *   a stop:                 Synchronizing ──► Marking ──► Draining ──► HandingOver of the peer
  *
  * `wanted` is the successor that has passed its trial. The leader names no other one.
  */
@@ -30,19 +41,8 @@ export type HandOver =
       readonly asked: readonly ServerId[]
       readonly passed: readonly ServerId[]
     }
-  /** The leader finishes the synchronization of a participant. */
-  | { readonly _tag: "Synchronizing" }
-  /** The followers try to connect to the candidates in `asked`. `isLate` is true once any of them will do. */
-  | {
-      readonly _tag: "Choosing"
-      readonly trials: readonly {
-        readonly successor: ServerId
-        readonly server: ServerId
-        readonly hasPassed: boolean | undefined
-      }[]
-      readonly asked: readonly ServerId[]
-      readonly isLate: boolean
-    }
+  /** The leader finishes the synchronization of a participant, and then makes its `choice` of a successor. */
+  | { readonly _tag: "Synchronizing"; readonly choice?: Choice }
   /** The leader waits for any proposal, so that the followers in `unasked` acknowledge its log. */
   | { readonly _tag: "Marking"; readonly wanted?: ServerId | undefined }
   /** The leader proposes nothing more, and waits for `wanted`, or during a stop for all followers. */
@@ -89,6 +89,10 @@ export type Output =
 export type State = PeerView & Own
 export type View = ViewOf<Own, "beats" | "sendsHeartbeats" | "isBroken" | "reportsIntact" | "stalledMs">
 export type Step = View & TimingStep<Own, Output>
+
+/** The choice of a successor that a stopped leader is making. */
+export const choiceOf = ({ handOver }: Own): Choice | undefined =>
+  handOver?._tag === "Synchronizing" ? handOver.choice : undefined
 
 /** True while a leader waits for its followers, and proposes nothing. */
 export const drains = (state: State): boolean => state.handOver?._tag === "Draining" && acceptsWrites(state)

@@ -13,7 +13,7 @@ import { isFollowing } from "../../zookeeper/zab/learner.ts"
 import { lastKnown } from "../../zookeeper/zab/state.ts"
 import { limitsOf } from "../border.ts"
 import { noteResult } from "./choice.ts"
-import { type HandOver, isRetiring, type Step, type View } from "./state.ts"
+import { choiceOf, type HandOver, isRetiring, type Step, type View } from "./state.ts"
 import { candidatesOf, intactLearners, isUpToDate, needsMark, participantsBehind } from "./successor.ts"
 
 /** The time in which a server must connect and log in to a successor. */
@@ -108,9 +108,8 @@ export const continueTrial = (step: Step): void => {
 }
 
 const countResult = (step: Step, server: ServerId, successor: ServerId, why: string | undefined): void => {
-  const { handOver } = step.state
-  if (handOver?._tag === "Choosing")
-    return noteResult(step, handOver, { successor, server, hasPassed: why === undefined })
+  const choice = choiceOf(step.state)
+  if (choice !== undefined) return noteResult(step, choice, { successor, server, hasPassed: why === undefined })
   const trial = trialOf(step)
   if (trial?.successor !== successor) return
   if (why === undefined) step.set({ handOver: { ...trial, passed: [...new Set([...trial.passed, server])] } })
