@@ -4,7 +4,7 @@ import type { SourceLocation } from "../error.ts"
 import type { Program } from "../compile/program.ts"
 import { elements, toText, tupleComponent } from "../value/runtime.ts"
 import type { Value } from "../value/value.ts"
-import type { CallTemplate, PredicateTemplate, Template } from "./template.ts"
+import type { BindingTemplate, Call, PredicateTemplate, Template } from "./template.ts"
 
 /** A compiled predicate with its arguments. `index` identifies it. See `PredicateTemplate` for the other fields. */
 export type Atom = {
@@ -65,13 +65,12 @@ export class Instantiation {
       case "and":
       case "or":
         return this.#junction((template.kind === "and") === isNegated ? "or" : "and", template.items, args, isNegated)
-      case "call":
-        return this.#call(template, args, isNegated)
       case "always":
       case "eventually":
         return modal((template.kind === "always") === isNegated ? "eventually" : "always", this.#formula(template.body, args, isNegated))
       case "forall":
       case "exists": {
+        if (template.call !== undefined) return this.#call(template, template.call, args, isNegated)
         const tuples = elements(this.#function(template.key)(...args))
         return joined(
           (template.kind === "forall") === isNegated ? "or" : "and",
@@ -95,7 +94,7 @@ export class Instantiation {
     return joined(kind, items)
   }
 
-  #call({ name, key, count, outer, body, at }: CallTemplate, args: readonly Value[], isNegated: boolean): TemporalFormula {
+  #call({ key, count, body }: BindingTemplate, { name, outer, at }: Call, args: readonly Value[], isNegated: boolean): TemporalFormula {
     if (this.#calls === callsMax) {
       throw new TlaError(
         "evaluation",
@@ -107,7 +106,7 @@ export class Instantiation {
     const tuple = this.#function(key)(...args)
     const values = Array.from({ length: count }, (_, i) => tupleComponent(tuple, i, count))
     this.#calls += 1
-    const formula = this.#formula(body(), [...args.slice(0, outer), ...values], isNegated)
+    const formula = this.#formula(body, [...args.slice(0, outer), ...values], isNegated)
     this.#calls -= 1
     return formula
   }

@@ -33,25 +33,27 @@ export type Template =
   | { readonly kind: "fairness"; readonly strong: boolean; readonly enabled: PredicateTemplate; readonly taken: PredicateTemplate }
   | { readonly kind: "not" | "always" | "eventually"; readonly body: Template }
   | { readonly kind: "and" | "or"; readonly items: readonly Template[] }
-  | { readonly kind: "forall" | "exists"; readonly key: string; readonly count: number; readonly body: Template }
-  | CallTemplate
+  | BindingTemplate
 
-/**
- * A call of a recursive operator. `key` names the function that returns the tuple of its `count` arguments. The operator's body takes the
- * first `outer` of the bound values, and then these arguments. `body` is a function, because the body contains calls of itself.
- */
-export type CallTemplate = {
-  readonly kind: "call"
-  readonly name: string
+/** A quantifier, or with `call` the call of a recursive operator, which binds its arguments like a quantifier over one tuple. */
+export type BindingTemplate = {
+  readonly kind: "forall" | "exists"
   readonly key: string
   readonly count: number
-  readonly outer: number
-  readonly body: () => Template
-  readonly at: SourceLocation
+  readonly body: Template
+  readonly call?: Call
 }
 
-/** A recursive operator whose body is being translated. */
-type OpenOperator = Pick<CallTemplate, "outer" | "body"> & { readonly symbol: DefinitionSymbol; readonly frame: InstanceFrame }
+/** `key` then names the function that returns the arguments. The operator's body takes the first `outer` bound values, and then these. */
+export type Call = { readonly name: string; readonly outer: number; readonly at: SourceLocation }
+
+/** A recursive operator whose body is being translated. `body` is a function, because the body contains calls of itself. */
+type OpenOperator = {
+  readonly symbol: DefinitionSymbol
+  readonly frame: InstanceFrame
+  readonly outer: number
+  readonly body: () => Template
+}
 
 /** The temporal formulas of a configuration: the fairness of its SPECIFICATION, and the parts of its properties that need this check. */
 export type TemporalRoles = {
@@ -187,7 +189,15 @@ export class Translator {
       if (symbol.recursive) {
         const key = this.#add({ expr: this.#tupleOf(symbol, args, env, expr.at), env, params })
         const { outer, body } = this.#recursive(symbol, target.symbol.body.expr, target.env, params)
-        return { kind: "call", name: symbol.name, key, count: args.length, outer, body, at: expr.at }
+        return {
+          kind: "forall",
+          key,
+          count: args.length,
+          call: { name: symbol.name, outer, at: expr.at },
+          get body() {
+            return body()
+          },
+        }
       }
       const inner = target.symbol.params.reduce((result, param, i) => {
         const argument = args[i]
