@@ -365,8 +365,9 @@ export const hooks: Hooks<Draft> = {
 /** The part of the extensions in the steps of Zab. */
 export const zabHooks = (rules: ZabRules): ZabHooks => ({
   introduced: (usual, leader, from, info) =>
-    LateLearners.introduced(Holds.introduced(Fillers.introduced(usual, leader, from, info), info), info),
+    LateLearners.introduced(Holds.withWish(Fillers.introduced(usual, leader, from, info), info), info),
   epochQuorum: Fillers.epochQuorum(rules),
+  established: Holds.withWish,
   versionFor: Fillers.versionFor,
   maySynchronize: Fillers.maySynchronize,
   decision: (usual, leader, learner, peer) =>

@@ -46,8 +46,8 @@ export const roleLeft = (step: Changes<Own, never>, before: Zab): void => {
 export const learnerInfo = (view: View): Partial<LearnerInfo> =>
   view.state.hasServed && view.files() === "intact" ? { wantsTxns: true } : {}
 
-/** Lets a leader note this wish. */
-export const introduced = (learner: LearnerState, { wantsTxns }: LearnerInfo): LearnerState =>
+/** Lets a leader note this wish, and keep it for a learner that is slower than the quorum. */
+export const withWish = (learner: LearnerState, { wantsTxns }: Pick<LearnerInfo, "wantsTxns">): LearnerState =>
   wantsTxns ? { ...learner, wantsTxns } : learner
 
 /**

@@ -22,6 +22,8 @@ export type ZabHooks = {
     packet: "FOLLOWERINFO" | "ACKEPOCH",
     has: (progress: LearnerProgress) => boolean,
   ) => boolean
+  /** The leader's record of a learner once the epoch is established. `usual` has no notes. */
+  readonly established: (usual: LearnerState, before: LearnerState) => LearnerState
   /** The protocol version in the LEADERINFO for a learner. */
   readonly versionFor: (usual: number, learner: LearnerState) => number
   /** False lets a learner wait after its ACKEPOCH. Each ACK of NEWLEADER repeats the question. */
@@ -36,6 +38,7 @@ export type ZabHooks = {
 export const noZabHooks: ZabHooks = {
   introduced: (usual) => usual,
   epochQuorum: (usual) => usual,
+  established: (usual) => usual,
   versionFor: (usual) => usual,
   maySynchronize: () => true,
   decision: (usual) => usual,

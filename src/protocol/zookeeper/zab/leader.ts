@@ -256,7 +256,11 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
       phase: "BROADCAST",
       learners: state.learners.map(
         (learner): LearnerState | undefined =>
-          learner && { progress: learner.progress === "SYNCED" ? "SERVING" : learner.progress, told: learner.told },
+          learner &&
+          hooks.established(
+            { progress: learner.progress === "SYNCED" ? "SERVING" : learner.progress, told: learner.told },
+            learner,
+          ),
       ),
     },
     outputs: forEachLearner(state, (id, { progress, repeated = [] }) => [
