@@ -9,7 +9,6 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  symlinkSync,
   unlinkSync,
   utimesSync,
   writeFileSync,
@@ -218,16 +217,12 @@ describe("bin/prepare", () => {
     expect(outputDuring("exec", [])).toBe("")
   })
 
-  it("builds again after an interrupted build, and for a package if the specification has links", () => {
+  it("builds again after an interrupted build", () => {
     putBuildFiles()
     put(source, 0)
     put(bundle, 1)
     put("dist/unfinished", 1)
     expect([outputDuring("ci"), outputDuring("ci")]).toEqual(["npm run build", ""])
-    mkdirSync(join(root, "spec"))
-    symlinkSync("zab/Sync.tla", join(root, "spec/Sync.tla"))
-    writeFileSync(join(root, "npm.sh"), "echo $ZOOCHECK_BUILD")
-    expect(outputDuring("ci")).toBe("npm run build\npackage")
   })
 
   it.each([

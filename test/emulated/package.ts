@@ -8,8 +8,8 @@ const cwd = join(import.meta.dirname, "../..")
 
 const pack = async (): Promise<string> => {
   const folder = temporaryFolder()
-  // Builds only if the sources are newer than the build, or if `spec` has links, unlike the package's own script.
-  await onHost("env", ["npm_command=pack", process.execPath, "bin/prepare"], { cwd })
+  // Builds only if the sources are newer than the build, unlike the package's own script.
+  await onHost(process.execPath, ["bin/prepare"], { cwd })
   await onHost("npm", ["pack", "--ignore-scripts", "--pack-destination", folder], { cwd })
   return join(folder, ...readdirSync(folder))
 }

@@ -3,7 +3,8 @@ import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { editedCopies, writeCopies } from "../../src/cli/spec/copies.ts"
+import { editedCopies, passOnEdits, writeCopies } from "../../src/cli/spec/copies.ts"
+import { specFolder } from "../../src/cli/spec/files.ts"
 import { model } from "../cli/outcomes.ts"
 
 let folder = ""
@@ -13,7 +14,7 @@ const write = (path: string, text: string): void => {
   mkdirSync(dirname(join(folder, path)), { recursive: true })
   writeFileSync(join(folder, path), text)
 }
-/** Saves like `sed -i`, which replaces a link by a file. */
+/** Saves like `sed -i`. */
 const replace = (path: string, text: string): void => {
   rmSync(join(folder, path))
   write(path, text)
@@ -32,40 +33,47 @@ const originals = { "Sync.tla": "zab/Sync.tla", "models/Sync.tla": "zab/Sync.tla
 
 it("the specification of this clone has no edit that the tests would ignore", () => expect(editedCopies()).toEqual([]))
 
-it.each(Object.entries(originals))("an edit of the link %s reaches %s", (path, original) => {
-  writeCopies("links", folder, manifest)
-  write(path, "an idea")
-  expect([read(original), edits()]).toEqual(["an idea", []])
+it.each(Object.entries(originals))("an edit of %s reaches %s, and can be undone there", (path, original) => {
+  writeCopies(folder, manifest)
+  const before = read(path)
+  write(path, "INVARIANT Idea\n")
+  expect(passOnEdits(folder, manifest)).toEqual([expect.stringMatching(`${path} is a copy.*${original}`)])
+  expect([read(original), edits()]).toEqual(["INVARIANT Idea\n", []])
+  write(original, before)
+  expect(passOnEdits(folder, manifest)).toEqual([])
+  writeCopies(folder, manifest)
+  expect([read(path), read(original)]).toEqual([before, before])
 })
 
-it("a replaced link counts as an edit even if it restores the former text", () => {
-  writeCopies("links", folder, manifest)
-  write("Sync.tla", "second")
-  replace("Sync.tla", "first")
-  expect(edits()).toHaveLength(1)
+it.each([
+  ["of its original", "zab/Sync.tla"],
+  ["of another copy", "models/Sync.tla"],
+])("an edit of a copy overwrites no edit %s", (_, other) => {
+  writeCopies(folder, manifest)
+  write(other, "one idea")
+  write("Sync.tla", "another idea")
+  passOnEdits(folder, manifest)
+  writeCopies(folder, manifest)
+  expect([read("zab/Sync.tla"), read("Sync.tla"), edits().length]).toEqual(["one idea", "another idea", 1])
 })
 
-it("a package gets files instead of the links, and the clone its links back", () => {
-  const areLinks = (form: "links" | "files"): readonly boolean[] => {
-    writeCopies(form, folder, manifest)
-    return ["Sync.tla", "models/base.cfg", "models/derived.cfg"].map((path) => lstatSync(join(folder, path)).isSymbolicLink())
-  }
-  expect([areLinks("links"), areLinks("files"), areLinks("links")].map(String)).toEqual([
-    "true,true,false",
-    "false,false,false",
-    "true,true,false",
-  ])
-  expect(read("zab/Sync.tla")).toBe("first")
+it("an edit of a derived configuration does not replace its original", () => {
+  writeCopies(folder, manifest)
+  write("models/derived.cfg", "an idea")
+  expect([passOnEdits(folder, manifest), read("zab/derived.cfg"), edits().length]).toEqual([[], "EXTENDS base.cfg\nPROPERTY P\n", 1])
 })
+
+it("the copies of this clone are no links, which `npm pack --ignore-scripts` would leave out", () =>
+  expect(["VoteOrder.tla", "models/VoteOrder.tla"].map((path) => lstatSync(join(specFolder, path)).isFile())).toEqual([true, true]))
 
 it("an original among the copies stays as it is", () => {
   write("models/own.cfg", "mine")
-  writeCopies("links", folder, { library: [], models: [model({ config: "models/own.cfg" })] })
+  writeCopies(folder, { library: [], models: [model({ config: "models/own.cfg" })] })
   expect(read("models/own.cfg")).toBe("mine")
 })
 
-describe.each(["links", "files"] as const)("with %s", (form) => {
-  const update = (): void => writeCopies(form, folder, manifest)
+describe("the renewal of the copies", () => {
+  const update = (): void => writeCopies(folder, manifest)
   beforeEach(update)
 
   it.each(Object.entries({ ...originals, "models/derived.cfg": "zab/derived.cfg" }))(

@@ -82,9 +82,9 @@ describe("a derived configuration", () => {
   })
 })
 
-it.each(["links", "files"] as const)("the copies have the paths of earlier manuals, and need no library: %s", async (form) => {
+it("the copies have the paths of earlier manuals, and need no library", async () => {
   for (const part of specManifest().library) cpSync(join(specFolder, part), join(folder, part), { recursive: true })
-  writeCopies(form, folder)
+  writeCopies(folder)
   const isComplete = (name: string): boolean =>
     existsSync(join(folder, `${name}.tla`)) && usedBy(join(folder, `${name}.tla`)).every(isComplete)
   expect(["ZabCoreProof", "RepairProof", "ReconfigurationProof", "Election"].map(isComplete)).toEqual([true, true, true, true])

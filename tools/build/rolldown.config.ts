@@ -11,7 +11,7 @@ import { defineConfig, type Plugin } from "rolldown"
 import { builtins, commandNames, others, plainExports, references, view } from "../../rolldown.plugins.ts"
 import { commitOf } from "./commit.ts"
 import { simulation } from "./rolldown.simulation.ts"
-import { editedCopies, writeCopies } from "../../src/cli/spec/copies.ts"
+import { editedCopies, refreshCopies, writeCopies } from "../../src/cli/spec/copies.ts"
 
 const { resolve: find } = createRequire(import.meta.url)
 const root = resolve(import.meta.dirname, "../..")
@@ -81,13 +81,15 @@ const client: Plugin = {
   },
 }
 
-/** bin/prepare sets this variable if the build may end up in a package, which cannot contain links. */
+/** bin/prepare sets this variable if the build is for a package, which must not contain an edited copy. */
 const isForPackage = process.env["ZOOCHECK_BUILD"] === "package"
 
 const specification: Plugin = {
   name: "specification",
   writeBundle() {
-    writeCopies(isForPackage ? "files" : "links")
+    refreshCopies()
+    // Unlike a check, a build fails if it cannot write them.
+    writeCopies()
     const edited = editedCopies().join("\n")
     if (edited !== "") this[isForPackage ? "error" : "warn"](edited)
   },

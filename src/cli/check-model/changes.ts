@@ -31,8 +31,7 @@ const changedFiles = (folder: string, commit: string): readonly string[] => {
 const dependentsOf = (files: readonly string[], folders: readonly string[]): readonly string[] =>
   [...new Set(folders)]
     .flatMap((folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []))
-    // The build repeats modules at their released paths in the first folder. Such a link leads nowhere after its module is removed.
-    .filter((module) => existsSync(module))
+    // The build copies modules to their released paths in the first folder.
     .filter((module, _, all) => module === all.findLast((other) => basename(other) === basename(module)))
     .filter((module) => {
       const below = module.endsWith(".tla") ? modulesOf(module, folders) : undefined

@@ -1,21 +1,20 @@
 /**
  * The build repeats the specification in one folder, `spec/models`, in which any tool for TLA+ runs a model without a library path. It also repeats
- * the modules directly in `spec`, where earlier releases had them. No check reads these copies, so they are links to the originals where possible.
+ * the modules directly in `spec`, where earlier releases had them. These copies are no links, because `npm pack` would leave those out.
  *
- * The exceptions are derived configurations, npm packages, which cannot contain links, and systems without links. `sed -i` and some editors also
- * replace a link by a file. An edit of such a file would have no effect, so the checks refuse to run until it is gone.
+ * No check reads a copy. So a clone passes an edit on to the original. Where that is impossible, the checks refuse to run until the edit is gone.
  */
 import { createHash } from "node:crypto"
-import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { basename, dirname, join, posix, relative } from "node:path"
 import type { Manifest } from "../check-model/manifest.ts"
 import { derivedConfiguration } from "./configuration.ts"
 import { modulesIn, specFolder, specManifest } from "./files.ts"
 
-/** Lists the copies, each with the checksum of its text, or with the word "link". The checksum tells an outdated copy from an edited one. */
+/** Lists the copies, each with the checksum of its text. The checksum tells an outdated copy from an edited one. */
 const listFile = "models/checksums.txt"
 
-const readme = "The files in this folder are links to the specification, or generated from it. ../README.md describes the originals.\n"
+const readme = "The files in this folder are generated from the specification. ../README.md describes the originals.\n"
 
 const checksumOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12)
 
@@ -28,7 +27,7 @@ const listIn = (folder: string): ReadonlyMap<string, string> => {
 const originalsIn = (folder: string, { library = [], models }: Manifest): ReadonlyMap<string, string> =>
   new Map(
     [...models.map(({ config }) => config), ...library.flatMap((one) => modulesIn(join(folder, one)).map((name) => `${one}/${name}`))]
-      // An original among the copies must not be replaced by a link to itself.
+      // An original among the copies must not be taken for its own copy.
       .filter((original) => ![".", "models"].includes(posix.dirname(posix.normalize(original))))
       .flatMap((original) => {
         const name = basename(original)
@@ -49,10 +48,11 @@ const copyOf = (folder: string, original: string): { readonly text: string; read
   }
 }
 
-const kindOf = (file: string) => lstatSync(file, { throwIfNoEntry: false })
+const nameOf = (folder: string, path: string): string => relative(process.cwd(), join(folder, path))
 
 /** The text of a file; undefined for a link, or if there is no file. */
-const ownText = (file: string): string | undefined => (kindOf(file)?.isFile() === true ? readFileSync(file, "utf8") : undefined)
+const ownText = (file: string): string | undefined =>
+  lstatSync(file, { throwIfNoEntry: false })?.isFile() === true ? readFileSync(file, "utf8") : undefined
 
 /** The paths of the edited copies, with their originals. The original is undefined if it has been removed since. */
 const editsIn = (folder: string, manifest: Manifest): ReadonlyMap<string, string | undefined> => {
@@ -70,7 +70,7 @@ export const hasCopies = (folder: string): boolean => existsSync(join(folder, li
 
 /** One message for each edited copy, with the remedy. */
 export const editedCopies = (folder = specFolder, manifest: Manifest = specManifest()): readonly string[] => {
-  const named = (path: string): string => relative(process.cwd(), join(folder, path))
+  const named = (path: string): string => nameOf(folder, path)
   return Array.from(editsIn(folder, manifest), ([path, original]) =>
     original === undefined
       ? `${named(path)} is an edited copy of a removed file. No check reads it, so move it elsewhere or delete it.`
@@ -78,7 +78,7 @@ export const editedCopies = (folder = specFolder, manifest: Manifest = specManif
   )
 }
 
-/** Replaces a file in one step, because other commands may be reading it, and because a write would follow a link. */
+/** Replaces a file in one step, because other commands may be reading it. */
 const replace = (file: string, create: (temporary: string) => void): void => {
   const temporary = join(dirname(file), `.${process.pid}.tla`)
   rmSync(temporary, { force: true })
@@ -90,20 +90,28 @@ const write = (file: string, text: string): void => {
   if (ownText(file) !== text) replace(file, (temporary) => writeFileSync(temporary, text))
 }
 
-/** Returns false if the system has no links, or needs a privilege for them, as Windows does. */
-const link = (file: string, original: string): boolean => {
-  const target = relative(dirname(file), original)
-  try {
-    if (kindOf(file)?.isSymbolicLink() !== true || readlinkSync(file) !== target)
-      replace(file, (temporary) => symlinkSync(target, temporary))
-    return true
-  } catch {
-    return false
+const writeList = (folder: string, listed: ReadonlyMap<string, string>): void =>
+  write(join(folder, listFile), Array.from(listed, ([path, checksum]) => `${checksum} ${path}\n`).join(""))
+
+/**
+ * Writes each edited copy into its original, and returns a message for each. An original that has changed since the copy was made stays as it is,
+ * and so does that of a derived configuration.
+ */
+export const passOnEdits = (folder: string, manifest: Manifest): readonly string[] => {
+  const listed = new Map(listIn(folder))
+  const messages: string[] = []
+  for (const [path, original] of editsIn(folder, manifest)) {
+    const before = original === undefined ? undefined : copyOf(folder, original)
+    if (original === undefined || before?.isDerived !== false || checksumOf(before.text) !== listed.get(path)) continue
+    replace(join(folder, original), (temporary) => copyFileSync(join(folder, path), temporary))
+    writeList(folder, listed.set(path, checksumOf(readFileSync(join(folder, path), "utf8"))))
+    messages.push(`${nameOf(folder, path)} is a copy. Your edit is now in its original, ${nameOf(folder, original)}.`)
   }
+  return messages
 }
 
 /** Brings the copies up to date, except for edited ones, which stay as they are. Writes nothing if nothing has changed. */
-export const writeCopies = (form: "links" | "files", folder = specFolder, manifest: Manifest = specManifest()): void => {
+export const writeCopies = (folder = specFolder, manifest: Manifest = specManifest()): void => {
   const [edits, originals, listed] = [editsIn(folder, manifest), originalsIn(folder, manifest), new Map(listIn(folder))]
   mkdirSync(join(folder, "models"), { recursive: true })
   for (const path of listed.keys()) {
@@ -114,18 +122,19 @@ export const writeCopies = (form: "links" | "files", folder = specFolder, manife
   for (const [path, original] of originals) {
     const copy = edits.has(path) ? undefined : copyOf(folder, original)
     if (copy === undefined) continue
-    const isLinked = form === "links" && !copy.isDerived && link(join(folder, path), join(folder, original))
-    if (!isLinked) write(join(folder, path), copy.text)
-    listed.set(path, isLinked ? "link" : checksumOf(copy.text))
+    write(join(folder, path), copy.text)
+    listed.set(path, checksumOf(copy.text))
   }
   write(join(folder, "models/README.txt"), readme)
-  write(join(folder, listFile), Array.from(listed, ([path, checksum]) => `${checksum} ${path}\n`).join(""))
+  writeList(folder, listed)
 }
 
-/** Updates the copies between builds, after an edit of an original or a checkout. No check depends on them, so a read-only folder is no error. */
-export const refreshCopies = (manifest: Manifest): void => {
+/** Updates the copies after an edit or a checkout. No check depends on them, so a read-only folder is no error. */
+export const refreshCopies = (manifest: Manifest = specManifest()): void => {
   try {
-    writeCopies(existsSync(join(specFolder, "../src")) ? "links" : "files", specFolder, manifest)
+    // A package has no Git to undo the change of an original.
+    if (existsSync(join(specFolder, "../src"))) for (const message of passOnEdits(specFolder, manifest)) console.error(message)
+    writeCopies(specFolder, manifest)
   } catch (error) {
     if (!(error instanceof Error && "syscall" in error)) throw error
   }
