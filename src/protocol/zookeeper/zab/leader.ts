@@ -144,6 +144,29 @@ const proposals = (id: ServerId, txns: readonly Txn[], committed: boolean): read
 /** The single packets of a long history. */
 export const sendsOf = (to: ServerId, history: readonly Txn[]): readonly Output[] => proposals(to, history, true)
 
+/**
+ * Starts the broadcast phase. A quorum has acknowledged NEWLEADER, and therefore has the leader's
+ * history.
+ */
+const establish = (state: State, hooks: ZabHooks): { readonly state: State; readonly outputs: readonly Output[] } => ({
+  state: {
+    ...state,
+    phase: "BROADCAST",
+    learners: state.learners.map(
+      (learner): LearnerState | undefined =>
+        learner &&
+        hooks.established(
+          { progress: learner.progress === "SYNCED" ? "SERVING" : learner.progress, told: learner.told },
+          learner,
+        ),
+    ),
+  },
+  outputs: forEachLearner(state, (id, { progress, repeated = [] }) => [
+    ...(progress === "SYNCED" ? [send(id, { _tag: "UPTODATE" })] : []),
+    ...repeated.map(({ zxid }) => send(id, { _tag: "COMMIT", zxid })),
+  ]),
+})
+
 /** Creates the leader's steps for a set of rules. */
 export const createLeader = (rules: Rules, hooks: ZabHooks) => {
   const leaderInfo = (state: State, to: ServerId, learner: LearnerState): Output =>
@@ -245,29 +268,6 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
     })
     return { state: { ...state, learners }, outputs }
   }
-
-  /**
-   * Starts the broadcast phase. A quorum has acknowledged NEWLEADER, and therefore has the leader's
-   * history.
-   */
-  const establish = (state: State): { readonly state: State; readonly outputs: readonly Output[] } => ({
-    state: {
-      ...state,
-      phase: "BROADCAST",
-      learners: state.learners.map(
-        (learner): LearnerState | undefined =>
-          learner &&
-          hooks.established(
-            { progress: learner.progress === "SYNCED" ? "SERVING" : learner.progress, told: learner.told },
-            learner,
-          ),
-      ),
-    },
-    outputs: forEachLearner(state, (id, { progress, repeated = [] }) => [
-      ...(progress === "SYNCED" ? [send(id, { _tag: "UPTODATE" })] : []),
-      ...repeated.map(({ zxid }) => send(id, { _tag: "COMMIT", zxid })),
-    ]),
-  })
 
   /** Commits the first `count` outstanding proposals. */
   const commitFirst = (state: State, count: number, action: Action): StepResult => {
@@ -375,7 +375,7 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
       withLearner(state, position, { ...learner, progress: "SYNCED" }),
     )
     const enough = quorumOf(synced, (at) => at === "SYNCED" || at === "SERVING")
-    const next = enough ? establish(synced) : { state: synced, outputs: [] }
+    const next = enough ? establish(synced, hooks) : { state: synced, outputs: [] }
     return { state: next.state, outputs: [...outputs, ...next.outputs], action: "HearNewLeaderAck" }
   }
 
