@@ -200,7 +200,7 @@ export class Search implements ThreadSearch {
 
   /** Checks the temporal properties in the expanded states, if it is time. With `onViolated`, they are only checked at the end. */
   #violatesSoFar(found: Exploration, expanded: number): boolean {
-    if (this.#liveness === null || this.#options.onViolated !== undefined || !this.#liveness.isDue(this.#guard)) return false
+    if (this.#options.onViolated !== undefined || this.#liveness?.isDue(this.#guard, expanded) !== true) return false
     this.#lasso = this.#liveness.checkDuringSearch(found, this.#guard, this.#counted(expanded))
     this.prepare()
     return this.#lasso !== null

@@ -22,6 +22,9 @@ const slice = 256
 /** The time of the first check during a search, in milliseconds, which is also the shortest time between two checks. */
 const firstCheckMs = 3000
 
+/** The first check comes earlier at this number of expanded states, because a fast search could collect more than a check can hold. */
+const firstCheckStates = 1_000_000
+
 /** After a check, the search continues for at least this number of times as long. */
 const pauseFactor = 10
 
@@ -73,8 +76,9 @@ export class Liveness {
   }
 
   /** True if a check during the search would not make it much slower. */
-  isDue(guard: Guard): boolean {
-    return guard.elapsedMs >= this.#nextCheckMs
+  isDue(guard: Guard, expanded: number): boolean {
+    const isFirst = this.#nextCheckMs === firstCheckMs
+    return guard.elapsedMs >= this.#nextCheckMs || (isFirst && expanded >= firstCheckStates)
   }
 
   /** Like `check`, but for the states that the search has expanded so far. */
