@@ -37,7 +37,7 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     setTimer: timers.setTimer,
     stopTimer: timers.stopTimer,
     notify: electionPort.send,
-    sendHeartbeat: electionPort.sendHeartbeat,
+    sendHeartbeat: (to, heartbeat) => electionPort.sendHeartbeat(to, { ...heartbeat, isEmpty: database.hasAlwaysBeenEmpty() }),
     call: electionPort.call,
     disconnect: (wasEstablished) => {
       if (wasEstablished) electionPort.lookingAgain()

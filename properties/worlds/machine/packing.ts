@@ -24,11 +24,9 @@ const knownOf = ({ last, isWaiting, isLearner, history, connection }: Peer, { za
 const configurationsIn = (members: object | undefined): unknown =>
   Object.values(members ?? {}).map((value: { text?: string } | undefined) => value?.text ?? value)
 
-/** The values on which steps of the default server depend, too. Only the first two polls without a notification count, and no poll for the log. */
+/** The values on which steps of the default server depend, too. The polls for the log do not count. */
 const ofDefault = ({ election, zab, repair, knownCommit, hasServed, founding, members, next }: State) => ({
-  repair: isUnderRepair(repair)
-    ? { ...repair, shortPolls: 0, silentPolls: Object.entries(repair.silentPolls).map(([id, polls]) => [id, Math.min(polls, 2)]) }
-    : repair,
+  repair: isUnderRepair(repair) ? { ...repair, shortPolls: 0 } : repair,
   knownCommit,
   hasServed,
   founding,

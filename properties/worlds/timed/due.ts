@@ -4,9 +4,9 @@ import type { LearnerState, State as Zab } from "../../../src/protocol/zookeeper
 import { accepts, connectedTo, connectingTo } from "../machine/events.ts"
 import { partOf, type Server } from "../machine/world.ts"
 import type { Due } from "./events.ts"
-import { connectMs } from "./turn.ts"
 import {
   arrives,
+  connectMs,
   has,
   heartbeatsPlace,
   isApache,

@@ -25,6 +25,7 @@ import { changesMembers, versionOf } from "../machine/configurations.ts"
 import {
   type Alarm,
   alarms,
+  connectMs,
   has,
   heartbeatsPlace,
   isApache,
@@ -38,9 +39,6 @@ import {
   type Surroundings,
   surroundingsPlace,
 } from "./world.ts"
-
-/** The default of `cnxTimeout`: the limit for a new connection of the election port, for an answer on it, and for a trial. */
-export const connectMs = 5000
 
 /** The fewest participants that a reconfiguration may leave. */
 export const participantsMin = 2
@@ -205,7 +203,7 @@ export class TimedTurn extends Turn {
     this.#expectAnswer(other)
     if (!this.#isAlive(other) || !this.process.links[other]!.readsHeartbeats) return
     const place = heartbeatsPlace(this.stage, this.at, other)
-    this.draft.write(place, [...this.#part(place).slice(0, 2), heartbeat])
+    this.draft.write(place, [...this.#part(place).slice(0, 2), { ...heartbeat, isEmpty: this.server.tree.length === 0 }])
   }
 
   call(to: number): void {

@@ -166,6 +166,9 @@ export const noProcess = ({ count }: Stage, inFiles: VersionedConfiguration): Pr
   restarts: false,
 })
 
+/** The default of `cnxTimeout`: the limit for a new connection of the election port, for an answer on it, and for a trial. */
+export const connectMs = 5000
+
 /** A leader whose disk hangs resigns with more unlogged transactions than this. Each transaction counts as one byte. */
 export const unloggedMax = 2
 
@@ -176,6 +179,7 @@ const roleOf = ({ tickMs, observerDelayMs, readOnly }: Constants): Required<Role
   syncLimitMs: 5 * tickMs,
   shutdownMs: 5 * tickMs,
   unloggedBytesMax: unloggedMax,
+  answerMs: connectMs,
   observerDelayMs,
   readOnlyAfterMs: readOnly === true ? Math.max(2000, tickMs) : null,
 })

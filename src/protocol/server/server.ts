@@ -36,6 +36,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     end: { ...peer.end, settings: settings.role },
     peers: {},
     hasPausedWrites: false,
+    nominee: undefined,
     repair: undefined,
     knownCommit: undefined,
     identity: recovered.identity && identityAtStart(recovered.identity, recovered.loss === undefined),

@@ -4,7 +4,7 @@
  * report this.
  */
 import type { Ensemble, Member, ServerId } from "../../base/ensemble.ts"
-import { isRemembered } from "../../protocol/extensions/peers.ts"
+import { isMember } from "../../protocol/extensions/peers.ts"
 import type { State, Step } from "../../protocol/server/state.ts"
 import { isInitial } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 
@@ -79,7 +79,7 @@ export const roleConflictsOf = (): RoleConflicts => {
       if (_tag === "PeerDisconnected") note(input.peer, undefined)
       else if (_tag === "Notified") {
         const { from, notification } = input.notification
-        const counts = isRemembered(state, from) && state.identity?.refused[from] === undefined
+        const counts = isMember(state, from) && state.identity?.refused[from] === undefined
         note(from, counts ? notification.configuration : undefined)
       }
       return none

@@ -6,7 +6,6 @@ import { isPrefix } from "../../zab/world/world.ts"
 import type { Course, Failure } from "../course.ts"
 import { isConnected } from "../due.ts"
 import * as Is from "../situation.ts"
-import { connectMs } from "../turn.ts"
 import {
   arrives,
   ghostsOf,

@@ -6,8 +6,7 @@ import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
 import * as Is from "../situation.ts"
-import { connectMs } from "../turn.ts"
-import { ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
+import { connectMs, ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 
 // Requests of the process

@@ -18,7 +18,7 @@ import type { State as Election } from "../../zookeeper/election/election.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
 import { setTimer, type SetTimer } from "../../zookeeper/peer/state.ts"
 import type { Recovered } from "../../zookeeper/zab/state.ts"
-import type { PeerView, SafetyStep, ViewOf } from "../border.ts"
+import { type PeerView, type SafetyStep, uncheckedLeader, type ViewOf } from "../border.ts"
 import { otherVoters, peerOf, type Peers } from "../peers.ts"
 
 /** The time for which a new ensemble waits for members that are about to start. */
@@ -108,12 +108,13 @@ const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
  * because it can fail before another server has its data. Its own vote then shows its last zxid. A
  * zxid of a later epoch shows that a quorum has its data.
  */
-export const ahead = ({ founding, election, peers }: State): readonly Output[] =>
+export const ahead = ({ founding, election, peers, nominee }: State): readonly Output[] =>
   otherVoters(election).flatMap((server): Output[] => {
     const answer = founding.newer[server]
     const { last, history } = peerOf(peers, server)
     const zxid = last === undefined ? answer : history?.zxid
-    const isAhead = zxid !== undefined && zxid.epoch === answer?.epoch && Zxid.compare(zxid, election.vote.zxid) > 0
+    const proposed = nominee?.vote ?? election.vote
+    const isAhead = zxid !== undefined && zxid.epoch === answer?.epoch && Zxid.compare(zxid, proposed.zxid) > 0
     return isAhead ? [{ _tag: "AwaitStandalone", server, zxid }] : []
   })
 
@@ -149,16 +150,15 @@ export const holdsDecision = (
 }
 
 /** True if a quorum agrees on a leader, but the checks are not complete. */
-export const isDeciding = (state: State): boolean =>
-  state.election.state === "LOOKING" && state.election.waiting && mustAsk(state)
+export const isDeciding = (state: State): boolean => uncheckedLeader(state) !== undefined && mustAsk(state)
 
 /**
  * True if `isDeciding` returns true, and the proposed leader looks new: it has no epoch, and no
  * transaction of a standalone server explains that.
  */
 const isBootstrapping = (state: State): boolean => {
-  const { vote } = state.election
-  return isDeciding(state) && vote.peerEpoch === 0 && (vote.zxid.epoch > 0 || Zxid.equal(vote.zxid, Zxid.zero))
+  const vote = uncheckedLeader(state)
+  return vote?.peerEpoch === 0 && mustAsk(state) && (vote.zxid.epoch > 0 || Zxid.equal(vote.zxid, Zxid.zero))
 }
 
 const change = (step: Step, changed: Partial<Bootstrap>): void =>
@@ -184,7 +184,7 @@ const hasSilentVoter = (step: Step): boolean =>
   })
 
 /** True during the wait for members that are about to start. */
-export const awaitsMembers = ({ founding }: State): boolean => founding.starting === "now"
+const awaitsMembers = ({ founding }: State): boolean => founding.starting === "now"
 
 /**
  * Ends the wait for members that are about to start, unless a silent voter extends it. Returns true
@@ -237,16 +237,14 @@ export const awaitsStandalone = (step: Step, zxids: Bootstrap["newer"] = {}): bo
   return true
 }
 
-/** Asks the voters that may run in standalone mode. */
-export const askUnheard = (step: Step, withinMs = askBrieflyMs): void =>
-  step.emit({ _tag: "AskStandalone", servers: unheard(step.state.peers, step.state.election), withinMs })
-
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (step: Step): void => {
   change(step, { isDue: true })
   const looksNew = isBootstrapping(step.state)
   if (looksNew && awaitsMembers(step.state)) return
-  if (!awaitsStandalone(step)) askUnheard(step, looksNew ? askEveryMs : askBrieflyMs)
+  const servers = unheard(step.state.peers, step.state.election)
+  if (!awaitsStandalone(step))
+    step.emit({ _tag: "AskStandalone", servers, withinMs: looksNew ? askEveryMs : askBrieflyMs })
 }
 
 /** Ends the checks for the life of this process. */

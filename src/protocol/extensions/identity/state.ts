@@ -42,8 +42,6 @@ export type Identity = FoundIdentity & {
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
   readonly origins: Readonly<Record<ServerId, Origin | undefined>>
-  /** While the tree is empty: the servers whose origins have arrived before the end of this server's last role. */
-  readonly unheard?: readonly ServerId[] | undefined
   /** The configuration in the same notification. */
   readonly configurations: Readonly<Record<ServerId, string | undefined>>
   readonly refused: Readonly<Record<ServerId, Refusal | undefined>>
@@ -97,7 +95,7 @@ export type Output =
   | { readonly _tag: "StartAnew"; readonly why: string }
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "files" | "hasCertainLoss" | "isBroken">
+export type View = ViewOf<Own, "files" | "hasCertainLoss" | "reportOf">
 
 export type Step = View &
   SafetyStep<Own, Output> & {

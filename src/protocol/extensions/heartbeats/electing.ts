@@ -1,0 +1,121 @@
+/**
+ * Applies the rules of choice.ts to the state of a server, and decides which election it uses. Beside
+ * an *old voter*, which reports no choice, ZooKeeper's election runs instead.
+ */
+import { isVoter, nobody, type ServerId } from "../../../base/ensemble.ts"
+import { mayLead } from "../../zookeeper/election/vote.ts"
+import { hasEnded } from "../../zookeeper/peer/roles.ts"
+import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
+import { isEstablished } from "../../zookeeper/zab/state.ts"
+import { otherVoters, peerOf } from "../peers.ts"
+import * as Choice from "./choice.ts"
+import { beatsInState, hasAnnounced, isBroken, linkOf, statusesOf } from "./links.ts"
+import { failuresOf, type State, type Step, type View } from "./state.ts"
+import type { PeerStatus } from "./status.ts"
+import { appointedBeatsMax } from "./times.ts"
+
+const isDisconnected = ({ peers }: State, id: ServerId): boolean =>
+  peers[id]?.connection === "lost" || peers[id]?.connection === "gone"
+
+/** True if a connected server runs Apache ZooKeeper or an earlier version, or sends no heartbeats. */
+export const isOld = (state: State, id: ServerId): boolean => {
+  const { last } = linkOf(state.heartbeats, id)
+  return last === undefined
+    ? hasAnnounced(state, id) === false && !isDisconnected(state, id)
+    : last.choice === undefined
+}
+
+export const hearsOldVoter = (state: State): boolean => otherVoters(state.election).some((id) => isOld(state, id))
+
+/** True if this server uses ZooKeeper's election. The neighbour of an old voter can need its vote, too. */
+export const usesVotes = (state: State): boolean =>
+  state.heartbeats === undefined ||
+  hearsOldVoter(state) ||
+  [...statusesOf(state).values()].some((other) => other.hearsOldVoter)
+
+/** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one. */
+export const omits = ({ members, election }: State, id: ServerId): boolean =>
+  members === undefined && !mayLead(election.settings.ensemble, id)
+
+const standingOf = ({ election: { settings }, members }: State): Choice.Situation["stands"] => {
+  const { ensemble, self } = settings
+  if (ensemble.guest === self || !isVoter(ensemble, self)) return "never"
+  if (mayLead(ensemble, self)) return "yes"
+  // Only this server may have logged the change, and must then complete it.
+  return members === undefined || isInitial(members.last) ? "never" : "leaving"
+}
+
+/** The input of the rules. */
+export const situationOf = (view: View): Choice.Situation => {
+  const { state } = view
+  const { ensemble, self } = state.election.settings
+  return {
+    self,
+    ensemble,
+    own: { ...view.history(), availability: view.availability(), failedTerms: failuresOf(state).failedTerms },
+    stands: standingOf(state),
+    statuses: statusesOf(state),
+    isAbsent: (id) =>
+      isBroken(state, id) || peerOf(state.peers, id).connection === "gone" || hasAnnounced(state, id) === false,
+    mayFollow: (id) => !omits(state, id) && view.mayFollow(id),
+    mayFill: (servers) => view.mayFill(servers),
+  }
+}
+
+/** The attempt of this leader. A filler connects with any promise, because it has forgotten them. */
+export const termOf = ({ zab: { epoch, phase, adopting, learners, settings } }: State): Choice.Term => ({
+  epoch,
+  awaitsPromises: phase === "DISCOVERY" && !adopting,
+  learners: new Map(
+    settings.ensemble.members.flatMap(({ id }, at) => {
+      const learner = learners[at]
+      return learner === undefined ? [] : [[id, learner.progress === "REJOINED" && learner.fills !== true] as const]
+    }),
+  ),
+})
+
+/** The fields of a status that belong to the election. Those of an established role never change. */
+export const ballotOf = (view: View): Choice.Candidacy & Pick<PeerStatus, "choice" | "hasFollowers"> => {
+  const { state } = view
+  const { zab, election, end, isAppointed } = state
+  // A follower that pauses without a promise has its final history, so it can choose already.
+  const isFree = zab.role === "LOOKING" || (hasEnded(state) && zab.epoch === 0 && end.successor === undefined)
+  const inRole = hasEnded(state) ? (end.successor ?? nobody) : election.vote.leader
+  const hasFollowers = zab.role === "LEADING" && (zab.epoch !== 0 || isAppointed)
+  if (!isFree && (zab.role === "FOLLOWING" || isEstablished(zab)))
+    return { isElectable: true, needsFillers: false, handicap: 0, choice: inRole, hasFollowers }
+  const situation = situationOf(view)
+  const candidacy = Choice.candidacy(situation)
+  // The followers of earlier versions leave a leader that is not electable.
+  const isElectable = candidacy.isElectable || zab.role === "LEADING"
+  return { ...candidacy, isElectable, choice: isFree ? Choice.choice(situation) : inRole, hasFollowers }
+}
+
+/**
+ * The reason to end a role before its epoch is established. The servers of a handover first get time
+ * to hear of it. A follower leaves a silent leader only with a pre-vote quorum, as in an established epoch.
+ */
+export const reasonToGiveUp = (view: View): string | undefined => {
+  const { state } = view
+  const { role, epoch, leader } = state.zab
+  if (role === "LOOKING" || isEstablished(state.zab) || hasEnded(state) || usesVotes(state)) return undefined
+  if (state.isAppointed && beatsInState(state) <= appointedBeatsMax) return undefined
+  const situation = situationOf(view)
+  if (role === "LEADING")
+    return Choice.canEstablish(situation, termOf(state)) ? undefined : "lost its quorum: too few voters can follow"
+  const isKnown = situation.statuses.has(leader) || isDisconnected(state, leader)
+  return epoch === 0 && isKnown && !Choice.follows(situation, leader)
+    ? `lost its leader: server ${leader} does not lead`
+    : undefined
+}
+
+/** Takes the role that rules 3 and 4 give to this server, as soon as the guards of data have checked the leader. */
+export const takeRole = (step: Step): void => {
+  if (step.state.zab.role !== "LOOKING" || usesVotes(step.state)) return step.nominate(nobody, false)
+  const situation = situationOf(step)
+  const chosen = Choice.choice(situation)
+  const follows = Choice.follows(situation, chosen)
+  if (!follows && !Choice.isChosen(situation, chosen)) return step.nominate(nobody, false)
+  step.nominate(chosen, follows || Choice.isUnanimous(situation, chosen))
+  if (follows || chosen === situation.self) step.appoint(chosen)
+}
