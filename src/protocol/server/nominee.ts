@@ -41,7 +41,7 @@ export const nominate = (step: Draft, leader: ServerId, isFinal: boolean): void 
   if (vote === undefined) return nominee && step.set({ nominee: undefined })
   if (nominee === undefined || !equal(vote, nominee.vote)) {
     step.set({ nominee: { vote, isChecked: false } })
-    startElectionTimer(step, election.settings.finalizeWaitMs)
+    startElectionTimer(step, isFinal ? 0 : election.settings.finalizeWaitMs)
   }
   if (
     isFinal &&

@@ -7,6 +7,7 @@ import type { Course, Failure } from "../course.ts"
 import { isConnected } from "../due.ts"
 import * as Is from "../situation.ts"
 import {
+  connectMs,
   arrives,
   ghostsOf,
   has,
