@@ -239,7 +239,7 @@ export class TimedTurn extends Turn {
     const [heartbeat, ...rest] = this.#part(place)
     this.draft.write(place, rest)
     if (this.process.links[other]!.unansweredMs !== undefined) this.#setLink(other, { unansweredMs: undefined })
-    this.feed({ _tag: "HeartbeatReceived", from: other + 1, heartbeat: heartbeat! })
+    this.feed({ _tag: "HeartbeatReceived", from: other + 1, heartbeat: heartbeat!, isEmpty: this.server.tree.length === 0 })
   }
 
   /** Begins all waits for answers again. */

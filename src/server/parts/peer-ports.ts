@@ -148,7 +148,9 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
         origin,
         isEmpty: database.hasAlwaysBeenEmpty(),
       })),
-    onHeartbeat: hasHeartbeats ? (from, heartbeat) => feed({ _tag: "HeartbeatReceived", from, heartbeat }) : undefined,
+    onHeartbeat: hasHeartbeats
+      ? (from, heartbeat) => feed(() => ({ _tag: "HeartbeatReceived", from, heartbeat, isEmpty: database.hasAlwaysBeenEmpty() }))
+      : undefined,
     onEvent: (event) => {
       if (event._tag === "Connected") feed({ _tag: "PeerConnected", peer: event.peer })
       else if (event._tag === "Disconnected") feed({ _tag: "PeerDisconnected", peer: event.peer })

@@ -38,7 +38,7 @@ export type Identity = FoundIdentity & {
    * upgrade, or after a copy.
    */
   readonly isUnrecorded: boolean
-  /** True if the tree had never had a node of a client when the last notification arrived. */
+  /** True if the tree had never had a node of a client when the last notification or heartbeat arrived. */
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
   readonly origins: Readonly<Record<ServerId, Origin | undefined>>
