@@ -5,15 +5,19 @@ import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../src/wire/he
 import { encodeNotification, serverStates } from "../../src/wire/notification.ts"
 import { arbitraryNotification } from "./arbitrary-messages.ts"
 
+const furtherFlags = ["needsFillers", "hasFollowers", "hearsOldVoter", "omitsReceiver", "isEmpty"]
 const [epoch, unsigned] = [fc.nat(2 ** 31 - 1), fc.nat(2 ** 32 - 1)]
 const arbitraryHeartbeat = fc.record({
-  ...Object.fromEntries(["asks", "isAside", ...statusFlags].map((flag) => [flag, fc.boolean()])),
+  ...Object.fromEntries(["asks", ...statusFlags, ...furtherFlags].map((flag) => [flag, fc.boolean()])),
   state: fc.constantFrom(...serverStates),
   silentBeats: unsigned,
   ensembleId: unsigned,
   busyMs: unsigned,
   failedTerms: unsigned,
   silentLeaders: fc.nat(3),
+  choice: fc.integer({ min: -1, max: Number.MAX_SAFE_INTEGER }),
+  promised: epoch,
+  handicap: unsigned,
   epoch,
   peerEpoch: epoch,
   zxid: fc.record({ epoch, counter: unsigned }),
@@ -29,11 +33,15 @@ it("a heartbeat keeps all its fields, also if a later version appends others", (
   )
 })
 
-it("the heartbeat of an earlier version has no failed terms", () => {
+it.each([
+  [41, []],
+  [36, ["failedTerms", "silentLeaders"]],
+])("the heartbeat of an earlier version, with %i bytes, has no choice", (length, others) => {
+  const lacking = new Set(["choice", "promised", "handicap", ...furtherFlags, ...others])
   fc.assert(
     fc.property(arbitraryHeartbeat, (heartbeat) => {
-      const { failedTerms: _terms, isAside: _aside, silentLeaders: _silent, ...value } = heartbeat
-      expect(decodeHeartbeat(encodeHeartbeat(heartbeat).slice(0, 36))).toEqual({ _tag: "Decoded", value })
+      const value = Object.fromEntries(Object.entries(heartbeat).filter(([name]) => !lacking.has(name)))
+      expect(decodeHeartbeat(encodeHeartbeat(heartbeat).slice(0, length))).toEqual({ _tag: "Decoded", value })
     }),
   )
 })

@@ -20,12 +20,17 @@ it("its step has neither the peer's steps nor the fields of others", () => {
   expectTypeOf<Heartbeats["state"]>().not.toExtend<Parameters<Heartbeats["set"]>[0]>()
 })
 
-it.each<[string, Partial<State>, string]>([
-  ["an intact server", {}, "LEADING"],
-  ["a server that may have lost its files", { repair: possiblyNew(undefined) }, "LOOKING"],
-  ["a server that has not asked for standalone members", { founding: { ...looking.founding, isActive: true } }, "LOOKING"],
-])("it appoints %s", (_, fields, role) => {
-  expect(take({ ...looking, ...fields }, (step) => step.appoint(1)).state.zab.role).toBe(role)
+it.each<[string, Partial<State>, boolean, string]>([
+  ["an intact server", {}, true, "LEADING"],
+  ["no server that it has not nominated", {}, false, "LOOKING"],
+  ["no server that may have lost its files, and has no quorum", { repair: possiblyNew(undefined) }, true, "LOOKING"],
+  ["no server that has not asked for standalone members", { founding: { ...looking.founding, isActive: true } }, true, "LOOKING"],
+])("it appoints %s", (_, fields, nominates, role) => {
+  const { state } = take({ ...looking, ...fields }, (step) => {
+    if (nominates) step.nominate(1, true)
+    step.appoint(1)
+  })
+  expect(state.zab.role).toBe(role)
 })
 
 it("it cannot continue the writes that it has paused", () => {

@@ -4,7 +4,7 @@ import { afterBeat, afterMessage, linkOf } from "../../../src/protocol/extension
 import { type Heartbeat, heartbeatVersion } from "../../../src/protocol/extensions/messages.ts"
 import type { Input, State } from "../../../src/protocol/server/state.ts"
 import { says, voteFor } from "../zookeeper/election/conversation.ts"
-import { heartbeat, leading, logged, looking, propose, type Run, run, tags, vote as voteOf } from "./leading.ts"
+import { heartbeat, leading, logged, looking, propose, type Run, run, tags } from "./leading.ts"
 
 const beat: Input = { _tag: "Beat", busyMs: 0 }
 const beats = (count: number): readonly Input[] => Array.from({ length: count }, () => beat)
@@ -14,7 +14,7 @@ const following = (version: number): State => {
     const notification = { ...says(from === 3 ? "LEADING" : "FOLLOWING", voteFor(3), 1), version }
     return { _tag: "Notified", notification: { _tag: "Received", from, notification } }
   }
-  return run(looking, beat, vote(2), vote(3)).state
+  return run(looking, vote(2), vote(3), beat).state
 }
 
 const ofLeader = (fields: Partial<Heartbeat> = {}): Input => heartbeat(3, { state: "LEADING", ...fields })
@@ -80,12 +80,6 @@ it("an outage does not raise the limit if the other end has stopped counting its
   const outage = beats(34).flatMap((one) => [ofLeader({ silentBeats: 4 }), one])
   const { state } = run(healthy, ...outage, ofLeader())
   expect(linkOf(state.heartbeats, healthy.zab.leader).addedMs).toBe(0)
-})
-
-it("a server that is elected by outdated votes resigns when another one serves an epoch that it has not promised", () => {
-  const { state } = run(looking, beat, voteOf(2, 1), voteOf(3, 1))
-  expect(tags(run(state, heartbeat(2, { epoch: 2 })))).not.toContain("RoleEnds")
-  expect(tags(run(state, heartbeat(2, { epoch: 3 })))).toContain("RoleEnds")
 })
 
 const lastSent = ({ outputs }: Run) => outputs.findLast((output) => output._tag === "Heartbeat")?.heartbeat
@@ -172,12 +166,12 @@ describe("the backoff", () => {
     expect(beatsUntilEnd(run(twice.state, { _tag: "PeerDisconnected", peer: 3 }).state, agrees)).toBe(29)
   })
 
-  it("ends after a minute in a working role", () => {
-    const { heartbeats } = twice.state
+  it("ends after a minute in a working role, at a beat that uses all links anyway", () => {
+    const heartbeats = { ...twice.state.heartbeats!, beats: 5 }
     const reported = (count: number) => {
       const working = Array.from({ length: count }, () => [heartbeat(2, { epoch: 3 }), beat]).flat()
       return lastSent(run({ ...withHeartbeats, heartbeats }, ...working))?.silentLeaders
     }
-    expect([reported(299), reported(300)]).toEqual([2, 0])
+    expect([reported(304), reported(305)]).toEqual([2, 0])
   })
 })

@@ -4,7 +4,15 @@ import { type Ensemble, majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
 import type { FoundIdentity } from "../../../src/protocol/extensions/identity/state.ts"
 import { refusalTexts } from "../../../src/protocol/extensions/identity/texts.ts"
-import { extendedPing, extensionOf, fillerVersion, noId, type Origin } from "../../../src/protocol/extensions/messages.ts"
+import {
+  extendedPing,
+  extensionOf,
+  fillerVersion,
+  type Heartbeat,
+  heartbeatVersion,
+  noId,
+  type Origin,
+} from "../../../src/protocol/extensions/messages.ts"
 import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../src/protocol/server/facts.ts"
 import { server } from "../../../src/protocol/server/server.ts"
@@ -13,6 +21,7 @@ import type { Notification } from "../../../src/protocol/zookeeper/election/noti
 import { type ConfigurationReader, leaderWithConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { says, settingsOf, three } from "../zookeeper/election/conversation.ts"
+import { beat, chooses } from "./choosing.ts"
 import { ack, at, heartbeat, received, run, type Run } from "./leading.ts"
 import { lost, roleSettings } from "./role-settings.ts"
 
@@ -188,13 +197,23 @@ describe("an empty server", () => {
     ],
   ])("stays if %s", (_, inputs) => expect(startsAnew(...inputs)).toBe(false))
 
-  it("trusts the report of its former leader only if it is a new one, of any round", () => {
+  it("trusts the report of its former leader only if it is of the present round, or a poll", () => {
     const report = hears(3, proposes(3), { isEmpty: true }, true)
     const follows: readonly Input[] = [...report, { _tag: "TimerEnded" }]
     expect(run(started(2, {}), ...follows).state.zab.role).toBe("FOLLOWING")
     const restored = hears(1, withoutVote, backup, true)
     expect(startsAnew(...follows, lost(3), ...restored)).toBe(false)
-    expect(startsAnew(...follows, lost(3), ...report, ...restored)).toBe(true)
+    for (const again of [proposes(3, 1, at(1, 7), 2), proposes(3, 0, uninitialized)])
+      expect(startsAnew(...follows, lost(3), ...hears(3, again, { isEmpty: true }, true), ...restored)).toBe(true)
+  })
+
+  it("with heartbeats, takes the tree of a voter from its status", () => {
+    const announces = (from: number, notification: Notification, origin: Partial<Origin>) =>
+      hears(from, { ...notification, version: heartbeatVersion }, origin, true)
+    const status = (from: number, fields: Partial<Heartbeat>) => ({ ...chooses(from, 0, fields), isEmpty: true }) as Input
+    const known = [beat, ...announces(3, proposes(3), { isEmpty: true }), status(3, { isEmpty: false })]
+    const restored = [...announces(1, withoutVote, backup), status(1, { zxid: uninitialized })]
+    expect([startsAnew(...known, ...restored), startsAnew(...known, ...restored, status(3, { isEmpty: true }))]).toEqual([false, true])
   })
 
   const emptyOne = (from: number, origin: Partial<Origin>, configuration = "") =>

@@ -30,15 +30,15 @@ it.each([3, 9])("server %i gets a limited number of equal answers, and delays no
 })
 
 it("after too many rounds, the next beat sends only the last vote", () => {
-  const burst = run(looking, beat, ...hundred((count) => looks(2, count + 1)))
+  const burst = run(looking, beat, heartbeat(2, {}), ...hundred((count) => looks(2, count + 1)))
   expect(roundsTo(3, burst)).toHaveLength(burstMax)
   expect(roundsTo(3, run(burst.state, beat, beat))).toEqual([101])
 })
 
 it("after too many statuses, the next beat sends only the last one", () => {
   const freeTo2 = ({ outputs }: Run) => outputs.flatMap((one) => (one._tag === "Heartbeat" && one.to === 2 ? one.heartbeat.isFree : []))
-  const { state } = run(looking, beat, notified(2, says("FOLLOWING", voteFor(3), 1)), notified(3, says("LEADING", voteFor(3), 1)), beat)
-  const burst = run(state, ...hundred((count) => heartbeat(3, { state: "LEADING", isFit: count % 2 === 0 })))
+  const { state } = run(looking, notified(2, says("FOLLOWING", voteFor(3), 1)), notified(3, says("LEADING", voteFor(3), 1)), beat, beat)
+  const burst = run(state, ...hundred((count) => heartbeat(3, { state: "LEADING", isFree: count % 2 === 1 })))
   expect(freeTo2(burst)).toHaveLength(burstMax)
   expect(freeTo2(run(burst.state, beat, beat))).toEqual([false])
 })

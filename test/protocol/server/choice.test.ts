@@ -1,0 +1,147 @@
+/** The election among zoocheck's servers, at server 1 of three. test/spec/rules compares its rules with the specification. */
+import { describe, expect, it } from "vitest"
+import { uninitialized, zero } from "../../../src/base/zxid.ts"
+import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
+import type { Input, State } from "../../../src/protocol/server/state.ts"
+import { beat, chooses, connects, lastStatus, leads } from "./choosing.ts"
+import { at, heartbeat, looking, lookingWith, received, run, tags } from "./leading.ts"
+import { lost } from "./role-settings.ts"
+
+const timerEnded: Input = { _tag: "TimerEnded" }
+const older = { zxid: at(1, 6) }
+const connected = run(looking, beat, ...connects(2), ...connects(3)).state
+const roleAfter = (state: State, ...inputs: readonly Input[]): string => run(state, ...inputs).state.zab.role
+
+it("a server asks for a status as soon as another one has announced heartbeats", () => {
+  expect(run(looking, beat, ...connects(2)).outputs).toContainEqual(
+    expect.objectContaining({ _tag: "Heartbeat", to: 2, heartbeat: expect.objectContaining({ asks: true, choice: 1 }) }),
+  )
+})
+
+it.each<[string, Partial<Heartbeat>, Partial<Heartbeat>, number]>([
+  ["the highest id", {}, {}, 3],
+  ["the newest history", { zxid: at(1, 8) }, {}, 2],
+  ["only an electable server", {}, { isFit: false }, 2],
+  ["itself if the others are older", older, older, 1],
+  ["a server with a lower handicap", {}, { handicap: 2 }, 2],
+  ["a leader with followers", { state: "LEADING", isFree: false, hasFollowers: true }, {}, 2],
+  ["no leader without followers, if there is a better candidate", { state: "LEADING", isFree: false, isFit: true, handicap: 1 }, {}, 3],
+])("it chooses %s", (_, second, third, choice) => {
+  const { state } = run(connected, chooses(3, 3, third), chooses(2, 2, second))
+  expect(state.heartbeats?.told?.choice).toBe(choice)
+})
+
+it("it does not count on a server whose configuration forbids it", () => {
+  const omitting = [2, 3].map((from) => chooses(from, 3, { ...older, omitsReceiver: true }))
+  expect(lastStatus(run(connected, ...omitting))).toMatchObject({ isFit: false })
+})
+
+describe("a server leads", () => {
+  it("at once if all voters choose it", () => {
+    expect(roleAfter(connected, chooses(2, 1, older), chooses(3, 1, older))).toBe("LEADING")
+  })
+
+  it("after the wait for a better candidate if only a quorum does", () => {
+    const { state } = run(connected, chooses(2, 1, older))
+    expect([state.zab.role, roleAfter(state, timerEnded), roleAfter(state, chooses(3, 3), timerEnded)]).toEqual([
+      "LOOKING",
+      "LEADING",
+      "LOOKING",
+    ])
+  })
+
+  it("not for the followers of its last term", () => {
+    expect(roleAfter(connected, ...[2, 3].map((from) => heartbeat(from, { choice: 1, epoch: 2 })), timerEnded)).toBe("LOOKING")
+  })
+})
+
+describe("a new leader", () => {
+  const elected = run(connected, chooses(2, 1, older), chooses(3, 1, older)).state
+  const info = received(2, { _tag: "FOLLOWERINFO", acceptedEpoch: 2, serverId: 2, protocolVersion: 0x1_0000, configVersion: zero })
+  const hasEpoch = run(elected, chooses(3, 3), { _tag: "LearnerConnected", learner: 2 }, info, {
+    _tag: "AcceptedEpochWritten",
+    epoch: 3,
+  }).state
+
+  it("gives up as soon as no quorum chooses it", () => {
+    expect([roleAfter(elected, chooses(3, 3)), roleAfter(elected, chooses(3, 3), chooses(2, 3))]).toEqual(["LEADING", "LOOKING"])
+  })
+
+  it("gives up if its only follower must connect again after its promise", () => {
+    const after = (promised: number): boolean => tags(run(hasEpoch, lost(2), chooses(2, 1, { ...older, promised }))).includes("RoleEnds")
+    expect([after(2), after(3)]).toEqual([false, true])
+  })
+
+  it("waits for a silent follower if no other term could succeed", () => {
+    expect(roleAfter(hasEpoch, ...Array.from({ length: 20 }, () => beat))).toBe("LEADING")
+  })
+})
+
+describe("a server follows", () => {
+  const follower = run(connected, chooses(2, 3), leads(3)).state
+
+  it("only when its choice says that it leads", () => {
+    expect([roleAfter(connected, chooses(2, 3), chooses(3, 3), timerEnded), follower.zab.role]).toEqual(["LOOKING", "FOLLOWING"])
+  })
+
+  it("no longer if that one gives up", () => {
+    expect(run(follower, chooses(3, 3)).lines).toEqual([expect.stringMatching(/^LOOKING .*: lost its leader: server 3 does not lead$/)])
+  })
+
+  it("a lost leader again only after its next status, and takes its choice back meanwhile", () => {
+    const left = run(follower, lost(3))
+    expect([left.state.zab.role, lastStatus(left)?.choice, roleAfter(left.state, leads(3))]).toEqual(["LOOKING", 2, "FOLLOWING"])
+  })
+})
+
+describe("a server without files", () => {
+  const empty = run(lookingWith({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, loss: "possible" }), beat).state
+  const asNew = { peerEpoch: 0, zxid: zero, isIntact: false, availability: "new" } as const
+  const amongNew = run(empty, ...[2, 3].flatMap((from) => connects(from, { peerEpoch: 0, zxid: zero }))).state
+
+  it("does not take the word of an established leader alone", () => {
+    const { state } = run(amongNew, leads(3, { epoch: 5 }))
+    expect([state.repair?._tag, state.zab.role]).toEqual(["UnderRepair", "LOOKING"])
+    expect(roleAfter(state, heartbeat(2, { epoch: 5, choice: 3 }))).toBe("FOLLOWING")
+  })
+
+  it("passes over no history that it sees, even if its owner is not electable", () => {
+    const withData = chooses(2, 0, { ...asNew, zxid: at(0, 7), isFit: false })
+    expect([roleAfter(amongNew, leads(3, asNew)), roleAfter(amongNew, withData, leads(3, asNew))]).toEqual(["FOLLOWING", "LOOKING"])
+  })
+})
+
+describe("ZooKeeper's election", () => {
+  const usesVotes = (...inputs: readonly Input[]): boolean => viewOf(run(connected, ...inputs).state).usesVotes()
+  const apache = connects(2, { version: 2 })
+
+  it.each<[string, readonly Input[], boolean]>([
+    ["does not run among servers with choices", [chooses(2, 3), chooses(3, 3)], false],
+    ["runs beside Apache", apache, true],
+    ["runs beside an earlier version", [heartbeat(2, {})], true],
+    ["runs beside the neighbour of an old voter", [chooses(2, 3, { hearsOldVoter: true })], true],
+    ["ends with the connection of the old voter", [...apache, { _tag: "PeerDisconnected", peer: 2 }], false],
+  ])("%s", (_, inputs, expected) => {
+    expect(usesVotes(...inputs)).toBe(expected)
+  })
+
+  it("counts the votes that have arrived before the old voter", () => {
+    expect(run(connected, ...connects(2, { version: 2, zxid: at(1, 6) })).state.election).toMatchObject({
+      vote: { leader: 3 },
+      waiting: true,
+    })
+  })
+})
+
+it("the facts about a server's files expire with its link", () => {
+  const repairing = chooses(2, 0, { peerEpoch: 0, zxid: uninitialized, isIntact: false, availability: "repairing", isEmpty: true })
+  const reportAfter = (...inputs: readonly Input[]) => viewOf(run(connected, repairing, ...inputs).state).reportOf(2)
+  expect(reportAfter(beat, beat)).toMatchObject({ zxid: uninitialized, isEmpty: true })
+  expect([reportAfter(beat, beat, beat), reportAfter({ _tag: "PeerDisconnected", peer: 2 })]).toEqual([undefined, undefined])
+})
+
+it("a stranger is forgotten with its connection", () => {
+  const { state } = run(connected, ...connects(9), chooses(9, 9), { _tag: "PeerDisconnected", peer: 9 }, beat)
+  expect([9 in state.peers, 9 in state.heartbeats!.links]).toEqual([false, false])
+})
