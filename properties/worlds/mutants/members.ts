@@ -23,9 +23,9 @@ protocol/zookeeper/reconfiguration/membership.ts
 +  return { ...members, last: newest(members.last, committedConfiguration(members)), own: { ...own, role } }`,
   LeadsByHearsay: mutant("a server adopts the configuration of a server that leads or follows, and may lead with it")`
 protocol/zookeeper/reconfiguration/membership.ts
--if (state === "LOOKING" && !mayNeedVote(members, input)) return members
+-if (state === "LOOKING" && (input.votes === false || !mayNeedVote(members, input))) return members
 +if (state !== "LOOKING") return { ...members, last: configuration }
-+      if (!mayNeedVote(members, input)) return members`,
++      if (input.votes === false || !mayNeedVote(members, input)) return members`,
   ForgetsAsked: mutant("at the end of a truncation, a server forgets the configuration that it has appended since the truncation began")`
 protocol/zookeeper/reconfiguration/membership.ts
 -last: members.appended ?? newest(members.inFiles, input.configuration)

@@ -38,7 +38,7 @@ it("after too many rounds, the next beat sends only the last vote", () => {
 it("after too many statuses, the next beat sends only the last one", () => {
   const freeTo2 = ({ outputs }: Run) => outputs.flatMap((one) => (one._tag === "Heartbeat" && one.to === 2 ? one.heartbeat.isFree : []))
   const { state } = run(looking, notified(2, says("FOLLOWING", voteFor(3), 1)), notified(3, says("LEADING", voteFor(3), 1)), beat, beat)
-  const burst = run(state, ...hundred((count) => heartbeat(3, { state: "LEADING", isFree: count % 2 === 1 })))
+  const burst = run(state, ...hundred((count) => heartbeat(3, { state: "LEADING", isIntact: false, isFree: count % 2 === 1 })))
   expect(freeTo2(burst)).toHaveLength(burstMax)
   expect(freeTo2(run(burst.state, beat, beat))).toEqual([false])
 })
