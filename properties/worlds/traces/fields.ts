@@ -97,10 +97,10 @@ export const convertedIn = (
 }
 
 /** Converts objects with some of these fields, or with all. In TLA+, a record without fields is the empty function. */
-export const recordOf = (readings: Readings, { isComplete = false } = {}): Reading => {
+export const recordOf = (readings: Readings, { isComplete = false, except = "" } = {}): Reading => {
   const names = Object.keys(readings)
   const keys = new Set(names)
-  const required = isComplete ? names : []
+  const required = isComplete ? names.filter((name) => name !== except) : []
   return (key, value) => {
     const record = convertedIn(objectIn(key, value, keys), readings, required, `${key}.`)
     return Object.keys(record).length === 0 ? { "#fn": [] } : record

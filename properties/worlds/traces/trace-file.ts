@@ -106,7 +106,20 @@ const eventReader = ({ servers, observed }: Header, renamed: Renaming): EventRea
   const whole = { isComplete: true }
   const flag = Read.booleanIn
   const history = Read.recordOf({ epoch, zxid }, whole)
-  const heartbeat = Read.recordOf({ state, epoch, history, intact: flag, free: flag, ready: flag, fit: flag }, whole)
+  const heartbeat = Read.recordOf(
+    {
+      state,
+      epoch,
+      history,
+      intact: flag,
+      free: flag,
+      ready: flag,
+      fit: flag,
+      choice: (key, value) => Read.orNobody(key, value, 2 ** 31 - 2),
+    },
+    // Versions up to 0.4.0 write no choice.
+    { ...whole, except: "choice" },
+  )
   const view = Read.recordOf(
     { silent: Read.tableOf(servers, Read.wholeIn), learners: serverSet, peers: Read.tableOf(servers, heartbeat) },
     whole,

@@ -76,6 +76,11 @@ describe("a new leader", () => {
   it("waits for a silent follower if no other term could succeed", () => {
     expect(roleAfter(hasEpoch, ...Array.from({ length: 20 }, () => beat))).toBe("LEADING")
   })
+
+  it("does not wait for it beside a newer server that is electable", () => {
+    const besideNewer = Array.from({ length: 5 }, () => [beat, chooses(3, 3, { zxid: at(1, 9) })]).flat()
+    expect(roleAfter(hasEpoch, ...besideNewer)).toBe("LOOKING")
+  })
 })
 
 describe("a server follows", () => {
