@@ -157,6 +157,8 @@ export const open = Effect.fnUntraced(function* ({
       Deferred.doneUnsafe(moved, Effect.void)
     },
   })
+  // An operator who replaces the data after this stop has the members only in these files. A hung disk must not keep the process.
+  yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000), Effect.interruptible))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
   const handOverRefused = yield* openHandOver(settings.dataDir, inbox, log)

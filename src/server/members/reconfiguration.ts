@@ -74,6 +74,8 @@ export type Reconfiguration = {
   readonly delivered: (txn: Txn, isCommitted: boolean) => void
   /** Must be called when this server leads or follows in an established epoch. */
   readonly established: (members: Known | undefined) => void
+  /** Resolves when the configuration files have the last committed members, or cannot be written. */
+  readonly written: () => Promise<void>
 }
 
 const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
@@ -278,5 +280,6 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       if (reconfigEnabled && committed.version > announced && !isInitial(committed)) announce(committed)
       if (committed.version !== settings.version) writing = write(committed)
     },
+    written: () => writing,
   }
 }
