@@ -101,7 +101,7 @@ export class Course {
   replacement: number | undefined
   /** True if there was only one failure since the ensemble was at rest, apart from its end. */
   hasOneFailure = false
-  /** The time of the last request of a client. */
+  /** The time of the last request of a client, or of a server under repair. */
   requestedMs = -1
   /** The last time at which a server has joined an established epoch. */
   joinedMs = 0
@@ -172,7 +172,7 @@ export class Course {
       if (event._tag !== "Heal" && event._tag !== "Start") this.hasOneFailure = isFirst
       if (event._tag === "Reconfigure" && isIdleLeader(before, event.server)) this.change = { event, before, leader: event.server }
     }
-    if (event._tag === "Write" || event._tag === "Confirm") this.requestedMs = nowMs
+    if (event._tag === "Write" || event._tag === "Confirm" || event._tag === "Request") this.requestedMs = nowMs
     if (event._tag === "Continue" && moment.taken.some(({ outputs }) => outputs.length > 0)) this.hasContinued = true
     if (event._tag === "Confirm") this.confirmations.set(event.server, Math.max(0, ...ghostsOf(before).initial.map(({ epoch }) => epoch)))
     if (event._tag === "Stop") this.stops.add(event.server)

@@ -3,9 +3,19 @@ import type { ExemptionName } from "../../engine/exemptions.ts"
 import { limitOfRepair } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import type { Ghosts } from "../machine/world.ts"
-import { isSettled, learnersOf, workingLeader } from "./situation.ts"
+import { historyOf } from "../zab/world/world.ts"
+import { isIntact, isQuorumIn, isSettled, learnersOf, workingLeader } from "./situation.ts"
 import { backup } from "../machine/replacements.ts"
 import { ghostsOf, type Moment, positionsOf, serverAt, surroundingsOf, surroundingsPlace, type World } from "./world.ts"
+
+/** True if a server has a role after it has stopped waiting, because a membership change has left the intact servers without a quorum. */
+const hasGivenUpInChange = (world: World): boolean =>
+  positionsOf(world.stage).some((at) => {
+    const { peer, disk } = serverAt(world, at)
+    if (peer?.repair?._tag !== "Unproven" || peer.repair.atLeast === undefined || peer.zab.role === "LOOKING") return false
+    const intact = positionsOf(world.stage).filter((other) => isIntact(world, other))
+    return !isQuorumIn(world.stage.configurations.membersAfter(historyOf(disk)), intact)
+  })
 
 /** The known limit by which a step ends the history. */
 const lossIn = ({ event, after, taken }: Moment): ExemptionName | undefined => {
@@ -14,6 +24,7 @@ const lossIn = ({ event, after, taken }: Moment): ExemptionName | undefined => {
   if (event._tag === "Continue" && taken.some(({ outputs }) => outputs.length > 0)) return "DataGivenUp"
   if (ghostsOf(after).committed.length === 0 && taken.some(({ outputs }) => outputs.some(({ _tag }) => _tag === "StartAnew")))
     return "FirstWritesSeemBackup"
+  if (stage.constants.spares !== undefined && hasGivenUpInChange(after)) return "DataGivenUp"
   return stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage)
 }
 

@@ -240,16 +240,14 @@ const heartbeatsAreTrue: Property = {
           !status.suspectsLeader &&
           !status.isLeaderless &&
           !status.hasPreVoteQuorum &&
-          // A learner notices the end of a silence only with the next regular heartbeat.
-          (status.isElectable ||
-            (state.zab.role === "FOLLOWING" && surroundingsOf(world).nowMs - course.calmSinceMs <= progressMs(world.stage))) &&
+          status.isElectable &&
           status.epoch === state.zab.epoch
         )
       const passedMs = surroundingsOf(world).nowMs - (failure?.atMs ?? 0)
       if (failure?.event._tag !== "Block" || passedMs <= 3000 + addedMs + world.stage.constants.busyMs || isBesideApache(world)) return true
       // A follower does not watch its links to other learners, so only the servers that this one does not hear are certain.
       const linked = positionsOf(world.stage).filter((other) => arrives(surroundingsOf(world), other, at))
-      if (status.isLeaderless && status.isElectable && !Is.isQuorumIn(Is.membersOf(world), linked)) return false
+      if (status.state === "LOOKING" && status.isElectable && !Is.isQuorumIn(Is.membersOf(world), linked)) return false
       const leader = Is.workingLeader(world)
       const hasLeader = leader !== undefined && (leader === at || Is.learnersOf(world, leader).includes(at))
       return hasLeader ? !status.isLeaderless : status.isLeaderless || state.zab.phase !== "BROADCAST"
