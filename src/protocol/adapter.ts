@@ -8,6 +8,7 @@ import { epochMax } from "../base/zxid.ts"
 import type { RoleSettings as ProcessRoleSettings } from "./extensions/border.ts"
 import { drains, type HandOver, handsOver } from "./extensions/hand-over/state.ts"
 import type { Heartbeats } from "./extensions/heartbeats/state.ts"
+import { isUnderRepair, type PossiblyNew, type UnderRepair } from "./extensions/repair/state.ts"
 import type { Draft } from "./server/draft.ts"
 import { take as takeAsProcess } from "./server/order.ts"
 import type { Rules } from "./server/rules.ts"
@@ -56,7 +57,30 @@ type Conclusion =
  * Inputs of a server: those of a process, and short cuts for them. As a leader, this server sends no
  * notices for early commits, because they need the cooperation of the service for clients.
  */
-export type Input = Exclude<ProcessInput, { readonly _tag: "NoticeRequested" }> | Conclusion
+export type Input =
+  | Exclude<ProcessInput, { readonly _tag: "NoticeRequested" | "HeartbeatReceived" }>
+  | WithFormerStatus<Extract<ProcessInput, { readonly _tag: "HeartbeatReceived" }>>
+  | Conclusion
+
+/** @deprecated No server steps aside any more. Read `handicap`. */
+type FormerStatus = { readonly isAside?: boolean | undefined }
+
+type WithFormerStatus<Message> = Message & { readonly heartbeat: FormerStatus }
+
+/** @deprecated These fields are always 0, empty or missing. */
+type FormerCounters = {
+  readonly heartbeats?:
+    | {
+        readonly told: FormerStatus | undefined
+        readonly failures?: { readonly asideBeats: number; readonly unable?: readonly ServerId[] }
+      }
+    | undefined
+  readonly repair?:
+    | PossiblyNew
+    | (UnderRepair & { readonly silentPolls: Readonly<Record<ServerId, number>> })
+    | undefined
+  readonly identity?: { readonly unheard?: readonly ServerId[] | undefined } | undefined
+}
 
 /** The time limits of roles, in ms, and two switches that processes do not have. */
 export type RoleSettings = ProcessRoleSettings & {
@@ -81,13 +105,14 @@ export type Settings = Omit<ProcessSettings, "role"> & { readonly role: RoleSett
  * Two phases of `handOver` also appear in other fields: `Draining` in
  * `rolePhase`, and `Trial` in `trial`. Their timer has the name `role` here.
  */
-export type MachineState = Omit<ProcessState, "rolePhase"> & {
-  readonly rolePhase: RolePhase | Extract<HandOver, { _tag: "Draining" }>
-  /** @deprecated Read `handOver`. */
-  readonly trial?: Omit<Extract<HandOver, { _tag: "Trial" }>, "_tag"> | undefined
-  /** @deprecated Read `isAppointed`. */
-  readonly isSuccessor: boolean
-}
+export type MachineState = Omit<ProcessState, "rolePhase" | "repair"> &
+  FormerCounters & {
+    readonly rolePhase: RolePhase | Extract<HandOver, { _tag: "Draining" }>
+    /** @deprecated Read `handOver`. */
+    readonly trial?: Omit<Extract<HandOver, { _tag: "Trial" }>, "_tag"> | undefined
+    /** @deprecated Read `isAppointed`. */
+    readonly isSuccessor: boolean
+  }
 
 /** @deprecated No step reads these fields. Most of them repeat `rolePhase` and `stop`. */
 type FormerFields = {
@@ -112,15 +137,24 @@ export type State = MachineState & FormerFields
 /** The next state of a server, its outputs in their order, and the name of the step's first action. */
 export type StepResult = Omit<ProcessStep, "state" | "outputs" | "moves"> & {
   readonly state: State
-  readonly outputs: readonly (Exclude<Output, { _tag: "Repair" } | SetTimer<"handOver">> | FormerRepair | FormerTimer)[]
+  readonly outputs: readonly (
+    | Exclude<Output, { _tag: "Repair" | "Heartbeat" } | SetTimer<"handOver">>
+    | WithFormerStatus<Extract<Output, { _tag: "Heartbeat" }>>
+    | FormerRepair
+    | FormerTimer
+  )[]
   readonly moves?: readonly (Omit<ElectionMove, "state"> & { readonly state: State })[] | undefined
 }
 
 const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
 
 /** The steps keep unknown fields, so `now` has the value of the state before. */
-const withFreeSince = (now: Heartbeats & { readonly freeSince?: number }, before: Heartbeats | undefined) => ({
+const formerHeartbeats = (
+  { failures, ...now }: Heartbeats & { readonly freeSince?: number },
+  before: Heartbeats | undefined,
+) => ({
   ...now,
+  ...(failures && { failures: { ...failures, asideBeats: 0 } }),
   freeSince: now.told?.isFree === before?.told?.isFree ? (now.freeSince ?? 0) : now.beats,
 })
 
@@ -128,7 +162,7 @@ const withFormerFields = (
   { heartbeats, ...state }: ProcessState,
   before: Pick<ProcessState, "heartbeats"> | undefined,
 ): State => {
-  const { handOver, stop, end } = state
+  const { handOver, stop, end, repair } = state
   const phase = handOver?._tag === "Draining" && drains(state) ? handOver : state.rolePhase
   const to = phase._tag === "Draining" ? phase.wanted : end.successor
   const former = {
@@ -138,13 +172,14 @@ const withFormerFields = (
         ? { successor: handOver.successor, asked: handOver.asked, passed: handOver.passed }
         : undefined,
     isSuccessor: state.isAppointed,
+    repair: isUnderRepair(repair) ? { ...repair, silentPolls: {} } : repair,
     leaving: awaitsDisk(state),
     isWithdrawn: isWithdrawn(state),
     end: { ...end, isPausing: phase._tag === "Pausing", isHandingOver: phase._tag === "HandingOver" },
     shutdown: phase._tag === "HandingOver" ? "handingOver" : phase._tag === "Draining" ? "waiting" : shutdowns[stop],
     transfer: handsOver(state) && stop === "none" ? { to } : undefined,
   } as const
-  return { ...state, ...former, heartbeats: heartbeats && withFreeSince(heartbeats, before?.heartbeats) }
+  return { ...state, ...former, heartbeats: heartbeats && formerHeartbeats(heartbeats, before?.heartbeats) }
 }
 
 const withPhaseOfPeer = (state: MachineState | ProcessState): ProcessState =>
