@@ -59,7 +59,7 @@ const mayTakeRole = (step: Draft, leader: ServerId): boolean => {
   if (!step.mayFollow(leader) || (isUnderRepair(repair) && repair.clearing !== undefined)) return false
   if (!needsChecks(step, leader)) return true
   const isChecked = nominee?.isChecked === true && nominee.vote.leader === leader
-  return isChecked && (repair === undefined || isNamedByQuorum(step, leader, true))
+  return isChecked && (repair === undefined || isNamedByQuorum(step, leader))
 }
 
 /** Carries out the command `appoint`. */

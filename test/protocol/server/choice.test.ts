@@ -108,7 +108,7 @@ describe("a server without files", () => {
   it("does not take the word of an established leader alone", () => {
     const { state } = run(amongNew, leads(3, { epoch: 5 }))
     expect([state.repair?._tag, state.zab.role]).toEqual(["UnderRepair", "LOOKING"])
-    expect(roleAfter(state, heartbeat(2, { epoch: 5, choice: 3 }))).toBe("FOLLOWING")
+    expect([roleAfter(state, chooses(2, 3)), roleAfter(state, heartbeat(2, { epoch: 5, choice: 3 }))]).toEqual(["LOOKING", "FOLLOWING"])
   })
 
   it("passes over no history that it sees, even if its owner is not electable", () => {

@@ -165,6 +165,13 @@ describe("a server of another ensemble", () => {
   })
 })
 
+it("a late notification without records does not silence a voter whose heartbeats have the id", () => {
+  const late = hears(3, { ...proposes(3), version: heartbeatVersion }, { id: noId, files: "unrecorded", voters: [] })
+  const isHeard = (ensembleId: number): boolean =>
+    run(started(1, {}), beat, ...late, chooses(3, 3, { ensembleId })).state.heartbeats?.links[3]?.last !== undefined
+  expect([isHeard(noId), isHeard(ours)]).toEqual([false, true])
+})
+
 it("a leader resigns for a later promise only if the learner has reported its history since its last restart", () => {
   const { state } = run(leading(ours, ours).state, ...hears(3, proposes(3)))
   const resigns = (...inputs: readonly Input[]): boolean => has(run(state, ...inputs, ...connects(3, { acceptedEpoch: 3 })), "RoleEnds")
