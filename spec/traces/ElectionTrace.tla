@@ -234,24 +234,37 @@ Contract == INSTANCE PartitionsContract
 \* The limit of silence adapts to the link, but is never below this number of beats.
 SilentBeatsMin == 4
 
+\* A heartbeat that was recorded without its choice can have chosen s.
+StatusIn(heartbeat, s) ==
+    [state |-> heartbeat.state, epoch |-> heartbeat.epoch,
+     availability |-> IF heartbeat.intact THEN "intact" ELSE "unknown",
+     isLeaderless |-> heartbeat.free, hasPreVoteQuorum |-> heartbeat.ready, isElectable |-> heartbeat.fit,
+     choice |-> IF "choice" \in DOMAIN heartbeat THEN heartbeat.choice ELSE s]
+
 View(s) ==
     [self     |-> s,
+     voters   |-> Voter, participants |-> Voter,
+     quorums  |-> Quorums,
      leader   |-> IF state[s] = Looking THEN 0 ELSE vote[s].leader,
      epoch    |-> synced[s],
-     history  |-> [epoch |-> epoch[s], zxid |-> processed[s]],
      silent   |-> DOMAIN Event.view.silent,
-     learners |-> Event.view.learners,
-     peers    |-> Event.view.peers]
+     term     |-> [learners |-> Event.view.learners],
+     statuses |-> [t \in DOMAIN Event.view.peers |-> StatusIn(Event.view.peers[t], s)]]
 
 MayAppoint(s, l) ==
     \/ l = successor
     \/ l = s /\ Contract!MayLead(View(s), {t \in Voter : received[s][t].leader = s})
-    \/ Contract!MayJoin(View(s), l)
+    \/ Contract!Follows(View(s), l)
+
+VotesByView(s, l) ==
+    IF l \notin DOMAIN Event.view.peers THEN {KeptVote(s, l)}
+    ELSE {KeptVote(s, l), HeardVote(l, Event.view.peers[l].epoch, Event.view.peers[l].history)}
 
 StepOfFailOver(s) ==
     /\ Up(s)
     /\ Given("view") => \A t \in View(s).silent : Event.view.silent[t] >= SilentBeatsMin
-    /\ \/ Event.action = "Appoint" /\ MayAppoint(s, Event.leader) /\ Appoint(s, Event.leader)
+    /\ \/ /\ Event.action = "Appoint" /\ MayAppoint(s, Event.leader)
+          /\ \E v \in VotesByView(s, Event.leader) : Appoint(s, v)
        \/ Event.action = "HearRound" /\ HearRound(s, Event.from) /\ SentFits(s, Everybody(s))
        \/ Event.action = "Greet" /\ \E d \in Server : Greet(s, d) /\ SentFits(s, {d})
        \/ /\ \/ Event.action = "Report" /\ Contract!MayReport(View(s), Event.free, Event.ready)
@@ -295,13 +308,17 @@ ClearsTables ==
     /\ wire' = [p \in Server |-> [d \in Server |-> <<>>]]
     /\ UNCHANGED <<DiskVars, processed, state, clock, vote, received, waiting, synced, entitled, faults, last, cut>>
 
+JoinsNewLeader == Event.leader \in DOMAIN Event.view.peers /\ Event.view.peers[Event.leader].epoch = 0
+
 \* The kind of vote changes before the round in which the server sends it. A server with complete
-\* files begins a repair if they are a copy. One under repair can begin or stop to fill a quorum.
+\* files begins a repair if they are a copy. One under repair can begin or stop to fill a quorum,
+\* with a round or by joining a new leader.
 ChangesVote ==
     CASE Event.action = "BeginRepair" ->
             /\ repair' = IF UnderRepair THEN repair ELSE "possible"
             /\ fills' \in {FALSE, UnderRepair /\ state[Event.server] = Looking}
       [] Event.action = "StopWaiting" -> UnderRepair /\ repair' = "resumed" /\ fills' = FALSE
+      [] Event.action = "Appoint" -> UNCHANGED repair /\ fills' \in {fills, UnderRepair /\ JoinsNewLeader}
       [] Event.action \in {"Start", "LeaveLeader"} -> UNCHANGED repair /\ fills' = FALSE
       [] OTHER -> UNCHANGED <<repair, fills>>
 

@@ -1,142 +1,128 @@
 ------------------------- MODULE PartitionsContract -------------------------
 (***************************************************************************)
-(* The decisions of module Partitions, as one server takes them from the   *)
-(* heartbeats that it has received. Module ElectionTrace and the runs with *)
-(* a clock judge the decisions of the code by these operators. ViewsAgree  *)
-(* in module Partitions compares them with its own rules, if the           *)
-(* heartbeats are up to date.                                              *)
+(* The decisions that one server takes from the heartbeats that it has     *)
+(* received: those of module Choice, and the end of a role. Module         *)
+(* ElectionTrace and the runs with a clock check the code by these         *)
+(* operators, and the models of module Partitions check the operators.     *)
 (***************************************************************************)
-EXTENDS Naturals
+EXTENDS Choice
 
-CONSTANTS Voter, Quorums
+\* The operators take the view v of a server. This is its situation of module Choice, with these further fields:
+\*   participants   the members that are no observers, also those without weight
+\*   leader         the server that it follows, itself if it leads, or Nobody
+\*   epoch          the established epoch of its role, or 0
+\*   silent         the servers whose links count as broken
+\*   term           its attempt as leader. A follower has the epoch that it has promised to its leader
 
-\* The operators take the view v of a server, a record with these fields:
-\*   self
-\*   leader     the server that it follows, itself if it leads, or 0
-\*   epoch      the established epoch of its role, or 0
-\*   history    a record of an epoch and a zxid
-\*   silent     the servers whose links count as broken
-\*   learners   the servers that are connected to this leader
-\*   peers      the last heartbeat on each link that works, by sender: a record of
-\*              state, epoch, history, and the flags intact, free, ready and fit
-
-QuorumWith(v, servers) == ((servers \cup {v.self}) \cap Voter) \in Quorums
-HeardVoters(v)         == Voter \cap DOMAIN v.peers
-NotNewer(a, b)         == a.epoch < b.epoch \/ (a.epoch = b.epoch /\ a.zxid <= b.zxid)
-SeesLaterEpoch(v)      == \E t \in HeardVoters(v) : v.peers[t].epoch > v.epoch
+IsQuorumWith(v, servers) == ((servers \cup {v.self}) \cap v.voters) \in v.quorums
+IsIntact(status)         == status.availability = "intact"
+IsNewLeader(v)           == v.leader = v.self /\ v.epoch = 0
+SeesLaterEpoch(v)        == \E t \in v.participants \cap DOMAIN v.statuses : v.statuses[t].epoch > v.epoch
 
 \* The server has lost its leader or its quorum.
 MustBeFree(v) ==
-    IF v.leader = v.self THEN v.epoch # 0 /\ ~QuorumWith(v, v.learners \ v.silent)
-    ELSE IF v.leader \in DOMAIN v.peers THEN v.peers[v.leader].state = "LEADING" /\ v.peers[v.leader].free
-    ELSE v.leader = 0 \/ v.leader \in v.silent
+    IF v.leader = v.self THEN ~IsQuorumWith(v, (IF v.epoch = 0 THEN v.voters ELSE v.term.learners) \ v.silent)
+    ELSE IF Hears(v, v.leader) THEN v.statuses[v.leader].state = "LEADING" /\ v.statuses[v.leader].isLeaderless
+    ELSE v.leader = Nobody \/ v.leader \in v.silent
 
-(***************************************************************************)
-(* A server can also be free if its leader has another role or is          *)
-(* outdated. An attempt to establish an epoch can end early: for the       *)
-(* leader at any time, and for a follower if the leader is not fit.        *)
-(***************************************************************************)
-MayBeFree(v) ==
-    \/ MustBeFree(v)
-    \/ v.epoch # 0 /\ SeesLaterEpoch(v)
-    \/ v.leader = v.self /\ v.epoch = 0
-    \/ v.leader \in DOMAIN v.peers /\ (v.peers[v.leader].state # "LEADING" \/ ~v.peers[v.leader].fit)
+\* A later epoch counts only if it belongs to the same ensemble, which a view does not show.
+MayBeFree(v) == MustBeFree(v) \/ (v.epoch # 0 /\ SeesLaterEpoch(v))
 
-ReachesFreeQuorum(v) == QuorumWith(v, {t \in HeardVoters(v) : v.peers[t].free /\ v.peers[t].intact})
+ReachesFreeQuorum(v) == IsQuorumWith(v, {t \in DOMAIN v.statuses : v.statuses[t].isLeaderless /\ IsIntact(v.statuses[t])})
 
-\* The flags in the server's own heartbeats.
-MayReport(v, free, ready) ==
-    /\ IF free THEN MayBeFree(v) ELSE ~MustBeFree(v)
-    /\ ready => free /\ ReachesFreeQuorum(v)
+\* After a missed reconfiguration, only a server that is no member here may have a pre-vote quorum.
+HearsPreVoteQuorum(v) == \E t \in DOMAIN v.statuses : v.statuses[t].hasPreVoteQuorum
 
-\* The server ends its role because of heartbeats. A leader can always give up before its epoch is established.
-MayLeave(v) ==
-    \/ v.leader = v.self /\ v.epoch = 0
-    \/ /\ v.leader # 0 /\ MayBeFree(v)
-       /\ ReachesFreeQuorum(v) \/ SeesLaterEpoch(v) \/ \E t \in HeardVoters(v) : v.peers[t].ready
-
-\* The server follows l without a quorum of votes. The contract leaves open which of several leaders it takes.
-MayJoin(v, l) == l \in HeardVoters(v) /\ v.peers[l].state = "LEADING" /\ ~v.peers[l].free
-
-\* The server leads with the votes of `voters`, and counts on the servers that are not fit.
-MayLead(v, voters) ==
-    LET Follows(peer) == peer.state = "LOOKING" /\ peer.intact /\ ~peer.fit /\ NotNewer(peer.history, v.history)
-    IN  QuorumWith(v, voters \cup {t \in HeardVoters(v) : Follows(v.peers[t])})
+HasReasonToLeave(v) == ReachesFreeQuorum(v) \/ HearsPreVoteQuorum(v) \/ SeesLaterEpoch(v)
 
 \* The leader names a successor, which has logged the zxid `logged`. Its own last proposal is `proposed`.
 MayHandOver(v, successor, logged, proposed) ==
     /\ v.leader = v.self /\ v.epoch # 0
-    /\ successor \in (v.learners \cap Voter) \ v.silent
+    /\ successor \in (v.term.learners \cap v.participants) \ v.silent
     /\ logged >= proposed
 -----------------------------------------------------------------------------
-\* The rules below need facts that traces lack: `own`, the server's own heartbeat, the fields
-\* `appointed`, `failures` and `aside` of heartbeats, and two more fields of the view:
-\*   weightless   the servers that never lead
-\*   looked       the beats for which the server has looked for a leader; 0 if it has a role
+(***************************************************************************)
+(* The rules for traces. They allow more before an epoch is established,   *)
+(* because a trace lacks most of a situation, and because versions up to   *)
+(* 0.4.0 had another election.                                             *)
+(***************************************************************************)
+MayEndAttempt(v) ==
+    \/ IsNewLeader(v)
+    \/ Hears(v, v.leader) /\ (v.statuses[v.leader].state # "LEADING" \/ ~v.statuses[v.leader].isElectable)
 
-\* For this number of beats, the votes alone find the newest history.
-VotingBeats  == 4
-IsOverdue(v) == v.looked >= VotingBeats
+\* The flags in the server's own heartbeats.
+MayReport(v, free, ready) ==
+    /\ IF free THEN MayBeFree(v) \/ MayEndAttempt(v) ELSE IsNewLeader(v) \/ ~MustBeFree(v)
+    /\ ready => free /\ ReachesFreeQuorum(v)
 
-ReachesQuorum(v) == QuorumWith(v, Voter \ v.silent)
+\* The server ends its role because of heartbeats.
+MayLeave(v) ==
+    /\ v.leader # Nobody
+    /\ \/ v.epoch = 0 /\ ~Follows(v, v.leader)
+       \/ (MayBeFree(v) \/ MayEndAttempt(v)) /\ HasReasonToLeave(v)
 
-\* A server can step aside after this number of failed terms; see module Backstops.
-FailuresMin == 2
+\* The server leads. The votes of `voters` count like choices.
+MayLead(v, voters) == IsQuorumWith(v, voters \cup {t \in v.voters : Chooses(v, t, v.self)})
+-----------------------------------------------------------------------------
+\* The rules below need `told`, the status in the server's own heartbeats, and further fields of the view:
+\*   role            its state in Zab, which remains for a while after the end of a role
+\*   successor       the next leader by a hand-over, or Nobody
+\*   isAppointed     TRUE if it has its role from a hand-over
+\*   beats           the beats since it has taken its role
+\*   promised        its acceptedEpoch
+\*   disconnected    the servers whose connections have ended
+\*   hearsOldVoter   TRUE if a voter that needs ZooKeeper's election is connected to it
 
-\* The server reaches a quorum without newer histories. Of the servers that are not intact, only `fillers` count.
-Fit(v, fillers) ==
-    LET Refuses(t) == IF v.peers[t].intact THEN ~NotNewer(v.peers[t].history, v.history) ELSE t \notin fillers
-    IN  QuorumWith(v, (Voter \ v.silent) \ {t \in HeardVoters(v) : Refuses(t)})
+\* ZooKeeper's election runs instead of module Choice.
+UsesVotes(v) == v.hearsOldVoter \/ \E t \in DOMAIN v.statuses : v.statuses[t].hearsOldVoter
 
-\* The whole heartbeat. The contract leaves open which servers under repair count for the fitness.
-MaySend(v, own) ==
-    /\ MayReport(v, own.free, own.ready)
-    /\ own.ready <=> own.free /\ own.intact /\ v.self \in Voter \ v.weightless /\ ReachesFreeQuorum(v)
-    /\ IF own.aside THEN ~own.fit /\ own.failures >= FailuresMin
-       ELSE IF ~IsOverdue(v) THEN own.fit <=> ReachesQuorum(v)
-       ELSE IF own.fit THEN Fit(v, Voter) ELSE ~Fit(v, {})
-    /\ own.epoch = v.epoch
-    /\ own.state = "LOOKING" \/ (v.leader = v.self /\ v.epoch = 0) => own.history = v.history
+\* The servers of a hand-over wait for each other for this number of beats.
+AppointedBeats == 8
 
-\* The votes for the candidate c count.
-Accepts(v, c) == c \notin v.silent /\ (c \in DOMAIN v.peers => v.peers[c].fit)
+IsLateSuccessor(v) == IsNewLeader(v) /\ v.isAppointed /\ v.term.epoch = 0 /\ v.beats > AppointedBeats
 
-\* The best other candidate, or 0.
-Choice(v) ==
-    LET Stands(c)    == LET peer == v.peers[c]
-                        IN  /\ peer.epoch = 0 /\ NotNewer(v.history, peer.history)
-                            /\ MayJoin(v, c) \/ (peer.state = "LOOKING" /\ peer.fit /\ peer.intact)
-        candidates   == {c \in HeardVoters(v) \ v.weightless : Stands(c)}
-        Better(a, b) == IF v.peers[a].history = v.peers[b].history THEN a > b
-                        ELSE NotNewer(v.peers[b].history, v.peers[a].history)
-    IN  IF candidates = {} THEN 0 ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
+\* A follower whose role has ended without a promise has its final history, so it can choose already.
+IsChoosing(v) == v.role = "LOOKING" \/ (v.leader = Nobody /\ v.term.epoch = 0 /\ v.successor = Nobody)
 
-\* Of the leaders that are not established yet, a server joins only its choice, that of its vote, or a successor.
-\* One that steps aside sends no votes, so it does not wait for those of the others.
-MayChoose(v, own, vote, l) ==
-    /\ MayJoin(v, l)
-    /\ \/ v.peers[l].epoch # 0
-       \/ v.peers[l].appointed /\ NotNewer(v.history, v.peers[l].history)
-       \/ l \in {vote, Choice(v)} /\ (IsOverdue(v) \/ ~ReachesQuorum(v) \/ own.aside)
+\* The whole status but the choice. Rule 1.
+MaySend(v, told) ==
+    /\ IF told.isLeaderless THEN MayBeFree(v) \/ IsLateSuccessor(v) ELSE ~MustBeFree(v) /\ ~IsLateSuccessor(v)
+    /\ told.hasPreVoteQuorum <=>
+           told.isLeaderless /\ IsIntact(told) /\ v.self \in v.voters \cap v.participants /\ ReachesFreeQuorum(v)
+    /\ told.epoch = v.epoch /\ told.promised = v.promised
+    /\ told.hasFollowers <=> v.role = "LEADING" /\ (v.term.epoch # 0 \/ v.isAppointed)
+    /\ IsChoosing(v) \/ IsNewLeader(v) =>
+           LET own == Candidacy(v)
+           IN  /\ told.history = v.own.history
+               /\ told.isElectable <=> own.isElectable \/ v.role = "LEADING"
+               /\ told.needsFillers = own.needsFillers /\ told.handicap = own.handicap
+
+\* Rule 2. A server with a role reports its leader.
+MayChoose(v, chosen) == chosen = IF IsChoosing(v) THEN Choice(v) ELSE IF v.leader # Nobody THEN v.leader ELSE v.successor
+
+\* Rules 3 and 4 give the server a role with the leader l.
+MayTake(v, l) == ~UsesVotes(v) /\ l = Choice(v) /\ IF l = v.self THEN IsChosen(v, l) ELSE Follows(v, l)
+
+\* The server takes that role, unless the guards of data hold it. A new leader can first wait for a better candidate.
+MustTake(v, isWaiting) ==
+    LET l == Choice(v) IN MayTake(v, l) /\ (l = v.self /\ isWaiting => IsUnanimous(v, l))
+
+\* Rules 3 and 4 end a role before its epoch is established. A follower leaves a silent leader only with a pre-vote quorum.
+GivesUp(v) ==
+    /\ v.leader # Nobody /\ v.epoch = 0 /\ ~UsesVotes(v)
+    /\ v.isAppointed => v.beats > AppointedBeats
+    /\ IF v.leader = v.self THEN ~CanEstablish(v, v.term)
+       ELSE v.term.epoch = 0 /\ (Hears(v, v.leader) \/ v.leader \in v.disconnected) /\ ~Follows(v, v.leader)
+
+\* Heartbeats end a role.
+MayEnd(v)        == GivesUp(v) \/ (v.leader # Nobody /\ (MayBeFree(v) \/ IsLateSuccessor(v)) /\ HasReasonToLeave(v))
+MustEnd(v, told) == GivesUp(v) \/ (v.leader # Nobody /\ told.isLeaderless /\ (told.hasPreVoteQuorum \/ HearsPreVoteQuorum(v)))
 
 \* The successor can lead, and the learners that hear its name are a quorum with the leader.
 MayName(v, successor) ==
-    LET able == {t \in v.learners \ v.silent : t \in DOMAIN v.peers => v.peers[t].intact}
-    IN  successor \in (able \cap Voter) \ v.weightless /\ QuorumWith(v, able)
+    LET able == {t \in v.term.learners \ v.silent : Hears(v, t) => IsIntact(v.statuses[t])}
+    IN  successor \in able \cap v.voters \cap v.participants /\ IsQuorumWith(v, able)
 
 \* The server sends no votes for a while.
-MayAbstain(v) == ~QuorumWith(v, HeardVoters(v))
-
-\* The fair steps of module Partitions. After a beat, none of these is true.
-MustLeave(v, own) == own.free /\ v.leader # 0 /\ (own.ready \/ \E t \in HeardVoters(v) : v.peers[t].ready)
-
-MustJoin(v, own, vote) ==
-    LET unfit == v.self \in Voter /\ ~own.fit
-    IN  /\ own.intact /\ (unfit \/ IsOverdue(v))
-        /\ \E l \in Voter : MayJoin(v, l) /\ (v.peers[l].epoch # 0 \/ l = IF unfit THEN Choice(v) ELSE vote)
-
-\* A quorum of votes is left to the ordinary election, which also goes first beside a server that steps aside.
-MustLead(v, own, vote, voters) ==
-    /\ own.ready /\ own.fit /\ vote = v.self /\ MayLead(v, voters) /\ ~QuorumWith(v, voters)
-    /\ IsOverdue(v) \/ \A t \in HeardVoters(v) : ~v.peers[t].aside
+MayAbstain(v) == ~IsQuorumWith(v, DOMAIN v.statuses)
 =============================================================================

@@ -74,7 +74,7 @@ export const repairSteps = ["BeginRepair", "StopWaiting"] as const
 /** The steps of module ElectionExtensions that send notifications. Only in open traces. */
 export const extendedSteps = ["NewRound", "HearRound", "Greet"] as const
 
-/** The last heartbeat of another server, with the names of module PartitionsContract. */
+/** The last heartbeat of another server. `free`: leaderless; `ready`: has a pre-vote quorum; `fit`: electable. */
 export type TracedHeartbeat = Readonly<Record<"intact" | "free" | "ready" | "fit", boolean>> & {
   readonly state: string
   readonly epoch: number

@@ -13,7 +13,8 @@ import { tracedServer } from "./writing.ts"
 const tracedHeartbeat = (status: PeerStatus): TracedHeartbeat => ({
   state: status.state,
   epoch: status.epoch,
-  history: { epoch: status.peerEpoch, zxid: format(status.zxid) },
+  // A server under repair reports negative numbers, which stand for no history.
+  history: { epoch: Math.max(status.peerEpoch, 0), zxid: format(status.zxid.epoch < 0 ? zero : status.zxid) },
   intact: isIntact(status),
   free: status.isLeaderless,
   ready: status.hasPreVoteQuorum,

@@ -1,5 +1,5 @@
 /** Converts the steps of a server to trace events. (Format: spec/traces/README.md.) */
-import { nobody, type ServerId } from "../../base/ensemble.ts"
+import type { ServerId } from "../../base/ensemble.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
 import type { ElectionMove, Recovered, Step } from "../server/state.ts"
 import type { TraceEvent } from "./event.ts"
@@ -27,8 +27,7 @@ export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent =>
 }
 
 /** The specification has several actions for some steps of the election. */
-const actionOf = ({ action, state: { repair }, received }: ElectionMove): string => {
-  if (action === "HearProposal" && received?.notification.leader === nobody) return "HearRound"
+const actionOf = ({ action, state: { repair } }: ElectionMove): string => {
   if (action !== "LookForLeader") return action
   return repair === undefined ? "NewRound" : isUnderRepair(repair) ? "BeginRepair" : "StopWaiting"
 }

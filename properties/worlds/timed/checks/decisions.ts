@@ -1,12 +1,13 @@
 /** The decisions that module PartitionsContract judges. This file only finds the steps in which a server takes them. */
-import { isVoter, nobody } from "../../../../src/base/ensemble.ts"
+import { mustAsk } from "../../../../src/protocol/extensions/bootstrap/bootstrap.ts"
+import { usesVotes } from "../../../../src/protocol/extensions/heartbeats/electing.ts"
+import { isUnderRepair } from "../../../../src/protocol/extensions/repair/state.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { State, Step } from "../../../../src/protocol/server/state.ts"
 import { type Decision, decisionOf } from "../contract.ts"
 import type { Course } from "../course.ts"
 import { isApache } from "../world.ts"
-import { isBesideApache } from "./fail-over.ts"
-import { outputsOf, type Properties, type Property } from "./property.ts"
+import type { Properties, Property } from "./property.ts"
 
 const allows = (course: Course, decision: Decision, state: State, other = 0): boolean => {
   if (state.heartbeats?.told === undefined) return true
@@ -24,13 +25,13 @@ const statusIsTrue: Property = {
 }
 
 const votesCount: Property = {
-  ofStep: ({ before, state, input }, { after }, course) => {
+  ofStep: (step, { after }, course) => {
+    const { before, state, input } = step
     const { election, peers, repair } = state
-    if (election.state !== "LOOKING" || repair !== undefined) return true
-    if (before?.election.vote === election.vote && input?._tag !== "Beat") return true
-    const { leader } = election.vote
-    const isForOther = leader !== nobody && leader !== election.settings.self
-    if (isForOther && !isBesideApache(after) && !allows(course, "Supports", state, leader)) return false
+    const isNew = before?.heartbeats?.told !== state.heartbeats?.told
+    if ((isNew || (election.state === "LOOKING" && input?._tag === "Beat")) && !allows(course, "ReportsChoice", state)) return false
+    // During the finalize wait, MustWait of module CompositionPeers delays further votes.
+    if (election.state !== "LOOKING" || election.waiting || repair !== undefined || input?._tag !== "Beat" || !usesVotes(state)) return true
     const { self } = election.settings
     const mayHold = (from: number, last: Notification): boolean => {
       const decision = decisionOf(state, from, last, isApache(after.stage, from - 1))
@@ -38,38 +39,37 @@ const votesCount: Property = {
         state.founding.isActive && course.contract.bootstrap("MayHold", self, (name) => (name === "own" ? self : decision)) === undefined
       )
     }
-    // During the finalize wait, MustWait of module CompositionPeers delays further votes.
-    return (
-      election.waiting ||
-      Object.entries(peers).every(
-        ([from, { isWaiting, last }]) =>
-          !isWaiting ||
-          mayHold(Number(from), last!) ||
-          !isVoter(election.settings.ensemble, last!.leader) ||
-          allows(course, "SetsAside", state, last!.leader),
-      )
-    )
+    return Object.entries(peers).every(([from, { isWaiting, last }]) => !isWaiting || mayHold(Number(from), last!))
   },
 }
 
+/** True if a guard of data can keep a server from its role. The properties of bootstrap and repair check these guards. */
+const isGuarded = (state: State): boolean =>
+  isUnderRepair(state.repair) ? state.repair.clearing !== undefined : state.repair !== undefined || mustAsk(state)
+
+/** The inputs that can end the wait for a better candidate. */
+const endsOfWait: ReadonlySet<string | undefined> = new Set(["TimerEnded", "TimePassed", "StandaloneFound"])
+
 const rolesHaveGrounds: Property = {
-  ofStep: (step, { after }, course) => {
+  ofStep: (step, _, course) => {
     const { before, state, input, moves } = step
-    if (before?.zab.role !== "LOOKING") return true
-    if (moves === undefined) {
-      const mayWait = state.founding.isActive || state.election.waiting
+    if (before === undefined) return true
+    if (moves === undefined)
       return (
+        state.zab.role !== "LOOKING" ||
         !isIdleBeat(step) ||
-        (allows(course, "JoinsNobody", state) && (mayWait || isBesideApache(after) || allows(course, "AwaitsVotes", state)))
+        isGuarded(state) ||
+        allows(course, state.nominee?.isChecked === false ? "Waits" : "Looks", state)
       )
-    }
-    const at = moves.findIndex(({ action }) => action === "Appoint")
-    if (at < 0 || input?._tag === "Appointed" || outputsOf(step, "RoleEnds").length > 0) return true
-    const appointed = moves[at]!.state
-    const { zab, election } = moves[at - 1]?.state ?? before
-    const heartbeats = appointed.heartbeats && { ...appointed.heartbeats, stateSince: before.heartbeats?.stateSince ?? 0 }
-    const { leader } = appointed.election.vote
-    return allows(course, leader === election.settings.self ? "Leads" : "Joins", { ...appointed, zab, election, heartbeats }, leader)
+    return moves.every(({ action, state: taken }, at) => {
+      const { zab, election, members, nominee } = moves[at - 1]?.state ?? before
+      if (election.state !== "LOOKING" || taken.election.state === "LOOKING" || taken.isAppointed) return true
+      const looking = { ...taken, zab, election, members }
+      if (action !== "Appoint") return allows(course, "CountsVotes", looking)
+      const { leader } = taken.election.vote
+      const mayHaveWaited = leader !== election.settings.self || nominee?.isChecked === true || endsOfWait.has(input?._tag)
+      return allows(course, "TakesRole", looking, leader) && (mayHaveWaited || allows(course, "SkipsWait", looking, leader))
+    })
   },
 }
 
