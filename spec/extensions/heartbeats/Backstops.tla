@@ -3,13 +3,13 @@
 (* Two rules against faults that would end the term of every next leader   *)
 (* in the same way. Neither rule needs to know the cause.                  *)
 (*                                                                         *)
-(*  - A link can carry heartbeats, but no data. A server that keeps        *)
-(*    failing as leader steps aside for one that has failed less often.    *)
+(*  - A link can carry heartbeats, but no data. The failed terms of a      *)
+(*    leader become its handicap, so the candidates take turns.            *)
 (*  - Every new leader can pause for longer than the silence limit. Each   *)
 (*    deposed leader raises this limit.                                    *)
 (*                                                                         *)
-(* A model replaces Followers and Fit of module Partitions by Reached and  *)
-(* Stands.                                                                 *)
+(* A model replaces Followers and FailedTerms of module Partitions by      *)
+(* Reached and Counted.                                                    *)
 (***************************************************************************)
 EXTENDS Partitions
 
@@ -24,12 +24,10 @@ VARIABLES
     carries,
     \* failures[s]: the terms of s as leader that have failed since the last calm period.
     failures,
-    \* The servers that do not stand for election. They still follow.
-    aside,
     \* backoff[s]: the leaders that have fallen silent since the last calm period, as far as s knows.
     backoff
 
-ownVars == <<carries, failures, aside, backoff>>
+ownVars == <<carries, failures, backoff>>
 allVars == <<vars, ownVars>>
 
 Bounded(count) == IF count < MaxCount THEN count ELSE MaxCount
@@ -38,56 +36,50 @@ Highest(counts) == CHOOSE count \in counts : \A other \in counts : other <= coun
 \* Replaces Followers.
 Reached(l) == {s \in links[l] \cap carries[l] : leader[s] = l}
 
-\* Replaces Fit.
-Stands(s) == CanLead(s) /\ s \notin aside
+\* Replaces FailedTerms.
+Counted(s) == failures[s]
 -----------------------------------------------------------------------------
-\* A server that is aside itself is also a rival, because its own rival can be out of reach for s.
-HasRival(s, count) == \E t \in links[s] \ {s} : (Stands(t) \/ t \in aside) /\ failures[t] < count
-
-ShouldStepAside(s, count) == count >= Contract!FailuresMin /\ HasRival(s, count)
-
 (***************************************************************************)
-(* The count also catches up with those of the linked servers. Otherwise a *)
-(* server that has restarted during a long outage would keep the others    *)
-(* aside until it has failed as often as they have.                        *)
+(* A term has failed unless heartbeats explain its end. The count also     *)
+(* catches up with those of the linked servers. Otherwise a server that    *)
+(* has restarted during a long outage would win every election until it    *)
+(* has failed as often as they have.                                       *)
 (***************************************************************************)
 Fail(s) ==
     LET count == Bounded(Highest({failures[s] + 1} \cup {failures[t] : t \in links[s]}))
-    IN  /\ failures' = [failures EXCEPT ![s] = count]
-        /\ aside' = IF ShouldStepAside(s, count) THEN aside \cup {s} ELSE aside
+    IN  /\ failures' = IF ReachesQuorum(s) THEN [failures EXCEPT ![s] = count] ELSE failures
         /\ UNCHANGED <<carries, backoff>>
 
-Leave(s) == (LeaveRole(s) \/ TimeOut(s)) /\ IF Leads(s) THEN Fail(s) ELSE UNCHANGED ownVars
+Leave(s) == (LeaveRole(s) \/ TimeOut(s) \/ GiveUp(s)) /\ IF Leads(s) THEN Fail(s) ELSE UNCHANGED ownVars
 
-MayReturn(s) == s \in aside /\ ~HasRival(s, failures[s])
-
-Return(s) == MayReturn(s) /\ aside' = aside \ {s} /\ UNCHANGED <<vars, carries, failures, backoff>>
-
-\* initLimit is the longest timeout, so the other servers have taken their steps when it ends.
+\* initLimit is the longest timeout, so the other servers have taken their steps when it ends. It also ends their attempts.
 Abandon(l) ==
-    /\ \A s \in Voter : ~MayReturn(s) /\ (Looks(s) \/ ~Free(s))
-    /\ GiveUp(l) /\ Fail(l)
+    /\ IsElected(l) /\ ~IsQuorum(l, Founders(l))
+    /\ \A s \in Voter : ~MayFollow(s, l) /\ (Looks(s) \/ ~Free(s))
+    /\ leader' = [s \in Voter |-> IF leader[s] = l THEN None ELSE leader[s]]
+    /\ Fail(l)
+    /\ UNCHANGED <<links, established, history, left>>
 
 \* A leader adopts its epoch before it sends data, so a failed attempt can leave it with the newest history.
 Adopt(l) ==
-    /\ IsElected(l) /\ ~IsQuorum(Founders(l)) /\ Spend("writes")
+    /\ IsElected(l) /\ ~IsQuorum(l, Founders(l)) /\ Spend("writes")
     /\ history' = [history EXCEPT ![l] = Append(@, Epoch(l))]
     /\ UNCHANGED <<links, leader, established, ownVars>>
 -----------------------------------------------------------------------------
 \* Both ends of a link use the longer one of their backoffs.
 LinkBackoff(l, s) == Highest({backoff[l], backoff[s]})
 
-OutlastsPause(l) == IsQuorum({s \in Founders(l) : s = l \/ LinkBackoff(l, s) >= PauseLength})
+OutlastsPause(l) == IsQuorum(l, {s \in Founders(l) : s = l \/ LinkBackoff(l, s) >= PauseLength})
 
 Raised(count) == Bounded(count + 1)
 
 \* The paused leader need not notice its own silence, so only the followers count it.
 Depose(l) ==
-    /\ IsElected(l) /\ IsQuorum(Founders(l)) /\ ~OutlastsPause(l)
+    /\ IsElected(l) /\ IsQuorum(l, Founders(l)) /\ ~OutlastsPause(l)
     /\ leader' = [s \in Voter |-> IF leader[s] = l /\ Linked(s, l) THEN None ELSE leader[s]]
     /\ backoff' = [s \in Voter |-> IF s # l /\ leader[s] = l /\ Linked(s, l)
                                 THEN Raised(LinkBackoff(l, s)) ELSE backoff[s]]
-    /\ UNCHANGED <<links, established, history, left, carries, failures, aside>>
+    /\ UNCHANGED <<links, established, history, left, carries, failures>>
 
 Serves(s) == ~Looks(s) /\ Healthy(leader[s]) /\ s \in Reached(leader[s])
 
@@ -96,19 +88,17 @@ Calm(s) ==
     /\ Serves(s)
     /\ failures' = [failures EXCEPT ![s] = 0]
     /\ backoff' = [backoff EXCEPT ![s] = 0]
-    /\ aside' = aside \ {s}
     /\ UNCHANGED <<vars, carries>>
 -----------------------------------------------------------------------------
 BackstopsInit ==
     /\ Init
     /\ carries \in DataPaths
     /\ failures \in [Voter -> FirstFailures]
-    /\ aside = {}
     /\ backoff = [s \in Voter |-> 0]
 
 Attempt(s) ==
     \/ (Lead(s) \/ Follow(s) \/ (OutlastsPause(s) /\ Establish(s))) /\ UNCHANGED ownVars
-    \/ Leave(s) \/ Abandon(s) \/ Depose(s) \/ Return(s)
+    \/ Leave(s) \/ Abandon(s) \/ Depose(s)
 
 BackstopsNext == \E s \in Voter : Attempt(s) \/ Adopt(s) \/ Calm(s)
 
@@ -122,6 +112,6 @@ HasHealthyQuorum == \E quorum \in Majorities : \A s \in quorum : quorum \subsete
 \* A healthy quorum gets a lasting leader, whatever is wrong with the other servers.
 QuorumGetsLeader == <>[](HasHealthyQuorum => HasLeader)
 
-\* The servers of a working leader return to the usual silence limit, and stand for election again.
-BackstopsEnd == <>[](\A s \in Voter : Serves(s) => backoff[s] = 0 /\ s \notin aside)
+\* The servers of a working leader return to the usual silence limit, and lose their handicaps.
+BackstopsEnd == <>[](\A s \in Voter : Serves(s) => backoff[s] = 0 /\ failures[s] = 0)
 =============================================================================

@@ -72,12 +72,10 @@ Candidacy(s) ==
 (* followers yet gets no preference: two of them could otherwise take a    *)
 (* voter away from each other for ever.                                    *)
 (***************************************************************************)
-IsPreferred(status) == status.hasFollowers
-
 \* True if server a with the status `one` comes before server b with the status `other`.
 IsBetter(a, one, b, other) ==
     IF one.epoch # other.epoch THEN one.epoch > other.epoch
-    ELSE IF IsPreferred(one) # IsPreferred(other) THEN IsPreferred(one)
+    ELSE IF one.hasFollowers # other.hasFollowers THEN one.hasFollowers
     ELSE IF one.handicap # other.handicap THEN one.handicap < other.handicap
     ELSE IF one.history # other.history THEN IsOlder(other.history, one.history)
     ELSE a > b
@@ -92,7 +90,7 @@ Choice(s) ==
     LET own        == Candidacy(s)
         others     == {t \in DOMAIN s.statuses : IsCandidate(s.statuses[t]) /\ CanFollow(s, s.statuses[t]) /\ t \in s.mayFollow}
         candidates == IF own.isElectable THEN others \cup {s.self} ELSE others
-        itself     == [state |-> "LOOKING", epoch |-> 0, hasFollowers |-> FALSE, handicap |-> own.handicap, history |-> s.own.history]
+        itself     == [epoch |-> 0, hasFollowers |-> FALSE, handicap |-> own.handicap, history |-> s.own.history]
         Status(t)  == IF t = s.self THEN itself ELSE s.statuses[t]
     IN  IF candidates = {} THEN Nobody
         ELSE CHOOSE c \in candidates : \A d \in candidates \ {c} : IsBetter(c, Status(c), d, Status(d))
@@ -115,15 +113,16 @@ IsUnanimous(s, chosen) == \A t \in s.voters : t = s.self \/ Chooses(s, t, chosen
 (*                                                                         *)
 (* A server promises each epoch once, and one under repair can join only   *)
 (* until the epoch is chosen. A silent learner may only pause, so the      *)
-(* leader waits for it unless another term could succeed without it.       *)
+(* leader waits for it unless some server is electable without it.         *)
 (***************************************************************************)
-AwaitsSilentLearners(s) == PossibleQuorum(s) = "none"
+MayBeReplaced(s) ==
+    PossibleQuorum(s) # "none" \/ \E t \in DOMAIN s.statuses : s.statuses[t].state = "LOOKING" /\ s.statuses[t].isElectable
 
 CanEstablish(s, term) ==
     LET HasPromised(t) == IF t \in term.learners THEN t \in term.rejoined ELSE s.statuses[t].promised >= term.epoch
         CanJoin(t)     == (t \in term.learners \/ Counts(s.statuses[t])) /\ ~(term.awaitsPromises /\ HasPromised(t))
         Helps(t)       == IF Hears(s, t) THEN s.statuses[t].choice = s.self /\ (term.epoch = 0 \/ CanJoin(t))
-                          ELSE t \notin s.absent \/ (t \in term.learners /\ AwaitsSilentLearners(s))
+                          ELSE t \notin s.absent \/ (t \in term.learners /\ ~MayBeReplaced(s))
     IN  QuorumWith(s, Helps) # "none"
 -----------------------------------------------------------------------------
 \* Rule 4. The server begins to follow `chosen`, or continues to wait for its epoch.

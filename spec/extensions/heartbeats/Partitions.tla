@@ -3,8 +3,9 @@
 (* The rules by which a server leaves its role or becomes leader while     *)
 (* some links between voters are broken, and the hand-over of a leader.    *)
 (*                                                                         *)
-(* The module has no packets. Heartbeats tell each server the state of the *)
-(* servers that are linked to it, and votes are a function of that state.  *)
+(* The module has no packets. Heartbeats tell each server the present      *)
+(* status of the servers that are linked to it, and it decides by module   *)
+(* Choice. Module LateStatuses adds delays.                                *)
 (* Links change a limited number of times, and then stay.                  *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets, FormerConstants
@@ -31,10 +32,19 @@ VARIABLES
 
 vars == <<links, leader, established, history, left>>
 
+Contract == INSTANCE PartitionsContract
+
 None == 0
 
-Majorities        == {servers \in SUBSET Voter : 2 * Cardinality(servers) > Cardinality(Voter)}
-IsQuorum(servers) == servers \in Majorities
+MajoritiesOf(voters) == {servers \in SUBSET voters : 2 * Cardinality(servers) > Cardinality(voters)}
+Majorities           == MajoritiesOf(Voter)
+
+\* The configuration of a server, and its right to lead. A model of a membership change replaces these two.
+VotersOf(s) == Voter
+Stands(s)   == "yes"
+
+QuorumsOf(s)         == IF VotersOf(s) = Voter THEN Majorities ELSE MajoritiesOf(VotersOf(s))
+IsQuorum(s, servers) == (servers \cap VotersOf(s)) \in QuorumsOf(s)
 
 Linked(a, b) == b \in links[a]
 Looks(s)     == leader[s] = None
@@ -43,7 +53,7 @@ IsElected(s) == Leads(s) /\ s \notin established
 
 \* The leader itself, and its linked followers.
 Followers(l) == {s \in links[l] : leader[s] = l}
-Healthy(l)   == l \in established /\ IsQuorum(Followers(l))
+Healthy(l)   == l \in established /\ IsQuorum(l, Followers(l))
 
 Epoch(s)     == history[s][Len(history[s])]
 Newer(a, b)  == Epoch(a) > Epoch(b) \/ (Epoch(a) = Epoch(b) /\ Len(history[a]) > Len(history[b]))
@@ -51,12 +61,14 @@ Better(a, b) == Newer(a, b) \/ (a > b /\ ~Newer(b, a))
 
 Spend(kind) == left[kind] > 0 /\ left' = [left EXCEPT ![kind] = @ - 1]
 -----------------------------------------------------------------------------
-\* The server has no leader that works. A leader that is still establishing its epoch is not free.
+ReachesQuorum(s) == IsQuorum(s, links[s])
+
+\* The server has no leader that works. A new leader begins without followers, so its links count instead.
 Free(s) ==
     IF Looks(s) \/ ~Linked(s, leader[s]) \/ ~Leads(leader[s]) THEN TRUE
-    ELSE leader[s] \in established /\ ~Healthy(leader[s])
+    ELSE IF leader[s] \in established THEN ~Healthy(leader[s]) ELSE ~ReachesQuorum(leader[s])
 
-Ready(s) == Free(s) /\ IsQuorum({t \in links[s] : Free(t)})
+Ready(s) == Free(s) /\ Stands(s) = "yes" /\ IsQuorum(s, {t \in links[s] : Free(t)})
 
 EndRole(s) ==
     /\ leader' = [leader EXCEPT ![s] = None]
@@ -79,44 +91,56 @@ TimeOut(s) ==
     /\ ~Linked(s, leader[s]) \/ (s \in established /\ ~Healthy(s))
     /\ EndRole(s)
 -----------------------------------------------------------------------------
-ReachesQuorum(s) == IsQuorum(links[s])
-CanLead(s)       == IsQuorum({t \in links[s] : ~Newer(t, s)})
+\* The epoch in which a server has its role. A follower has it once it is synchronized.
+RoleEpoch(s) == IF leader[s] \in established /\ Epoch(s) = Epoch(leader[s]) THEN Epoch(s) ELSE 0
 
-Fit(s) == CanLead(s)
+StateOf(s)   == IF Looks(s) THEN "LOOKING" ELSE IF Leads(s) THEN "LEADING" ELSE "FOLLOWING"
+HistoryOf(s) == [epoch |-> Epoch(s), zxid |-> Len(history[s])]
 
-Acceptable(s) == {c \in links[s] : Fit(c)}
+\* In an established epoch, a server reports no history, because each write would change it.
+ToldHistory(s, epoch) == IF epoch = 0 THEN HistoryOf(s) ELSE [epoch |-> 0, zxid |-> 0]
+
+\* Module Backstops replaces this count.
+FailedTerms(s) == 0
+
+\* The situation of module Choice. All servers are intact, and follow a leader of any configuration.
+SituationOf(s, statuses, absent) ==
+    [self |-> s, voters |-> VotersOf(s), quorums |-> QuorumsOf(s), stands |-> Stands(s),
+     own |-> [history |-> HistoryOf(s), availability |-> "intact", failedTerms |-> FailedTerms(s)],
+     statuses |-> statuses, absent |-> absent, mayFollow |-> Voter, mayFill |-> {}]
+
+Hearing(s, Status(_)) == SituationOf(s, [t \in links[s] \ {s} |-> Status(t)], Voter \ links[s])
 
 (***************************************************************************)
-(* The best candidate that s accepts, or None. For a fit server, this is   *)
-(* the vote at which the ordinary election arrives.                        *)
+(* Each rule reads the results of the rules before it. So a status is      *)
+(* built in three stages, each with the fields that the next rule needs.   *)
 (***************************************************************************)
-Choice(s) ==
-    LET candidates == {c \in Acceptable(s) : (Looks(c) \/ IsElected(c)) /\ ~Newer(s, c)}
-    IN  IF candidates = {} THEN None ELSE CHOOSE c \in candidates : \A d \in candidates : ~Better(d, c)
+WithHistory(s) == [history |-> ToldHistory(s, RoleEpoch(s)), availability |-> "intact", omitsReceiver |-> FALSE]
 
-\* In the ordinary election, a server never votes for a candidate that is worse than itself.
-VotesFor(s, c) == Choice(s) = c /\ ~Better(s, c)
+Candidacy(s) == Contract!Candidacy(Hearing(s, WithHistory))
 
-CountsWithoutVote(s, c) == ~Fit(s) /\ ~Newer(s, c)
+WithCandidacy(s) ==
+    LET own == IF Looks(s) \/ IsElected(s) THEN Candidacy(s) ELSE [isElectable |-> TRUE, handicap |-> 0]
+    IN  [history |-> ToldHistory(s, RoleEpoch(s)), availability |-> "intact", omitsReceiver |-> FALSE,
+         state |-> StateOf(s), epoch |-> RoleEpoch(s), isLeaderless |-> Free(s), hasFollowers |-> s \in established,
+         isElectable |-> own.isElectable, handicap |-> own.handicap]
 
-(***************************************************************************)
-(* A fit server that votes for itself becomes leader. Besides its voters,  *)
-(* it counts the servers that are not fit and have no newer history.       *)
-(***************************************************************************)
+Choice(s) == IF Looks(s) THEN Contract!Choice(Hearing(s, WithCandidacy)) ELSE leader[s]
+
+WithChoice(s) ==
+    [history |-> ToldHistory(s, RoleEpoch(s)), availability |-> "intact", omitsReceiver |-> FALSE,
+     state |-> StateOf(s), isElectable |-> Looks(s) => Candidacy(s).isElectable, choice |-> Choice(s)]
+
 Lead(c) ==
-    LET Supports(s) == VotesFor(s, c) \/ CountsWithoutVote(s, c)
-    IN  /\ Looks(c) /\ Choice(c) = c
-        /\ IsQuorum({s \in links[c] : Looks(s) /\ Supports(s)})
-        /\ leader' = [leader EXCEPT ![c] = c]
-        /\ UNCHANGED <<links, established, history, left>>
+    /\ Looks(c) /\ Choice(c) = c
+    /\ Contract!IsChosen(Hearing(c, WithChoice), c)
+    /\ leader' = [leader EXCEPT ![c] = c]
+    /\ UNCHANGED <<links, established, history, left>>
 
-(***************************************************************************)
-(* A looking server follows a linked leader that is established and not    *)
-(* free, or that is its choice. It need not see a quorum itself.           *)
-(***************************************************************************)
+\* The first line only saves the checker's time.
 MayFollow(s, l) ==
     /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
-    /\ IF l \in established THEN ~Free(l) ELSE Choice(s) = l
+    /\ Choice(s) = l /\ Contract!Follows(Hearing(s, WithCandidacy), l)
 
 Follow(s) ==
     /\ \E l \in Voter : MayFollow(s, l) /\ leader' = [leader EXCEPT ![s] = l]
@@ -126,16 +150,15 @@ Follow(s) ==
 Founders(l) == {s \in Followers(l) : ~Newer(s, l)}
 
 Establish(l) ==
-    /\ IsElected(l) /\ IsQuorum(Founders(l))
+    /\ IsElected(l) /\ IsQuorum(l, Founders(l))
     /\ established' = established \cup {l}
     /\ history' = [s \in Voter |-> IF s \in Founders(l) THEN Append(history[l], Epoch(l) + 1) ELSE history[s]]
     /\ UNCHANGED <<links, leader, left>>
 
-\* The leader's timer is timely: it expires only after all willing servers have followed.
-GiveUp(l) ==
-    /\ IsElected(l) /\ ~IsQuorum(Founders(l))
-    /\ \A s \in Voter : ~MayFollow(s, l)
-    /\ EndRole(l)
+\* An epoch is established in one step, so a leader has no promises before.
+TermOf(l) == [epoch |-> 0, awaitsPromises |-> TRUE, learners |-> {s \in Voter \ {l} : leader[s] = l}, rejoined |-> {}]
+
+GiveUp(l) == IsElected(l) /\ ~Contract!CanEstablish(Hearing(l, WithChoice), TermOf(l)) /\ EndRole(l)
 -----------------------------------------------------------------------------
 Write(l) ==
     /\ l \in established /\ Spend("writes")
@@ -199,11 +222,11 @@ Spec == Init /\ [][Next]_vars /\ Fairness
 \* A leader establishes its epoch with a quorum in which no history is newer than its own.
 LeaderIsNewest ==
     [][\A l \in established' \ established :
-           IsQuorum({s \in Voter : history'[s] = history'[l] /\ ~Newer(s, l)})]_vars
+           IsQuorum(l, {s \in Voter : history'[s] = history'[l] /\ ~Newer(s, l)})]_vars
 
 \* True if a quorum has the first `length` elements of `whole`, which are then committed.
 OnQuorum(histories, whole, length) ==
-    IsQuorum({s \in Voter : Len(histories[s]) >= length /\ SubSeq(histories[s], 1, length) = SubSeq(whole, 1, length)})
+    {s \in Voter : Len(histories[s]) >= length /\ SubSeq(histories[s], 1, length) = SubSeq(whole, 1, length)} \in Majorities
 
 \* No committed history is lost.
 CommitsStay ==
@@ -223,56 +246,38 @@ NoElection == \E l \in established : Epoch(l) = 1
 
 HasLeader == \E l \in Voter : Healthy(l)
 
+\* Zab's rule allows s as leader. A leaving server is needed only by servers that lack its last transactions.
+CanLead(s) == Stands(s) # "never" /\ IsQuorum(s, {t \in links[s] : IF Stands(s) = "yes" THEN ~Newer(t, s) ELSE Newer(s, t)})
+
 \* In the end there is a leader with a quorum, unless Zab's rule allows none.
 LeaderIfPossible == <>[]((\E s \in Voter : CanLead(s)) => HasLeader)
 
 \* This stronger promise does not hold: all servers that reach a quorum can have old histories.
 LeaderIfConnected == <>[]((\E s \in Voter : ReachesQuorum(s)) => HasLeader)
 -----------------------------------------------------------------------------
-Contract == INSTANCE PartitionsContract WITH Quorums <- Majorities
-
-HistoryOf(s) == [epoch |-> Epoch(s), zxid |-> Len(history[s])]
-
-\* The epoch in which a server has its role. A follower has it once it is synchronized.
-RoleEpoch(s) == IF leader[s] \in established /\ Epoch(s) = Epoch(leader[s]) THEN Epoch(s) ELSE 0
-
-\* The fitness of a server with a role depends only on links.
-Heartbeat(s) ==
-    [state |-> IF Looks(s) THEN "LOOKING" ELSE IF Leads(s) THEN "LEADING" ELSE "FOLLOWING",
-     epoch |-> RoleEpoch(s), history |-> HistoryOf(s), intact |-> TRUE, appointed |-> FALSE,
-     failures |-> 0, aside |-> FALSE,
-     free |-> Free(s), ready |-> Ready(s), fit |-> IF Looks(s) THEN Fit(s) ELSE ReachesQuorum(s)]
+WithFlags(s) ==
+    [state |-> StateOf(s), epoch |-> RoleEpoch(s), availability |-> "intact", isElectable |-> TRUE,
+     isLeaderless |-> Free(s), hasPreVoteQuorum |-> Ready(s)]
 
 View(s) ==
-    [self |-> s, leader |-> leader[s], epoch |-> RoleEpoch(s), history |-> HistoryOf(s),
-     silent |-> Voter \ links[s], learners |-> {t \in Voter \ {s} : leader[t] = s},
-     peers |-> [t \in links[s] \ {s} |-> Heartbeat(t)],
-     weightless |-> {}, looked |-> IF Looks(s) THEN Contract!VotingBeats ELSE 0]
+    [self |-> s, voters |-> VotersOf(s), participants |-> VotersOf(s), quorums |-> QuorumsOf(s),
+     leader |-> leader[s], epoch |-> RoleEpoch(s), silent |-> Voter \ links[s], term |-> TermOf(s),
+     statuses |-> [t \in links[s] \ {s} |-> WithFlags(t)]]
 
 (***************************************************************************)
-(* The contract lets a server report, lead, follow and hand over as in     *)
-(* this module. In an established epoch, it lets a server leave only by    *)
-(* LeaveRole, so a server that keeps the contract deposes no healthy       *)
-(* leader.                                                                 *)
+(* The contract lets a server report and hand over as in this module. In   *)
+(* an established epoch, it lets a server leave only by LeaveRole, so a    *)
+(* server that keeps the contract deposes no healthy leader.               *)
 (***************************************************************************)
 ViewsAgree ==
     \A s \in Voter :
         LET v == View(s)
-        IN  /\ Contract!MaySend(v, Heartbeat(s))
-            /\ Contract!MustLeave(v, Heartbeat(s)) => ENABLED LeaveRole(s)
-            \* The heartbeats of an elected leader do not say that it has met newer histories.
-            /\ Looks(s) /\ Choice(s) # s /\ (\A t \in links[s] : IsElected(t) => Fit(t)) =>
-                   /\ Contract!Choice(v) = Choice(s)
-                   /\ \A t \in Voter : Contract!MayChoose(v, Heartbeat(s), None, t) <=> MayFollow(s, t)
-                   /\ Contract!MustJoin(v, Heartbeat(s), Choice(s)) <=> ENABLED Follow(s)
-            /\ v.epoch # 0 => /\ Contract!MayBeFree(v) => Free(s)
+        IN  /\ Contract!MustBeFree(v) => Free(s)
+            /\ Ready(s) <=> Free(s) /\ Contract!ReachesFreeQuorum(v)
+            /\ v.epoch # 0 => /\ Contract!MayBeFree(v) <=> Free(s)
                               /\ Contract!MayLeave(v) => ENABLED LeaveRole(s)
                               /\ Free(s) /\ (\E t \in links[s] : Ready(t)) => Contract!MayLeave(v)
-            /\ Looks(s) /\ Choice(s) = s =>
-                   (Contract!MayLead(v, {t \in links[s] : Looks(t) /\ VotesFor(t, s)}) <=> ENABLED Lead(s))
             /\ \A t \in Voter \ {s} :
-                   /\ MayFollow(s, t) => Contract!MayJoin(v, t)
-                   /\ Looks(s) /\ t \in established /\ Contract!MayJoin(v, t) => MayFollow(s, t)
-                   /\ Contract!MayHandOver(v, t, IF Epoch(t) = Epoch(s) THEN Len(history[t]) ELSE 0, Len(history[s]))
-                          <=> s \in established /\ MaySucceed(t, s)
+                   Contract!MayHandOver(v, t, IF Epoch(t) = Epoch(s) THEN Len(history[t]) ELSE 0, Len(history[s]))
+                       <=> s \in established /\ MaySucceed(t, s)
 =============================================================================

@@ -79,6 +79,8 @@ export type TracedHeartbeat = Readonly<Record<"intact" | "free" | "ready" | "fit
   readonly state: string
   readonly epoch: number
   readonly history: { readonly epoch: number; readonly zxid: string }
+  /** Versions up to 0.4.0 write no choice. */
+  readonly choice?: number
 }
 
 /** The facts from which a server takes a decision of the fail-over. */

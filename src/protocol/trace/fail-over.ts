@@ -19,6 +19,7 @@ const tracedHeartbeat = (status: PeerStatus): TracedHeartbeat => ({
   free: status.isLeaderless,
   ready: status.hasPreVoteQuorum,
   fit: status.isElectable,
+  choice: status.choice,
 })
 
 const learnerOf = ({ zab }: State, id: number) => zab.learners[zab.settings.ensemble.positions.get(id) ?? -1]

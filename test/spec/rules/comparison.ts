@@ -34,7 +34,7 @@ export const expectEqual = async (
     const found = objection("Agrees", 1, (name) => one[name]!)
     if (found !== undefined) expect.fail(`${found}\n${JSON.stringify(one)}`)
   }
-  expect(new Set(cases.map(({ answer }) => answer)).size).toBeGreaterThan(1)
+  expect(new Set(cases.map(({ answer }) => JSON.stringify(answer))).size).toBeGreaterThan(1)
 }
 
 /** Server 1 of these voters after its start. */

@@ -1,12 +1,10 @@
 ---------------------------- MODULE MCBackstops -----------------------------
 EXTENDS BackstopsMutants, MCPartitions
 
-Complete == {[s \in Voter |-> Voter]}
-
 \* The servers in `bad` exchange no data with any other one, as with a wrong MTU.
 Without(bad) == [s \in Voter |-> IF s \in bad THEN {s} ELSE Voter \ bad]
 
-BadMinority == {Without(bad) : bad \in {some \in SUBSET Voter : IsQuorum(Voter \ some)}}
+BadMinority == {Without(bad) : bad \in {some \in SUBSET Voter : Voter \ some \in Majorities}}
 TwoBestBad  == {Without({Cardinality(Voter) - 1, Cardinality(Voter)})}
 
 \* Also data that passes only if one of two servers leads, as with a firewall before a quorum port.

@@ -5,14 +5,11 @@
 (***************************************************************************)
 EXTENDS Backstops
 
-\* NeverStepsAside: the server with the newest history wins every election. Replaces ShouldStepAside.
-NeverStepsAside(s, count) == FALSE
+\* NoHandicap: the server with the newest history wins every election. Replaces FailedTerms.
+NoHandicap(s) == 0
 
-\* StaysAside: a server does not return when no better candidate is left. Replaces MayReturn.
-StaysAside(s) == FALSE
-
-\* IgnoresCounts: a server steps aside for any candidate, so two bad ones take turns. Replaces HasRival.
-IgnoresCounts(s, count) == \E t \in links[s] \ {s} : Stands(t)
+\* IgnoresCounts: all handicaps are equal, so the best of the failed servers wins again. Replaces FailedTerms.
+IgnoresCounts(s) == IF failures[s] < Contract!FailedTermsMin THEN 0 ELSE Contract!FailedTermsMin
 
 \* NoBackoff: the silence limit stays the same. Replaces Raised.
 NoBackoff(count) == count

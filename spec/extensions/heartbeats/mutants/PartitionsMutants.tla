@@ -14,32 +14,27 @@ LeavesForOneServer(s) ==
     /\ (Free(s) /\ HasReasonToLeave(s)) \/ \E t \in links[s] : Free(t)
     /\ EndRole(s)
 
-\* FitIgnoresHistory: linked servers count although their histories are newer. Replaces Fit.
-FitIgnoresHistory(s) == ReachesQuorum(s)
+\* FitIgnoresHistory: a server reports that it is electable although its quorum has newer histories. Replaces Candidacy.
+FitIgnoresHistory(s) == [isElectable |-> ReachesQuorum(s), handicap |-> 0]
 
-\* UnfitVotesCount: a candidate need not be fit or linked. Its votes arrive over a one-way link, or
-\* through other servers. Replaces Acceptable.
-UnfitVotesCount(s) == Voter
+\* NoAppointment: as with ZooKeeper's votes, a server chooses no candidate that is worse than itself. Replaces Choice.
+NoAppointment(s) ==
+    LET best == Contract!Choice(Hearing(s, WithCandidacy))
+    IN  IF ~Looks(s) THEN leader[s] ELSE IF best # None /\ Better(s, best) THEN None ELSE best
 
-\* NoAppointment: only votes count. Replaces CountsWithoutVote.
-NoAppointment(s, c) == FALSE
-
-\* FollowerNeedsQuorum: a fit server waits for a quorum of votes, as in the ordinary election.
-\* Replaces MayFollow.
+\* FollowerNeedsQuorum: an electable server waits until it sees the quorum of its leader. Replaces MayFollow.
 FollowerNeedsQuorum(s, l) ==
-    /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
-    /\ IF l \in established THEN ~Free(l) ELSE Choice(s) = l
-    /\ Fit(s) => IsQuorum({t \in links[s] : leader[t] = l \/ (Looks(t) /\ VotesFor(t, l))})
-
-\* FollowsAnyLeader: a server that is not fit follows any linked leader. Replaces MayFollow.
-FollowsAnyLeader(s, l) ==
-    /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
-    /\ IF l \in established THEN ~Free(l) ELSE Choice(s) = l \/ ~Fit(s)
+    /\ Looks(s) /\ Leads(l) /\ Choice(s) = l
+    /\ CanLead(s) => IsQuorum(s, {t \in links[s] : Choice(t) = l})
 
 \* FollowsFreeLeader: a server joins a leader that has lost its quorum. Replaces MayFollow.
 FollowsFreeLeader(s, l) ==
     /\ Looks(s) /\ Leads(l) /\ Linked(s, l)
-    /\ IF l \in established THEN ~Free(l) \/ Epoch(l) >= Epoch(s) ELSE Choice(s) = l
+    /\ Choice(s) = l \/ (l \in established /\ Epoch(l) >= Epoch(s))
+
+\* AwaitsSilentFollower: a new leader waits for a silent follower although another server is electable. Replaces WithChoice.
+AwaitsSilentFollower(s) == [choice |-> Choice(s), isElectable |-> FALSE, history |-> ToldHistory(s, RoleEpoch(s)),
+                            state |-> StateOf(s), availability |-> "intact", omitsReceiver |-> FALSE]
 
 \* SuccessorLacksHistory: the leader does not wait for the follower. Replaces MaySucceed.
 SuccessorLacksHistory(s, l) == s \in Followers(l) \ {l}

@@ -1,0 +1,10 @@
+------------------------ MODULE LateStatusesMutants -------------------------
+\* Mutants. The configurations in this folder replace operators of the specification by these definitions.
+EXTENDS LateStatuses
+
+\* PrefersEveryLeader: a leader comes first before it has followers. Replaces HasFollowers.
+PrefersEveryLeader(s) == Leads(s)
+
+\* SkipsWait: a server leads as soon as a quorum chooses it. Replaces WaitIsOver.
+SkipsWait(s) == TRUE
+=============================================================================
