@@ -71,6 +71,11 @@ export const furtherTags = [
   "Confirm",
   /** The leader `server` proposes the membership change with the number `other`. */
   "Reconfigure",
+  /** `server` opens or accepts a connection between its election port and that of `other`. */
+  "Dial",
+  /** `server` receives the status of `other`. */
+  "Heartbeat",
+  "Beat",
 ] as const
 
 const allTags = [...tags, ...furtherTags]
@@ -91,6 +96,7 @@ export const isFault = ({ _tag, other }: Event): boolean =>
   _tag === "Command" ||
   _tag === "Confirm" ||
   _tag === "Reconfigure" ||
+  _tag === "Beat" ||
   ((_tag === "LeaderLost" || _tag === "QuorumLost") && other === 1) ||
   (_tag === "QuorumLost" && other === 2)
 
@@ -138,10 +144,12 @@ const isRequesting = (server: Server): boolean => server.isRequesting === true
 
 /** True if the end of the timer decides the election. A server under repair never elects itself, even if its own weight is a quorum. */
 const waits = ({ peer }: Server): boolean =>
-  peer?.election.waiting === true && !(isUnderRepair(peer.repair) && ignores(peer.repair, peer.election, { _tag: "TimerEnded" }))
+  peer?.nominee?.isChecked === false ||
+  (peer?.election.waiting === true && !(isUnderRepair(peer.repair) && ignores(peer.repair, peer.election, { _tag: "TimerEnded" })))
 
 /** The leader that a LOOKING server is about to elect, or -1. */
-const electing = (server: Server): Position => (waits(server) ? positionOf(server.peer?.election.vote.leader) : -1)
+const electing = (server: Server): Position =>
+  waits(server) ? positionOf((server.peer?.nominee ?? server.peer?.election)?.vote.leader) : -1
 
 /** The learners that get the PINGs of a leader, as bits. */
 const pingedBy = ({ peer }: Server): number =>

@@ -16,11 +16,21 @@ import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
 import { type DefaultBound, type DefaultBoundName, defaultBounds, isDefaultBoundName } from "./default/bounds.ts"
 import { decisionProperties, loadJudge } from "./default/judge.ts"
 import * as Default from "./default/world.ts"
-import { codeOf, type Event, eventOf, isFault, type Listing, notificationListings } from "./events.ts"
+import { codeOf, type Event, eventOf, isFault, type Listing } from "./events.ts"
 import { serverIn } from "./hosting.ts"
 import { serverChecks, serverProperties } from "./invariants.ts"
 import { Packing } from "./packing.ts"
-import { after, applyEvent, comingToRest, listings, notificationsMax, settled, settling, type Step } from "./running.ts"
+import {
+  after,
+  applyEvent,
+  comingToRest,
+  listings,
+  notificationListings,
+  notificationsMax,
+  settled,
+  settling,
+  type Step,
+} from "./running.ts"
 import { first, partOf, protocol, stageOf, type World } from "./world.ts"
 import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 
@@ -37,9 +47,13 @@ const openingOf = ({ bound, mutant, subject }: Task, judge: Default.Judge = () =
   if (subject !== undefined) throw new UsageError(`--subject: the bound ${bound} needs zoocheck's extensions`)
   const constants: DefaultBound = defaultBounds[bound]
   const { opening = [], paused } = constants
-  const worlds = begin(constants, Default.first(constants, mutant === undefined ? protocol : decorated(protocol, mutant), judge)).slice(-1)
-  for (const event of opening) worlds.push(after(worlds.at(-1)!, event).world)
-  return [...worlds, ...begin(constants, settled(worlds.at(-1)!), paused)]
+  const rules = mutant === undefined ? protocol : decorated(protocol, mutant)
+  // The opening takes the first possible event each time, so it could neglect a slow link for ever.
+  const worlds = begin(constants, Default.first({ ...constants, slowLinks: [] }, rules, judge)).slice(-1)
+  for (const event of opening)
+    worlds.push(...(event === "rest" ? begin(constants, settled(worlds.at(-1)!)) : [after(worlds.at(-1)!, event).world]))
+  const stage = { ...worlds[0]!.stage, constants }
+  return [...worlds, ...begin(constants, settled(worlds.at(-1)!), paused)].map(({ parts }) => ({ stage, parts }))
 }
 
 /** The state in which an exploration begins. */

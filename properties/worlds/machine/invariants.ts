@@ -10,7 +10,7 @@ import { Cached, type Reader, whole } from "../../engine/explorer/cached.ts"
 import type { RowChecks } from "../../engine/explorer/state-space.ts"
 import { durableOf } from "../zab/world/world.ts"
 import { isDefault, type Server as DefaultServer } from "./default/world.ts"
-import { anyRound, clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave } from "./events.ts"
+import { anyRound, clockOf, connectedTo, hasRounds, isBeyondBound, isOpen, mustLeave, positionsOf } from "./events.ts"
 import { isLost } from "./loss.ts"
 import type { Packing } from "./packing.ts"
 import { foreignId } from "./replacements.ts"
@@ -101,14 +101,23 @@ export const servesAtRest = (reader: Reader, stage: Stage, isExpected = (_at: Po
 
 const isForeign = ({ identity }: Server): boolean => identity?.id === foreignId
 
+const restoredEpochOf = ({ loss, disk }: Server): number => (loss === undefined ? 0 : lastZxidOf(disk.log).epoch)
+const epochWithNodesOf = ({ tree, disk }: Server): number => (tree.length > 0 ? disk.accepted : Number.POSITIVE_INFINITY)
+
+/** True for a backup from a later epoch than that of the others' nodes. It belongs to another ensemble, so no leader resigns for it. */
+const isAhead = (reader: Reader, stage: Stage, at: Position): boolean => {
+  const epoch = reader.read(stage.layout.server(at), restoredEpochOf)
+  return epoch > 0 && positionsOf(stage).every((other) => other === at || reader.read(stage.layout.server(other), epochWithNodesOf) < epoch)
+}
+
 /**
- * A default server need not serve with another ensemble's volume, behind a cut, or while too few servers are intact. After a membership change or a command,
+ * A default server need not serve with another ensemble's volume or backup, behind a cut, or while too few servers are intact. After a membership change or a command,
  * progress needs timers that only runs with a clock have.
  */
 const servesAsItShould = (reader: Reader, stage: Stage): boolean => {
   if (!isDefault(stage)) return servesAtRest(reader, stage)
   const { layout, ensemble, constants } = stage
-  const isOwn = (at: Position): boolean => !reader.read(layout.server(at), isForeign)
+  const isOwn = (at: Position): boolean => !reader.read(layout.server(at), isForeign) && !isAhead(reader, stage, at)
   const mayWait = !meetsEveryQuorum(ensemble, (id) => !reader.read(layout.server(id - 1), isLost))
   const needsClock = constants.changes !== undefined || constants.allowance?.Command !== undefined
   return mayWait || needsClock || constants.staysCut === true || servesAtRest(reader, stage, isOwn)

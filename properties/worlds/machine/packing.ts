@@ -1,4 +1,6 @@
 /** Encodes states of complete servers as rows of numbers. */
+import type { Link } from "../../../src/protocol/extensions/heartbeats/state.ts"
+import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import type { Peer } from "../../../src/protocol/extensions/peers.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import type { State } from "../../../src/protocol/server/state.ts"
@@ -8,7 +10,8 @@ import { contentOf, Parts } from "../../engine/explorer/parts.ts"
 import { partsOfElection } from "../elections/explorer/packing.ts"
 import { partsOfZab } from "../zab/explorer/packing.ts"
 import { keyOf } from "./configurations.ts"
-import { isDefault } from "./default/world.ts"
+import { heartbeatPlace } from "./default/port.ts"
+import { hasHeartbeats, isDefault } from "./default/world.ts"
 import { type Server, type Stage, timerBits, type World } from "./world.ts"
 
 /** The values of another server on which steps depend. The others only change the length of a timer, or cause attempts to connect. */
@@ -24,8 +27,16 @@ const knownOf = ({ last, isWaiting, isLearner, history, connection }: Peer, { za
 const configurationsIn = (members: object | undefined): unknown =>
   Object.values(members ?? {}).map((value: { text?: string } | undefined) => value?.text ?? value)
 
+/** A heartbeat gets its answer at once, so its question no longer counts. */
+const linkOf = ({ last, reportedBeats, silentLeaders = 0, ...link }: Link): readonly unknown[] => [
+  link,
+  last === undefined ? reportedBeats : { ...last, asks: 0 },
+  silentLeaders,
+]
+
 /** The values on which steps of the default server depend, too. The polls for the log do not count. */
-const ofDefault = ({ election, zab, repair, knownCommit, hasServed, founding, members, next }: State) => ({
+const ofDefault = ({ election, zab, repair, knownCommit, hasServed, founding, members, next, heartbeats }: State) => ({
+  heartbeats: heartbeats && { ...heartbeats, links: Object.entries(heartbeats.links).map(([id, link]) => [id, linkOf(link)]) },
   repair: isUnderRepair(repair) ? { ...repair, shortPolls: 0 } : repair,
   knownCommit,
   hasServed,
@@ -80,11 +91,13 @@ export class Packing {
     const { layout, count } = stage
     const { channels, rests, ghosts } = this.zab
     const { notes } = partsOfElection()
+    const heartbeats = new Parts<Heartbeat | undefined>(contentOf, undefined)
     const parts: Parts<unknown>[] = []
     const put = <P>(place: Place<P>, all: Parts<P>): void => void (parts[place] = all as unknown as Parts<unknown>)
     for (let from = 0; from < count; from++) {
       put(layout.server(from), this.servers)
       for (let to = 0; to < count; to++) {
+        if (hasHeartbeats(stage)) put(heartbeatPlace(stage, from, to), heartbeats)
         if (from === to) continue
         put(layout.channel(from, to), channels)
         put(layout.wire(from, to), notes)

@@ -3,14 +3,26 @@ import { Random } from "../../../src/base/random.ts"
 import type { Lens, Place, Reader } from "../../engine/explorer/cached.ts"
 import type { Draft } from "../../engine/explorer/drafts.ts"
 import * as Default from "./default/events.ts"
+import { portListings } from "./default/port.ts"
 import { applyEvent as applyToDefault } from "./default/step.ts"
-import { isDefault } from "./default/world.ts"
-import { type Event, isFault, type Listing, listings as usualListings, notificationListings } from "./events.ts"
+import { hasHeartbeats, isDefault } from "./default/world.ts"
+import {
+  type Event,
+  isFault,
+  type Listing,
+  listings as usualListings,
+  notificationListings as usualNotifications,
+  withinBound,
+} from "./events.ts"
 import { applyEvent as applyToUsual } from "./step.ts"
 import { silent, type Stage, type World } from "./world.ts"
 
 /** Functions that together list all possible events, except notifications. */
 export const listings = (stage: Stage): readonly Listing[] => (isDefault(stage) ? Default.listings(stage) : usualListings(stage))
+
+/** For each ordered pair of servers, the function that lists the next message of the election port. */
+export const notificationListings = (stage: Stage): readonly Listing[] =>
+  hasHeartbeats(stage) ? withinBound(stage, portListings(stage, false)) : usualNotifications(stage)
 
 /** Applies an event that is possible, and returns the name of its action. */
 export const applyEvent = (stage: Stage, event: Event, draft: Draft): string =>

@@ -1,7 +1,9 @@
 /** Events, servers and runs of the world of complete servers, as text. */
+import { nobody } from "../../../src/base/ensemble.ts"
 import type { Run } from "../../engine/explorer/command.ts"
 import { plainPacket } from "../zab/world/abstraction.ts"
 import { txnsText as historyText } from "../zab/report/words.ts"
+import { heartbeatPlace } from "./default/port.ts"
 import { fileFaults, isDefault } from "./default/world.ts"
 import type { Event } from "./events.ts"
 import { losses } from "./loss.ts"
@@ -23,6 +25,12 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
       const vote = note === undefined ? "" : `: ${note.state} for ${note.leader} in round ${note.electionEpoch}`
       return `${id(other)} → ${id(server)}${vote}`
     }
+    case "Heartbeat": {
+      const status = partOf(world, heartbeatPlace(world.stage, other, server))
+      return `${id(other)} → ${id(server)}: ${status?.state}, ${status?.availability}, chooses ${status?.choice === nobody ? "nobody" : status?.choice}`
+    }
+    case "Dial":
+      return `${id(server)} is connected to ${id(other)}`
     case "Connect":
     case "Ping":
     case "Request":

@@ -1,4 +1,5 @@
 /** The features of the default server, and the actions of their extensions, as the steps of the state machine show them. */
+import { usesVotes } from "../../../../src/protocol/extensions/heartbeats/electing.ts"
 import { extensionOf, noId } from "../../../../src/protocol/extensions/messages.ts"
 import { isUnderRepair } from "../../../../src/protocol/extensions/repair/state.ts"
 import type { Output, State, Step } from "../../../../src/protocol/server/state.ts"
@@ -32,7 +33,31 @@ const returns = ({ before, input, state }: Step): boolean =>
 
 const takesId = ({ before, state }: Step): boolean => before?.identity?.id === noId && state.identity?.id !== noId
 
+/** A role that an election has given. A successor needs none. */
+const elects =
+  (role: string, byVotes: boolean, fills = false): Shows =>
+  ({ before, state }) =>
+    before?.zab.role === "LOOKING" &&
+    state.zab.role === role &&
+    !state.isAppointed &&
+    (repairOf(state)?.fills === true) === fills &&
+    usesVotes(state) === byVotes
+
+const givesUp: Shows = ({ before, outputs }) =>
+  before?.zab.phase !== "BROADCAST" && outputs.some((output) => output._tag === "RoleEnds" && output.reason === "Leaderless")
+
 export const actions = {
+  election: {
+    LeadByChoice: elects("LEADING", false),
+    FollowChoice: elects("FOLLOWING", false),
+    FillByChoice: elects("FOLLOWING", false, true),
+    GiveUpRole: givesUp,
+  },
+  "ZooKeeper's election": {
+    LeadByVotes: elects("LEADING", true),
+    FollowVotes: elects("FOLLOWING", true),
+    FillByVotes: elects("FOLLOWING", true, true),
+  },
   repair: {
     BeginRepair: ({ before, state }) => before !== undefined && repairOf(before) === undefined && repairOf(state) !== undefined,
     WithholdAck: ({ before, state }) => (repairOf(state)?.withheld.length ?? 0) > (repairOf(before)?.withheld.length ?? 0),
@@ -91,7 +116,7 @@ export const actionNames = {
     keyof typeof actions,
     string[]
   >),
-  "timing commands": ["endRole", "newRound", "appoint", "nameSuccessor"],
+  "timing commands": ["endRole", "newRound", "nominate", "appoint", "nameSuccessor"],
 } as const
 
 export type Feature = keyof typeof actionNames

@@ -45,15 +45,32 @@ const loses = (id: number, kind: keyof typeof files = "gone"): Event => ({ _tag:
 
 const writes = (id: number): Event => ({ _tag: "Propose", server: id - 1, other: 0 })
 
+const heals = (one: number, other: number): Event => ({ _tag: "Heal", server: one - 1, other: other - 1 })
+
+const reconfigures = (id: number, change: number): Event => ({ _tag: "Reconfigure", server: id - 1, other: change })
+
+/** The servers send no heartbeats, so they use ZooKeeper's election. */
+const byVotes = { keepConnections: false } as const
+
 /** Server 2 has not noticed that it is cut off, and that the others have a new leader. */
 const deposed = { ...serving, opening: cuts([2], [1, 3]), paused: [2], fastDisks: all } as const
 
-const replacesOne = { allowance: { Replace: 1 } } as const
+/** A repair begins with a round of its own. */
+const replacesOne = { allowance: { Replace: 1 }, maxRound: 3 } as const
 
 /** The operator gives server 3 other files before the start. */
 const replacedAtStart = { ...stopped, ...replacesOne, replacesAtStart: true, victims: [3], fastDisks: all } as const
 
 const growing = { ...stopped, isNew: true, standalone: 1 } as const
+
+const twoLosses = {
+  ...replacedAtStart,
+  opening: [loses(1)],
+  allowance: { Replace: 2 },
+  files: ["gone", "older", "damaged"],
+} as const
+
+const fillerPair = { ...serving, ...replacesOne, voters: 2, files: ["gone", "older"], budget: faults({ txns: 2 }) } as const
 
 const shrinking = {
   spares: 0,
@@ -78,6 +95,7 @@ export const quickBounds = {
   "notices-return": { ...serving, features: ["early commit"], budget: faults({ leave: 1, txns: 2 }), victims: [1], fastDisks: [3] },
   "notices-power": {
     ...serving,
+    ...byVotes,
     features: ["early commit"],
     budget: faults({ power: 1, txns: 1 }),
     splitFlush: true,
@@ -138,23 +156,10 @@ export const quickBounds = {
     allowance: { Replace: 1, Confirm: 1 },
     victims: [1],
   },
-  "two-losses": {
-    ...replacedAtStart,
-    features: ["repair"],
-    opening: [loses(1)],
-    allowance: { Replace: 2 },
-    files: ["gone", "older", "damaged"],
-    maxRound: 3,
-  },
-  "filler-pair": {
-    ...serving,
-    ...replacesOne,
-    features: ["repair", "early commit"],
-    voters: 2,
-    files: ["gone", "older"],
-    budget: faults({ txns: 2 }),
-    maxRound: 3,
-  },
+  "two-losses": { ...twoLosses, features: ["election", "repair"] },
+  "two-losses-votes": { ...twoLosses, ...byVotes, features: ["ZooKeeper's election", "repair"] },
+  "filler-pair": { ...fillerPair, features: ["election", "repair", "early commit"] },
+  "filler-votes": { ...fillerPair, ...byVotes, features: ["ZooKeeper's election", "repair"] },
   "filler-crash": {
     ...serving,
     ...replacesOne,
@@ -162,7 +167,6 @@ export const quickBounds = {
     voters: 2,
     files: ["older"],
     budget: faults({ crash: 1 }),
-    maxRound: 3,
   },
   "filler-four": {
     ...serving,
@@ -173,17 +177,18 @@ export const quickBounds = {
     maxRound: 3,
     fastDisks: [1, 2, 3, 4],
   },
-  "new-ensemble": { ...stopped, features: ["identity", "repair", "bootstrap"], isNew: true },
+  "new-ensemble": { ...stopped, features: ["election", "identity", "repair", "bootstrap"], isNew: true },
   upgrade: { ...stopped, features: ["identity"], withId: [] },
   "one-id": { ...stopped, features: ["identity"], withId: [1] },
   "foreign-files": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign", "copy", "sameZxids"] },
   "foreign-beside-empty": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign", "copy", "backup"], logs: { 1: [] } },
   "start-anew": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign"], history: [] },
   standalone: { ...growing, features: ["bootstrap", "identity", "early commit"], budget: faults({ txns: 2 }), fastDisks: all },
-  "standalone-apache": { ...growing, features: ["bootstrap", "late learners"], late: 2, properties: outcomes },
+  "standalone-votes": { ...growing, ...byVotes, features: ["ZooKeeper's election", "bootstrap"], fastDisks: all },
+  "standalone-apache": { ...growing, features: ["ZooKeeper's election", "bootstrap", "late learners"], late: 2, properties: outcomes },
   "late-pair": {
     ...stopped,
-    features: ["late learners"],
+    features: ["ZooKeeper's election", "late learners"],
     voters: 2,
     late: 1,
     logs: { 2: [first1, second1] },
@@ -201,6 +206,7 @@ export const quickBounds = {
   "deposed-leader": { ...deposed, features: ["leases", "early commit"], allowance: { Confirm: 1 }, budget: faults({ txns: 2 }) },
   "deposed-five": {
     ...deposed,
+    ...byVotes,
     features: ["leases"],
     voters: 5,
     opening: cuts([1, 3], [2, 4, 5]),
@@ -232,6 +238,67 @@ export const quickBounds = {
     budget: faults({ txns: 1 }),
     fastDisks: all,
   },
+  // Server 1 misses the changes that replace server 3 by server 4. Then it reaches only that server, whose files have become a copy.
+  "member-copy": {
+    ...serving,
+    features: ["election", "membership change", "identity"],
+    voters: 4,
+    changes: {
+      spares: 1,
+      voters: [
+        [1, 2, 3, 4],
+        [1, 2, 4],
+      ],
+    },
+    opening: [
+      ...cuts([1], [2, 3, 4]),
+      "rest",
+      reconfigures(2, 0),
+      "rest",
+      reconfigures(2, 1),
+      "rest",
+      ...cuts([2], [3, 4]),
+      ...cuts([3], [4]),
+      "rest",
+      loses(4, "copy"),
+      heals(1, 4),
+    ],
+    paused: [4],
+    staysCut: true,
+    maxRound: 4,
+  },
+  // Server 3 decides on outdated statuses of server 2, even on those of its former process.
+  "statuses-late": {
+    ...serving,
+    ...replacesOne,
+    features: ["election", "repair"],
+    slowLinks: [[2, 3]],
+    files: ["gone"],
+    victims: [2],
+    fastDisks: all,
+  },
+  "statuses-pair": {
+    ...stopped,
+    ...replacesOne,
+    features: ["election", "repair"],
+    voters: 2,
+    slowLinks: [
+      [1, 2],
+      [2, 1],
+    ],
+    files: ["gone"],
+    maxRound: 2,
+    fastDisks: [1, 2],
+  },
+  // Four beats without an answer break a link.
+  "silent-leader": {
+    ...deposed,
+    features: ["election"],
+    paused: all,
+    staysCut: true,
+    allowance: { Beat: 4 },
+    victims: [3],
+  },
   commands: {
     ...serving,
     features: ["timing commands", "early commit"],
@@ -255,6 +322,7 @@ export const quickBounds = {
     allowance: { Command: 1 },
     opening: [loses(1)],
     victims: [1],
+    maxRound: 3,
     fastDisks: all,
   },
   "commands-standalone": { ...growing, features: ["timing commands", "bootstrap"], allowance: { Command: 1 }, maxRound: 1, fastDisks: all },
@@ -282,6 +350,7 @@ export const largeBounds = {
     paused: [1],
     changes: { spares: 0, voters: [[2, 3]] },
     allowance: { Command: 1, Confirm: 1, Reconfigure: 1 },
+    maxRound: 3,
     victims: [1],
     fastDisks: all,
   },

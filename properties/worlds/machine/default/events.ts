@@ -3,7 +3,8 @@ import { acceptsWrites } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Place, Reader } from "../../../engine/explorer/cached.ts"
 import { type Event, isFault, isUp, type Listing, listings as usualListings, positionsOf, type Tag, withinBound } from "../events.ts"
 import type { Position } from "../world.ts"
-import { type Allowance, files, type Rest, type Server, type Stage } from "./world.ts"
+import { portListings } from "./port.ts"
+import { type Allowance, files, hasHeartbeats, type Rest, type Server, type Stage } from "./world.ts"
 
 const spentOf = ({ spent = {} }: Rest): Allowance => spent
 const isStandalone = (server: Server): boolean => server.isStandalone === true
@@ -46,6 +47,7 @@ const furtherEvents = (reader: Reader, stage: Stage, server: Position): readonly
   if (own.proposes) add("Reconfigure", stage.targets.keys())
   if (server + 1 === late) return events
   if (own.isUp) add("Command", stage.commands.keys())
+  if (own.isUp) add("Beat", [0])
   if (replacesAtStart !== true || positionsOf(stage).every((at) => !reader.read(serverAt(stage, at), isUp)))
     add(
       "Replace",
@@ -61,7 +63,8 @@ export const listings = (stage: Stage): readonly Listing[] => {
   const { fastDisks = [] } = stage.constants
   const firstBusy = (reader: Reader): Position => (fastDisks.find((id) => reader.read(serverAt(stage, id - 1), hasTask)) ?? 0) - 1
   const further = positionsOf(stage).map((server) => (reader: Reader) => furtherEvents(reader, stage, server))
-  return [...usualListings(stage), ...withinBound(stage, further)].map((list) => (reader) => {
+  const ofPort = hasHeartbeats(stage) ? portListings(stage, true) : []
+  return [...usualListings(stage), ...withinBound(stage, [...ofPort, ...further])].map((list) => (reader) => {
     const busy = firstBusy(reader)
     return list(reader).filter((event) =>
       busy < 0 ? isAllowed(reader, stage, event) : (event._tag === "Disk" || event._tag === "Flush") && event.server === busy,

@@ -1,10 +1,12 @@
 /** The host of a default server during one event. It lets the modules of the extensions judge the decisions that it sees. */
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
-import { extensionOf, noId } from "../../../../src/protocol/extensions/messages.ts"
+import { noMessages } from "../../../../src/protocol/extensions/heartbeats/pacing.ts"
+import { extensionOf, type Heartbeat, heartbeatVersion, noId } from "../../../../src/protocol/extensions/messages.ts"
 import { peerOf } from "../../../../src/protocol/extensions/peers.ts"
 import { proposalOf } from "../../../../src/protocol/server/server.ts"
 import type { Input, Settings, State, StepResult } from "../../../../src/protocol/server/state.ts"
+import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import {
   committedConfiguration,
@@ -14,6 +16,7 @@ import {
 import { nextMembers, turnOf } from "../../../../src/protocol/zookeeper/reconfiguration/plan.ts"
 import { type Packet, protocolVersion, type Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { whole } from "../../../engine/explorer/cached.ts"
 import { setOf } from "../../elections/checks/specification.ts"
 import { historyOf } from "../../zab/world/world.ts"
 import { changesMembers } from "../configurations.ts"
@@ -23,10 +26,15 @@ import { foreignId } from "../replacements.ts"
 import { Turn, withOrigin } from "../turn.ts"
 import type { Ghosts, Position, Sent } from "../world.ts"
 import { actionsIn } from "./actions.ts"
-import type { Server, Stage } from "./world.ts"
+import { heartbeatPlace, isAlive, linkTo, withLink } from "./port.ts"
+import { hasHeartbeats, type Server, type Stage } from "./world.ts"
 
 /** A notification as the election port sends it. */
 export const sentBy = (notification: Notification, sender: Server): Sent => withOrigin(notification, sender, sender.tree.length === 0)
+
+/** A server with a certain loss reports a negative epoch. */
+const treeOf = (isEmpty: boolean | undefined, peerEpoch: number): string =>
+  isEmpty !== true ? "nodes" : peerEpoch < 0 ? "unknown" : "empty"
 
 const storedId = ({ identity }: Server): number => identity?.id ?? noId
 const isStandalone = (server: Server): boolean => server.isStandalone === true
@@ -63,6 +71,14 @@ export class DefaultTurn extends Turn {
   override start(): void {
     if (this.server.isStandalone === true) this.#change({ isStandalone: false })
     super.start()
+    if (this.#beats) this.beat()
+  }
+
+  /** The limit of messages between two beats is never reached, because beats would come in between. Endless messages fail the search. */
+  override end(): void {
+    const { peer } = this.server
+    if (peer?.pacing !== undefined) this.#change({ peer: { ...peer, pacing: noMessages } })
+    super.end()
   }
 
   protected override settings(): Settings {
@@ -90,19 +106,64 @@ export class DefaultTurn extends Turn {
 
   // The election port
 
+  get #beats(): boolean {
+    return hasHeartbeats(this.stage) && !this.isApache(this.at)
+  }
+
+  beat(): void {
+    this.feed({ _tag: "Beat", busyMs: 0 })
+  }
+
   override notify(to: number, notification: Notification): void {
-    this.draft.write(this.stage.layout.wire(this.at, this.positionOf(to)), sentBy(notification, this.server))
+    const other = this.positionOf(to)
+    if (hasHeartbeats(this.stage)) {
+      this.server = withLink(this.server, other, { last: notification })
+      if (!isAlive(linkTo(this.server, other))) return
+    }
+    const sent = sentBy(this.#beats ? { ...notification, version: heartbeatVersion } : notification, this.server)
+    this.draft.write(this.stage.layout.wire(this.at, other), sent)
+  }
+
+  sendHeartbeat(to: number, heartbeat: Heartbeat): void {
+    const other = this.positionOf(to)
+    if (linkTo(this.server, other).state === "announced")
+      this.draft.write(heartbeatPlace(this.stage, this.at, other), { ...heartbeat, isEmpty: this.server.tree.length === 0 })
+  }
+
+  /** Uses a new connection, and repeats the last notification on it. */
+  linked(other: Position): void {
+    this.server = withLink(this.server, other, { state: "open" })
+    const { last } = linkTo(this.server, other)
+    if (last !== undefined) this.notify(other + 1, last)
+    this.feed({ _tag: "PeerConnected", peer: other + 1 })
+  }
+
+  hangUp(other: Position): void {
+    this.server = withLink(this.server, other, { state: "closed" })
+  }
+
+  readHeartbeat(other: Position): void {
+    const place = heartbeatPlace(this.stage, other, this.at)
+    const heartbeat = this.draft.read(place, whole)!
+    this.draft.write(place, undefined)
+    const { tree, reports } = this.server
+    const [from, isEmpty] = [other + 1, tree.length === 0]
+    const report = reports?.[from]
+    if (isEmpty && report !== undefined)
+      this.#change({ reports: { ...reports, [from]: { ...report, tree: treeOf(heartbeat.isEmpty, heartbeat.peerEpoch) } } })
+    this.feed({ _tag: "HeartbeatReceived", from, heartbeat, isEmpty })
   }
 
   override hear(input: Extract<Input, { _tag: "Notified" }>): void {
     const { origin, notification } = input
     const isEmpty = this.server.tree.length === 0
     if (isEmpty && origin !== undefined) {
-      // A server with a certain loss votes with a negative epoch.
-      const tree = !origin.isEmpty ? "nodes" : notification.notification.peerEpoch < 0 ? "unknown" : "empty"
+      const tree = treeOf(origin.isEmpty, notification.notification.peerEpoch)
       const report = { id: origin.id, tree, isBackup: origin.restored !== undefined }
       this.#change({ reports: { ...this.server.reports, [notification.from]: report } })
     }
+    if (this.#beats && notification.notification.version === heartbeatVersion)
+      this.server = withLink(this.server, notification.from - 1, { state: "announced" })
     this.feed({ ...input, isEmpty })
   }
 
@@ -182,6 +243,10 @@ export class DefaultTurn extends Turn {
 
   established(members: Members | undefined): void {
     this.#keep(members && committedConfiguration(members))
+    // The vote that has founded the ensemble would hide its history from a server that has lost its files.
+    for (const other of positionsOf(this.stage))
+      if (this.#beats && linkTo(this.server, other).last?.peerEpoch === 0)
+        this.server = withLink(this.server, other, { last: standing(this.server.peer!.election) })
     const { standalone } = this.stage.constants
     if (standalone === undefined || this.server.peer?.zab.role !== "LEADING") return
     const written = this.server.tree.filter(({ zxid }) => zxid.epoch === 0).length

@@ -1,6 +1,7 @@
 /**
- * The world of complete servers, with the settings that processes have by default: ids of ensembles, repair, early commits, confirmations, and
- * the checks before the first role. It has no clock. In place of the timing extensions, events give their commands at any moment.
+ * The world of complete servers, with the settings that processes have by default: the election by heartbeats, ids of ensembles, repair, early
+ * commits, confirmations, and the checks before the first role. It has no clock. In place of the other timing extensions,
+ * events give their commands at any moment.
  */
 import { ensembleOf, type Member, type ServerId } from "../../../../src/base/ensemble.ts"
 import type { Commands } from "../../../../src/protocol/extensions/border.ts"
@@ -17,9 +18,10 @@ import type { Event } from "../events.ts"
 import { afterLoss, type Files, losses, lossOf } from "../loss.ts"
 import { replacements, standalone } from "../replacements.ts"
 import * as Machine from "../world.ts"
+import type { Link } from "./port.ts"
 
 /** The limits of the further events, or their numbers so far. */
-export type Allowance = { readonly [Tag in "Replace" | "Command" | "Confirm" | "Reconfigure"]?: number }
+export type Allowance = { readonly [Tag in "Replace" | "Command" | "Confirm" | "Reconfigure" | "Beat"]?: number }
 
 /** The files that a server can have after the event `Replace`. */
 export const fileFaults: readonly { readonly text: string; readonly of: (server: Machine.Server) => Files }[] = [
@@ -39,13 +41,27 @@ const commandsFor = (ids: readonly ServerId[]): readonly Command[] => [
   { name: "endRole", text: "ends its role", give: (step) => step.endRole("Explored", "a timing extension has decided so") },
   { name: "newRound", text: "begins a round", give: (step) => step.newRound() },
   ...ids.flatMap((id): readonly Command[] => [
+    { name: "nominate", text: `nominates ${id}`, give: (step) => step.nominate(id, false) },
     { name: "appoint", text: `appoints ${id}`, give: (step) => step.appoint(id) },
+    // The election takes a wrong nominee back at the end of the step, so only the same step can appoint it.
+    {
+      name: "appoint",
+      text: `nominates and appoints ${id}`,
+      give: (step) => {
+        step.nominate(id, true)
+        step.appoint(id)
+      },
+    },
     { name: "nameSuccessor", text: `names ${id} as successor`, give: (step) => step.nameSuccessor(id) },
   ]),
 ]
 
 export type Constants = Bound & {
   readonly allowance?: Allowance
+  /** False for servers without heartbeats, which use ZooKeeper's election. */
+  readonly keepConnections?: boolean
+  /** The directions in which the messages of the election port, and the end of its connection, can be late. */
+  readonly slowLinks?: readonly (readonly [from: ServerId, to: ServerId])[]
   /** The files of the event `Replace`. */
   readonly files?: readonly (keyof typeof files)[]
   /** True if files are replaced only while all servers are down. */
@@ -62,8 +78,8 @@ export type Constants = Bound & {
   readonly late?: ServerId
   /** Only with `reconfigEnabled`: the number of voters that are no members at the start, and the voters after each possible change. */
   readonly changes?: { readonly spares: number; readonly voters: readonly (readonly ServerId[])[] }
-  /** Faults and writes before the exploration. The servers come to rest after them. They count for the budget and the allowance. */
-  readonly opening?: readonly Event[]
+  /** Faults and writes before the exploration. The servers come to rest after them, and at each `rest`. They count for the budget and the allowance. */
+  readonly opening?: readonly (Event | "rest")[]
   /** The servers that do not notice the opening until the exploration begins. */
   readonly paused?: readonly ServerId[]
   /** True if no cut heals. */
@@ -83,6 +99,9 @@ export type Stage = Machine.Stage & {
 
 export const isDefault = (stage: Machine.Stage): stage is Stage => "commands" in stage
 
+export const hasHeartbeats = (stage: Machine.Stage): stage is Stage & { readonly constants: { readonly keepConnections?: true } } =>
+  isDefault(stage) && stage.constants.keepConnections !== false
+
 /** A server with the facts that only its host knows. They end with its process. */
 export type Server = Machine.Server & {
   /** True while it runs alone, in standalone mode. For the ensemble, it is down. */
@@ -90,10 +109,12 @@ export type Server = Machine.Server & {
   /** True if the standalone server has answered it. */
   readonly hasFound?: boolean
   readonly startsAnew?: boolean
+  /** Only with heartbeats: its connections on the election port, by position. */
+  readonly links?: Readonly<Record<Machine.Position, Link>>
   /** The last established epoch when its service has asked for a confirmation. */
   readonly confirms?: number | undefined
-  /** The files of the others, as their last notifications have described them while its own tree was empty. (Spec: reports in StartingAnew.) */
-  readonly reports?: Readonly<Record<ServerId, PlainData>> | undefined
+  /** The files of the others, as their last messages have described them while its own tree was empty. (Spec: reports in StartingAnew.) */
+  readonly reports?: Readonly<Record<ServerId, Readonly<Record<string, PlainData>>>> | undefined
   /** The property that one of its steps has violated, and the reason. */
   readonly objection?: { readonly property: string; readonly text: string }
 }
@@ -129,6 +150,7 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
   const alone = replacements[standalone]!.of(Machine.down({ disk: Machine.partOf(Machine.first(usual), layout.server(0)).disk }))
   const stage: Stage = {
     ...usual,
+    layout: { ...layout, width: layout.width + (constants.keepConnections === false ? 0 : usual.count ** 2) },
     zab: {
       ...usual.zab,
       ...(changes && { membersAfter: configurations.membersAfter }),

@@ -18,7 +18,11 @@ export type Give = (step: Draft, any: number, other: number) => void
 export const commands: Record<Exclude<keyof Commands, "record">, Give> = {
   endRole: (step) => step.endRole("Test", "a test"),
   newRound: (step) => step.newRound(),
-  appoint: (step, any) => step.appoint(any),
+  nominate: (step, any, other) => step.nominate(any, any !== other),
+  appoint: (step, any, other) => {
+    if (other % 2 === 0) step.nominate(any, true)
+    step.appoint(any)
+  },
   nameSuccessor: (step, any) => step.nameSuccessor(any),
   pauseWrites: (step) => step.pauseWrites(),
   resignSoon: (step) => step.resignSoon("a test"),
