@@ -2,6 +2,7 @@
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { compare, format, uninitialized } from "../../base/zxid.ts"
 import { fillerVersion, intactVersion, noticeIn } from "../extensions/messages.ts"
+import { statusOf } from "../extensions/heartbeats/links.ts"
 import { peerOf } from "../extensions/peers.ts"
 import { acknowledgedBy } from "../extensions/repair/learner.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
@@ -240,7 +241,11 @@ export const earlyCommitEvents = (step: Step): readonly EarlyCommitEvent[] => {
 const withEstablished = ({ before }: Step, event: ZabEvent): ZabEvent => {
   if (event.action !== "HearLeaderInfo" || before === undefined || !isUnderRepair(before.repair)) return event
   const { last } = peerOf(before.peers, before.zab.leader)
-  return last?.state === "LEADING" ? { ...event, established: last.peerEpoch } : event
+  const established = Math.max(
+    statusOf(before, before.zab.leader)?.epoch ?? 0,
+    last?.state === "LEADING" ? last.peerEpoch : 0,
+  )
+  return established > 0 ? { ...event, established } : event
 }
 
 /**

@@ -73,6 +73,12 @@ describe("a new leader", () => {
     expect([after(2), after(3)]).toEqual([false, true])
   })
 
+  it("keeps its term for a follower that connects again after the promises", () => {
+    const promise = received(2, { _tag: "ACKEPOCH", epoch: 1, lastZxid: at(1, 6) })
+    const synchronizing = run(hasEpoch, promise, { _tag: "CurrentEpochWritten", epoch: 3 }).state
+    expect(tags(run(synchronizing, lost(2), chooses(2, 3, { ...older, promised: 3 })))).not.toContain("RoleEnds")
+  })
+
   it("waits for a silent follower if no other term could succeed", () => {
     expect(roleAfter(hasEpoch, ...Array.from({ length: 20 }, () => beat))).toBe("LEADING")
   })
