@@ -25,7 +25,7 @@ import type { Event } from "./events.ts"
 import { progressMs } from "./checks/fail-over.ts"
 import { canCommunicate, isIntact, membersOf } from "./situation.ts"
 import { backup, copy, foreignBackup, foreignVolume, standalone } from "../machine/replacements.ts"
-import type { Position, World } from "./world.ts"
+import { type Position, serverAt, type World } from "./world.ts"
 
 /** An operator gives one server other files, in an ensemble that works. */
 export function* mixUp(present: () => World, seed: number): Generator<Event> {
@@ -83,6 +83,8 @@ export function* migration(present: () => World, seed: number): Generator<Event>
   if (other === backup && scene.random.chance(0.7)) {
     yield* recovery(scene)
     yield* run(scene, { ms: 1100 })
+    // Here, the transaction that ends the repair of a late server counts as a node, so the ensemble is not new any more.
+    if (everybody(scene).some((at) => serverAt(present(), at).tree.length > 0)) return
     for (const at of everybody(scene)) yield { _tag: "Crash", server: at, other: 0 }
   }
   yield { _tag: "Replace", server, other }
