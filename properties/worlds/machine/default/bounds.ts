@@ -239,6 +239,7 @@ export const quickBounds = {
     fastDisks: all,
   },
   // Server 1 misses the changes that replace server 3 by server 4. Then it reaches only that server, whose files have become a copy.
+  // On a fast link, server 4 would learn that before it gets a follower.
   "member-copy": {
     ...serving,
     features: ["election", "membership change", "identity"],
@@ -264,6 +265,10 @@ export const quickBounds = {
       heals(1, 4),
     ],
     paused: [4],
+    slowLinks: [
+      [1, 4],
+      [4, 1],
+    ],
     staysCut: true,
     maxRound: 4,
   },
