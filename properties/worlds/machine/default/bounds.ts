@@ -238,6 +238,16 @@ export const quickBounds = {
     budget: faults({ txns: 1 }),
     fastDisks: all,
   },
+  // The leader fails during its own removal, so the servers elect with different configurations.
+  "member-crash": {
+    ...serving,
+    features: ["election", "membership change"],
+    changes: { spares: 0, voters: [[1, 3]] },
+    allowance: { Reconfigure: 1 },
+    budget: faults({ crash: 1 }),
+    victims: [2],
+    fastDisks: all,
+  },
   // Server 1 misses the changes that replace server 3 by server 4. Then it reaches only that server, whose files have become a copy.
   // On a fast link, server 4 would learn that before it gets a follower.
   "member-copy": {
