@@ -82,7 +82,11 @@ Finalize(s) ==
     /\ Looks(s) /\ WaitIsOver(s)
     /\ LET v == HeardView(s) l == Contract!Choice(v) IN Contract!MayTake(v, l) /\ Take(s, l)
 -----------------------------------------------------------------------------
-Advance(servers, next) == phase' = [s \in Voter |-> IF s \in servers THEN next ELSE phase[s]] /\ UNCHANGED heard
+\* These servers exchange packets with their leader, which ends a silence between them.
+Advance(servers, next) ==
+    LET Exchange(s, t) == (s \in servers /\ leader[s] = t) \/ (t \in servers /\ leader[t] = s)
+    IN  /\ phase' = [s \in Voter |-> IF s \in servers THEN next ELSE phase[s]]
+        /\ heard' = [s \in Voter |-> [t \in Others(s) |-> IF Exchange(s, t) /\ heard[s][t] = Silent THEN Unknown ELSE heard[s][t]]]
 
 Gather(l) == IsElected(l) /\ phase[l] = "new" /\ IsQuorum(l, Followers(l)) /\ Advance(Followers(l), "connected") /\ UNCHANGED vars
 

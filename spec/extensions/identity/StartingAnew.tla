@@ -6,11 +6,10 @@
 (* help foreign data to a quorum against the data of its own ensemble.     *)
 (*                                                                         *)
 (* In module Identity, StartAnew reads the files of all servers. Here, a   *)
-(* server knows only their last notifications, which can be outdated. A    *)
-(* run begins after the operator's work, so no notification is older than  *)
-(* the last change of a volume. The code only comes close to this. With a  *)
-(* role, it ignores the reports of broken links. Without one, it ignores   *)
-(* those of earlier rounds that have arrived before its last role ended.   *)
+(* server knows only their last reports, which can be outdated. A run      *)
+(* begins after the operator's work, so no report is older than the last   *)
+(* change of a volume. In the code, a report expires with its link, and a  *)
+(* change of a volume ends the links of its server.                        *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -24,7 +23,7 @@ VARIABLES
     \* files[s]: the `id` of s, its `tree`, and the flag `isBackup`. A tree is "empty", has "nodes",
     \* or is "unknown" because files are damaged or missing.
     files,
-    \* reports[s][t]: the files of t, as its last notification has described them to s.
+    \* reports[s][t]: the files of t, as its last report has described them to s.
     reports,
     \* The trees that servers have removed.
     removed,

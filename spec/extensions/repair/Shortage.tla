@@ -23,7 +23,7 @@ Own == 1
 Foreign == 2
 
 VARIABLES
-    \* files[s]: the facts that the notifications of s report.
+    \* files[s]: the facts that s reports. They expire with its link, so a view has only present ones.
     \*   state       "intact", "lost" while s is under repair, or "unproven" after it has given up
     \*   id, voters  the records: the ensemble ID, and the voters of the last leader
     \*   former      the record of the voters before a change, or {}

@@ -33,6 +33,9 @@ Shrinking(s) == IF HasChange(s) THEN Fewer ELSE Voter
 \* A removed server stands until the next epoch has committed the change.
 StandsInChange(s) == IF s \in VotersOf(s) THEN "yes" ELSE IF HasChange(s) /\ Epoch(s) = 1 THEN "leaving" ELSE "never"
 
+\* A leaving server has no pre-vote quorum. If it is the only possible leader, the others leave their roles only after syncLimit.
+SyncLimitSpec == Spec /\ \A s \in Voter : WF_vars(TimeOut(s))
+
 \* All servers look for a leader. Choices only depend on the order of the servers, so higher ids have no older histories here.
 ColdInit ==
     /\ links \in Networks
