@@ -179,7 +179,6 @@ const roleOf = ({ tickMs, observerDelayMs, readOnly }: Constants): Required<Role
   syncLimitMs: 5 * tickMs,
   shutdownMs: 5 * tickMs,
   unloggedBytesMax: unloggedMax,
-  answerMs: connectMs,
   observerDelayMs,
   readOnlyAfterMs: readOnly === true ? Math.max(2000, tickMs) : null,
 })

@@ -4,17 +4,24 @@
  */
 import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
+import type { Commands } from "../extensions/border.ts"
 import { statusOf } from "../extensions/heartbeats/links.ts"
 import { isMember, peerOf } from "../extensions/peers.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
 import { isNamedByQuorum, wouldLoseHistory } from "../extensions/repair/votes.ts"
 import type { Vote } from "../zookeeper/election/notification.ts"
 import { equal } from "../zookeeper/election/vote.ts"
+import type { Draft } from "../zookeeper/peer/draft.ts"
 import { elect, startElectionTimer } from "../zookeeper/peer/steps.ts"
-import type { Draft } from "./draft.ts"
+import type { View } from "./facts.ts"
+import type { Output, State } from "./state.ts"
+
+type Step = View &
+  Draft &
+  Pick<Commands, "setElectionTimer"> & { set(changed: Partial<State>): void; emit(output: Output): void }
 
 /** The vote for a server, by its status. An established leader reports no history, so its epoch stands for that. */
-const voteFor = (step: Draft, leader: ServerId): Vote | undefined => {
+const voteFor = (step: Step, leader: ServerId): Vote | undefined => {
   if (leader === step.state.zab.settings.self) return { leader, ...step.history() }
   const status = statusOf(step.state, leader)
   if (status === undefined) return undefined
@@ -23,11 +30,11 @@ const voteFor = (step: Draft, leader: ServerId): Vote | undefined => {
 }
 
 /** The intact servers check the leader of a filler, and an established leader needs no check. */
-const needsChecks = (step: Draft, leader: ServerId): boolean =>
+const needsChecks = (step: Step, leader: ServerId): boolean =>
   leader !== nobody && step.files() !== "lost" && step.epochOf(leader) === 0
 
 /** Ends the election after the checks. Between two nominees, the timer only repeats the notifications. */
-export const finalize = (step: Draft): void => {
+export const finalize = (step: Step): void => {
   const { nominee, election } = step.state
   if (nominee?.isChecked === false) step.set({ nominee: { ...nominee, isChecked: true } })
   else if (step.usesVotes() || !election.waiting) return elect(step, { _tag: "TimerEnded" })
@@ -35,7 +42,7 @@ export const finalize = (step: Draft): void => {
 }
 
 /** Carries out the command `nominate`. */
-export const nominate = (step: Draft, leader: ServerId, isFinal: boolean): void => {
+export const nominate = (step: Step, leader: ServerId, isFinal: boolean): void => {
   const { nominee, election } = step.state
   const vote = election.state === "LOOKING" && needsChecks(step, leader) ? voteFor(step, leader) : undefined
   if (vote === undefined) return nominee && step.set({ nominee: undefined })
@@ -53,7 +60,7 @@ export const nominate = (step: Draft, leader: ServerId, isFinal: boolean): void 
 }
 
 /** True if the guards of data allow a role. A server that may be new founds an ensemble only with a quorum that it sees itself. */
-const mayTakeRole = (step: Draft, leader: ServerId): boolean => {
+const mayTakeRole = (step: Step, leader: ServerId): boolean => {
   const { nominee, repair, zab } = step.state
   if (leader !== zab.settings.self && statusOf(step.state, leader)?.state !== "LEADING") return false
   if (!step.mayFollow(leader) || (isUnderRepair(repair) && repair.clearing !== undefined)) return false
@@ -63,7 +70,7 @@ const mayTakeRole = (step: Draft, leader: ServerId): boolean => {
 }
 
 /** Carries out the command `appoint`. */
-export const appoint = (step: Draft, leader: ServerId): void => {
+export const appoint = (step: Step, leader: ServerId): void => {
   const { repair, members, reader, peers, zab } = step.state
   const history = zab.role === "LOOKING" && mayTakeRole(step, leader) ? voteFor(step, leader) : undefined
   if (history === undefined) return

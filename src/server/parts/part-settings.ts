@@ -70,7 +70,6 @@ export const stateMachineSettings = (
       syncLimitMs: settings.syncLimitTicks * settings.tickTimeMs,
       shutdownMs: Math.min(settings.syncLimitTicks * settings.tickTimeMs, shutdownMsMax),
       unloggedBytesMax,
-      answerMs: settings.cnxTimeoutMs,
       observerDelayMs: settings.observerElectionDelayMs,
       readOnlyAfterMs: settings.service.sessions.readOnlyEnabled ? Math.max(readOnlyAfterMsMin, settings.tickTimeMs) : null,
       asksStandalone: true,

@@ -226,22 +226,13 @@ describe("too few intact servers", () => {
       expect(shortageText(viewOf(run(waiting.state, ...polls(-1)).state))).toMatch(/servers 1, 2 are under repair; without the lost files/)
     })
 
-    describe("without heartbeats", () => {
-      const { end } = waiting.state
-      const slow = { ...waiting.state, end: { ...end, settings: { ...end.settings, answerMs: 5000 } } }
-      const repairAfter = (...inputs: readonly Input[]) => run(slow, ...looks(1, 0, uninitialized), ...inputs).state.repair?._tag
+    it("do not trust a single notification, which can be older than its sender's return", () => {
+      expect(run(waiting.state, ...looks(1, 0, uninitialized), ...repeated(9, poll)).state.repair?._tag).toBe("UnderRepair")
+    })
 
-      it("wait until the host would have closed the connection of a silent server", () => {
-        expect([12, 13].map((count) => repairAfter(...repeated(count, poll)))).toEqual(["UnderRepair", "Unproven"])
-      })
-
-      it("begin that wait again with each connection, because a proxy can accept one for an absent server", () => {
-        const reopened: readonly Input[] = [
-          { _tag: "PeerDisconnected", peer: 1 },
-          { _tag: "PeerConnected", peer: 1 },
-        ]
-        expect(repairAfter(...repeated(3, ...repeated(11, poll), ...reopened))).toBe("UnderRepair")
-      })
+    it("do not trust one that has arrived before their own repair began, either", () => {
+      const { state } = run(started("possible"), ...looks(1, 0, uninitialized), ...looks(3, 1, at(1, 3)), ...repeated(3, poll))
+      expect(state.repair?._tag).toBe("UnderRepair")
     })
   })
 })

@@ -145,7 +145,9 @@ const staleInputs = (state: State): readonly Input[] => {
 }
 
 const ignores = (machine: StateMachine, state: State, input: Input): boolean => {
-  const { state: after, outputs } = machine.step(state, input)
+  const { state: next, outputs } = machine.step(state, input)
+  // A stranger is remembered as long as it is connected.
+  const after = input._tag === "PeerConnected" ? machine.step(next, { _tag: "PeerDisconnected", peer: input.peer }).state : next
   // Any packet is a sign of life, which can change the heartbeats.
   const isSilent = outputs.every(({ _tag }) => _tag === "Heartbeat" || _tag === "CutOff")
   return after.zab === state.zab && after.election === state.election && !(stranger in after.peers) && isSilent
