@@ -7,6 +7,7 @@ import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
 import type { RoleSettings as ProcessRoleSettings } from "./extensions/border.ts"
 import { drains, type HandOver, handsOver } from "./extensions/hand-over/state.ts"
+import { leaderLost } from "./extensions/heartbeats/heartbeats.ts"
 import type { Heartbeats } from "./extensions/heartbeats/state.ts"
 import { isUnderRepair, type PossiblyNew, type UnderRepair } from "./extensions/repair/state.ts"
 import type { Draft } from "./server/draft.ts"
@@ -229,7 +230,9 @@ const take = (step: Draft, input: Input): void => {
   const { role } = step.state.zab
   switch (input._tag) {
     case "LeaderLost":
-      return role === "FOLLOWING" ? step.endRole("LeaderLost", input.why ?? "lost its leader") : undefined
+      if (role !== "FOLLOWING") return
+      leaderLost(step, step.state.zab.leader)
+      return step.endRole("LeaderLost", input.why ?? "lost its leader")
     case "LearnerLost":
       return role === "LEADING"
         ? takeAsProcess(step, { _tag: "ConnectionLost", other: input.learner, why: "", isReplaced: false })
@@ -257,7 +260,8 @@ const take = (step: Draft, input: Input): void => {
 /** Takes an input without the decisions that depend on earlier notifications. */
 const takeAndForget = (step: Draft, input: Input): void => {
   const { peers, zab } = step.state
-  if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable") return
+  // Heartbeats need the notification that announces them.
+  if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable" || input._tag === "Beat") return
   const promised = input._tag === "Received" && "acceptedEpoch" in input.packet ? input.packet.acceptedEpoch : epochMax
   if (input._tag === "Notified") {
     hearConfiguration(step, input.notification.from, input.notification.notification)

@@ -118,7 +118,7 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
   const backup: Origin = { ...own, id: noId, files: "lost", restored: { peerEpoch: 1, zxid: { epoch: 1, counter: 1 } } }
   const hear = (one: State, from: number, origin: Origin, isEmpty: boolean, fields: Partial<Notification> = {}): StepResult =>
     machine.step(machine.step(one, { _tag: "PeerConnected", peer: from }).state, {
-      ...proposal(one, from, { electionEpoch: 0, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
+      ...proposal(one, from, { electionEpoch: one.election.clock, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
       isEmpty,
     })
   const among = (origin: Origin, fields?: Partial<Notification>): State =>
@@ -249,7 +249,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
       ({ why }) => why === "told",
     )
   const [voter = stranger] = otherVoters(state.election)
-  const forgetful = { ...withSettings({ remembersVotes: false }), heartbeats: undefined }
+  const forgetful = { ...withSettings({ remembersVotes: false }), heartbeats: undefined, peers: {} }
   const forgotten = exported.step(forgetful, proposal(state, voter, { electionEpoch: 0, zxid: Zxid.zero, peerEpoch: 0 }))
   return allHold(course, {
     "LeaderLost is the end of the connection to a leader": agree(
@@ -271,7 +271,7 @@ const exportsAgree = inEachStage("exports", (_, state, course) => {
     "a leader resigns only before the last round":
       !leads || hasEnded(state) || (resigns(state.election.clock + 1) && !resigns(state.election.clock)),
     "a server that forgets votes keeps nothing about its peers":
-      forgotten.state.peers === state.peers && !puts(exported.step(forgetful, { _tag: "PeerDisconnected", peer: voter }), "Call"),
+      forgotten.state.peers === forgetful.peers && !puts(exported.step(forgetful, { _tag: "PeerDisconnected", peer: voter }), "Call"),
     "a server that forgets votes still answers them": !isServing(state) || puts(forgotten, "Election"),
   })
 })
