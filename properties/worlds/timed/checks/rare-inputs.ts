@@ -109,7 +109,8 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
   const { identity, election, zab, repair } = state
   const [first, ...rest] = otherVoters(election)
   if (identity === undefined || identity.id === noId || identity.startsAnew || first === undefined || rest.length === 0) return true
-  if (zab.role !== "LOOKING") return true
+  // The probe speaks for the others by notifications, which their real statuses would overrule.
+  if (zab.role !== "LOOKING" || [first, ...rest].some((id) => statusOf(state, id) !== undefined)) return true
   const own: Origin = { id: identity.id, isEmpty: false, files: "intact", restored: undefined, voters: identity.voters }
   const [empty, foreign] = [
     { ...own, isEmpty: true },
