@@ -34,10 +34,10 @@ const linkOf = ({ last, reportedBeats, silentLeaders = 0, ...link }: Link): read
   silentLeaders,
 ]
 
-/** The values on which steps of the default server depend, too. The polls for the log do not count. */
+/** The values on which steps of the default server depend, too. The polls for the log do not count, nor do unset fields. */
 const ofDefault = ({ election, zab, repair, knownCommit, hasServed, founding, members, next, heartbeats }: State) => ({
   heartbeats: heartbeats && { ...heartbeats, links: Object.entries(heartbeats.links).map(([id, link]) => [id, linkOf(link)]) },
-  repair: isUnderRepair(repair) ? { ...repair, shortPolls: 0 } : repair,
+  repair: isUnderRepair(repair) ? { repeated: undefined, fills: false, ...repair, shortPolls: 0 } : repair,
   knownCommit,
   hasServed,
   founding,
