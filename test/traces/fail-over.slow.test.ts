@@ -7,6 +7,8 @@ import { expect, it, onTestFinished } from "vitest"
 import type { Edit } from "../../properties/engine/mutants/loader.ts"
 import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
 
+const ignore = (): void => {}
+
 const actionsIn = (text: string): readonly string[] => [...new Set(text.match(/(?<="action":")\w+/g))]
 
 /** The exit code of `check:trace` for the simulated run, the recorded actions, and the rejected ones. */
@@ -31,13 +33,25 @@ it("the specification allows a run with a cut, a hand-over, a silent leader and 
   expect(recorded).toEqual(expect.arrayContaining(["Report", "LeaveRole", "HandOver", "HearHandOver", "Appoint", "Crash"]))
 })
 
+it("the specification allows the trace that version 0.4.0 has written of this run", async () => {
+  const file = join(import.meta.dirname, "traces/fail-over-0.4.0.ndjson")
+  expect(await runCheckTrace([file], ignore, ignore)).toBe(0)
+})
+
 it.each([
+  [
+    "a server leads before a quorum has chosen it",
+    "Appoint",
+    "extensions/heartbeats/choice.ts",
+    'other?.state === "LOOKING" && other.choice === id',
+    "true",
+  ],
   [
     "a follower leaves a silent leader without a quorum that agrees",
     "LeaveRole",
     "extensions/heartbeats/reach.ts",
-    "ownStatus(view).hasPreVoteQuorum",
-    "true",
+    "({ hasPreVoteQuorum }) => hasPreVoteQuorum",
+    "() => true",
   ],
   ["a link counts as broken after three beats", "Report", "extensions/heartbeats/times.ts", "silenceMinMs = 700", "silenceMinMs = 500"],
   [

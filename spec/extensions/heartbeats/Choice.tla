@@ -113,7 +113,9 @@ IsUnanimous(s, chosen) == \A t \in s.voters : t = s.self \/ Chooses(s, t, chosen
 (*                                                                         *)
 (* A server promises each epoch once, and one under repair can join only   *)
 (* until the epoch is chosen. A silent learner may only pause, so the      *)
-(* leader waits for it unless some server is electable without it.         *)
+(* leader waits for it unless some server is electable without it. After   *)
+(* the promises, a follower that has lost its connection can return, so    *)
+(* that a long synchronization of another one continues.                   *)
 (***************************************************************************)
 MayBeReplaced(s) ==
     PossibleQuorum(s) # "none" \/ \E t \in DOMAIN s.statuses : s.statuses[t].state = "LOOKING" /\ s.statuses[t].isElectable
@@ -121,7 +123,8 @@ MayBeReplaced(s) ==
 CanEstablish(s, term) ==
     LET HasPromised(t) == IF t \in term.learners THEN t \in term.rejoined ELSE s.statuses[t].promised >= term.epoch
         CanJoin(t)     == (t \in term.learners \/ Counts(s.statuses[t])) /\ ~(term.awaitsPromises /\ HasPromised(t))
-        Helps(t)       == IF Hears(s, t) THEN s.statuses[t].choice = s.self /\ (term.epoch = 0 \/ CanJoin(t))
+        IsWilling(t)   == s.statuses[t].choice = s.self \/ (~term.awaitsPromises /\ s.statuses[t].isLeaderless /\ Counts(s.statuses[t]))
+        Helps(t)       == IF Hears(s, t) THEN IsWilling(t) /\ (term.epoch = 0 \/ CanJoin(t))
                           ELSE t \notin s.absent \/ (t \in term.learners /\ ~MayBeReplaced(s))
     IN  QuorumWith(s, Helps) # "none"
 -----------------------------------------------------------------------------

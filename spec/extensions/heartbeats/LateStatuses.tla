@@ -34,7 +34,8 @@ HeardView(s) ==
          statuses |-> [t \in {t \in Others(s) \ silent : heard[s][t] # Unknown} |-> heard[s][t]],
          absent |-> silent, silent |-> silent, mayFollow |-> Voter, mayFill |-> {},
          leader |-> leader[s], epoch |-> OwnEpoch(s),
-         term |-> [epoch |-> IF phase[s] = "new" THEN 0 ELSE 1, awaitsPromises |-> FALSE, learners |-> LearnersOf(s), rejoined |-> {}],
+         term |-> [epoch |-> IF phase[s] = "new" THEN 0 ELSE 1, awaitsPromises |-> phase[s] = "new",
+                   learners |-> LearnersOf(s), rejoined |-> {}],
          isAppointed |-> FALSE, disconnected |-> {}, hearsOldVoter |-> FALSE]
 
 HasFollowers(s) == Leads(s) /\ phase[s] # "new"

@@ -152,7 +152,14 @@ it.each([
 })
 
 it("canEstablish is CanEstablish", () => {
-  const first = combinations({ choice: [self, 3], availability: ["intact", "new", "filling", "hung"], promised: [2, 3, 4] })
+  const first = combinations({
+    state: ["LOOKING", "FOLLOWING"],
+    choice: [self, 3],
+    isLeaderless: [false, true],
+    availability: ["intact", "new", "filling", "hung"],
+    promised: [2, 3, 4],
+    peerEpoch: [2, 3],
+  })
   const second = [{ choice: self }, ...combinations({ state: ["LOOKING", "FOLLOWING"], isElectable: [false, true], peerEpoch: [1, 3] })]
   const links = combinations({ one: [...withoutStatus, ...first], other: [...withoutStatus, ...second] })
   const terms = combinations({ epoch: [0, 3], awaitsPromises: [false, true], rejoined: listsOf([undefined, false, true], 2) }).map(

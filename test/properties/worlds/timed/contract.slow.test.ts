@@ -36,6 +36,14 @@ it.each(["isFree", "isReady", "isFit"] as const)("the module refuses a server th
   expect(await violationWith("StatusIsTrue", without)).toBe("StatusIsTrue")
 })
 
+it("the module refuses a server that always reports itself as its choice", async () => {
+  const selfish = ({ heartbeats, ...state }: State): State => ({
+    ...state,
+    heartbeats: heartbeats?.told && { ...heartbeats, told: { ...heartbeats.told, choice: state.zab.settings.self } },
+  })
+  expect(await violationWith("VotesCount", selfish)).toBe("VotesCount")
+})
+
 it("the module refuses an abstention of a server that hears a quorum", async () => {
   const abstaining = (state: State): State => (state.zab.phase === "BROADCAST" ? { ...state, abstainsMs: state.abstainsMs + 1 } : state)
   expect(await violationWith("RoundsHaveGrounds", abstaining)).toBe("RoundsHaveGrounds")
