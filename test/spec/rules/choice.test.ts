@@ -136,9 +136,9 @@ it("choice is Choice", () => {
 })
 
 it.each([
-  ["isChosen", "IsChosen", availabilities],
-  ["isUnanimous", "IsUnanimous", ["intact", "hung"]],
-] as const)("%s is %s", (name, operator, availability) => {
+  ["isChosen", "IsChosen", Choice.isChosen, availabilities],
+  ["isUnanimous", "IsUnanimous", Choice.isUnanimous, ["intact", "hung"]],
+] as const)("%s is %s", (_, operator, rule, availability) => {
   const links = [...withoutStatus, ...combinations({ state: ["LOOKING", "FOLLOWING"], choice: [nobody, self, 3], availability })]
   const situations = situationsOf(listsOf(links, 2), [{ fillFrom: 2 }, ...combinations({ voters: configurations })])
   return expectEqual(
@@ -146,7 +146,7 @@ it.each([
     `${operator}(s, chosen)`,
     situations.flatMap((one) => {
       const s = Object.freeze(situationData(one))
-      return [nobody, self, 3].map((chosen) => ({ s, chosen: idOf(chosen), answer: Choice[name](one, chosen) }))
+      return [nobody, self, 3].map((chosen) => ({ s, chosen: idOf(chosen), answer: rule(one, chosen) }))
     }),
   )
 })
@@ -154,7 +154,7 @@ it.each([
 it("canEstablish is CanEstablish", () => {
   const first = combinations({
     state: ["LOOKING", "FOLLOWING"],
-    choice: [self, 3],
+    choice: [nobody, self, 3],
     isLeaderless: [false, true],
     availability: ["intact", "new", "filling", "hung"],
     promised: [2, 3, 4],

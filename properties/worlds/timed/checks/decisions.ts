@@ -82,7 +82,9 @@ const rolesEndRightly: Property = {
     const { state, moves } = step
     if (moves?.some((move) => move.action === "LeaveRole" && !allows(course, "Leaves", move.state)) === true) return false
     const isOver = state.zab.role === "LOOKING" || state.rolePhase._tag === "HandingOver" || state.stop === "ready"
-    return isOver || !isIdleBeat(step) || allows(course, "Stays", state)
+    // Most beats are in a working role, for which MustEnd is false by its first conditions.
+    const works = state.zab.phase === "BROADCAST" && state.heartbeats?.told?.isFree === false
+    return isOver || works || !isIdleBeat(step) || allows(course, "Stays", state)
   },
 }
 
