@@ -1,4 +1,9 @@
-/** Shortens failing runs by omitting events that the violation does not need. Without a limit of time, the result depends only on the run. */
+/**
+ * Shortens failing runs by omitting events that the violation does not need. Without a limit of time, the result depends only on the run.
+ *
+ * fast-check cannot do this. It generates numbers, each of which picks one of the events that are enabled in its state, so that removing
+ * a number changes the meaning of all later ones.
+ */
 import { partsToOmit } from "../../src/base/delta-debugging.ts"
 
 /** Processes an event. Returns undefined if the event is impossible or changes nothing. */
