@@ -123,7 +123,9 @@ MayBeReplaced(s) ==
 CanEstablish(s, term) ==
     LET HasPromised(t) == IF t \in term.learners THEN t \in term.rejoined ELSE s.statuses[t].promised >= term.epoch
         CanJoin(t)     == (t \in term.learners \/ Counts(s.statuses[t])) /\ ~(term.awaitsPromises /\ HasPromised(t))
-        IsWilling(t)   == s.statuses[t].choice = s.self \/ (~term.awaitsPromises /\ s.statuses[t].isLeaderless /\ Counts(s.statuses[t]))
+        MayReturn(t)   == /\ s.statuses[t].state = "LOOKING" \/ s.statuses[t].choice = Nobody
+                          /\ Counts(s.statuses[t]) /\ s.statuses[t].promised <= term.epoch
+        IsWilling(t)   == s.statuses[t].choice = s.self \/ (~term.awaitsPromises /\ MayReturn(t))
         Helps(t)       == IF Hears(s, t) THEN IsWilling(t) /\ (term.epoch = 0 \/ CanJoin(t))
                           ELSE t \notin s.absent \/ (t \in term.learners /\ ~MayBeReplaced(s))
     IN  QuorumWith(s, Helps) # "none"

@@ -26,7 +26,10 @@ Others(s)     == Voter \ {s}
 OwnEpoch(s)   == IF phase[s] = "serving" THEN Epoch(s) ELSE 0
 LearnersOf(l) == {s \in Others(l) : leader[s] = l /\ phase[s] # "new"}
 
-\* The view of module PartitionsContract. Only the difference between the epoch 0 and a later one matters in a term.
+\* The module has no promises. A term has the epoch of its leader's history, so a server has promised a later one if it has a later epoch.
+Promised(s) == Epoch(s)
+
+\* The view of module PartitionsContract.
 HeardView(s) ==
     LET silent == {t \in Others(s) : heard[s][t] = Silent}
     IN  [self |-> s, voters |-> VotersOf(s), participants |-> VotersOf(s), quorums |-> QuorumsOf(s), stands |-> Stands(s),
@@ -34,7 +37,7 @@ HeardView(s) ==
          statuses |-> [t \in {t \in Others(s) \ silent : heard[s][t] # Unknown} |-> heard[s][t]],
          absent |-> silent, silent |-> silent, mayFollow |-> Voter, mayFill |-> {},
          leader |-> leader[s], epoch |-> OwnEpoch(s),
-         term |-> [epoch |-> IF phase[s] = "new" THEN 0 ELSE 1, awaitsPromises |-> phase[s] = "new",
+         term |-> [epoch |-> IF phase[s] = "new" THEN 0 ELSE Epoch(s), awaitsPromises |-> phase[s] = "new",
                    learners |-> LearnersOf(s), rejoined |-> {}],
          isAppointed |-> FALSE, disconnected |-> {}, hearsOldVoter |-> FALSE]
 
@@ -48,7 +51,7 @@ Status(s) ==
          isLeaderless |-> free, hasPreVoteQuorum |-> free /\ Stands(s) = "yes" /\ Contract!ReachesFreeQuorum(v),
          isElectable |-> own.isElectable \/ Leads(s), handicap |-> own.handicap, hasFollowers |-> HasFollowers(s),
          choice |-> IF Looks(s) THEN Contract!Choice(v) ELSE leader[s],
-         promised |-> 0, omitsReceiver |-> FALSE, hearsOldVoter |-> FALSE]
+         promised |-> Promised(s), omitsReceiver |-> FALSE, hearsOldVoter |-> FALSE]
 
 Hear(s, t) ==
     LET news == IF Linked(s, t) THEN Status(t) ELSE Silent

@@ -10,6 +10,9 @@ Complete   == {Network(Pairs)}
 AnyNetwork == {Network(pairs) : pairs \in SUBSET Pairs}
 OneBadLink == {Network(Pairs \ {pair}) : pair \in Pairs}
 
+\* Of three voters, server 2 is linked with one of the others.
+OnePartner == {Network({{1, 2}}), Network({{2, 3}})}
+
 \* The server with the highest id has no link that works in both directions.
 Deaf == {Network({pair \in Pairs : Cardinality(Voter) \notin pair})}
 
