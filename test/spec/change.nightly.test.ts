@@ -19,9 +19,10 @@ const squeezed = (text: string): string => text.replaceAll(/\s+/g, " ")
 
 it("the manual leads from a wrong idea to a changed protocol", { timeout: 3_600_000 }, () => {
   const cwd = scratch()
-  for (const name of ["package.json", "packages", "properties", "spec", "src"])
+  for (const name of ["bin", "package.json", "package-lock.json", "packages", "properties", "spec", "src"])
     cpSync(join(root, name), join(cwd, name), { recursive: true })
-  symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"))
+  // bin/run would install a clone that lacks one of these.
+  for (const name of ["node_modules", "dist"]) symlinkSync(join(root, name), join(cwd, name))
   commitAll(join(cwd, "spec"))
   const [edits, sessions] = [blocks("diff"), blocks("text")]
 

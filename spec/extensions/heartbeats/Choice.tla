@@ -8,8 +8,8 @@
 (*    quorum that can follow it.                                           *)
 (* 2. Each server reports its choice: the best electable server that it    *)
 (*    reaches and can follow.                                              *)
-(* 3. A server leads when a quorum chooses it, and gives up when these     *)
-(*    cannot establish its epoch.                                          *)
+(* 3. A server leads when a quorum chooses it, and gives up when too few   *)
+(*    can establish its epoch.                                             *)
 (* 4. A server follows its choice while that one says that it leads.       *)
 (*                                                                         *)
 (* The operators have the names of the functions in choice.ts.             *)
@@ -33,7 +33,7 @@ FailedTermsMin == 2
 
 Hears(s, t)    == t \in DOMAIN s.statuses
 Counts(status) == status.availability \in {"intact", "new"}
-IsLost(status) == status.availability \in {"repairing", "filling"}
+IsUnderRepair(status) == status.availability \in {"repairing", "filling"}
 IsOlder(a, b)  == a.epoch < b.epoch \/ (a.epoch = b.epoch /\ a.zxid < b.zxid)
 Leads(status)  == status.state = "LEADING" /\ ~status.isLeaderless
 
@@ -41,7 +41,7 @@ Leads(status)  == status.state = "LEADING" /\ ~status.isLeaderless
 QuorumWith(s, Passes(_)) ==
     LET present == {t \in s.voters : t = s.self \/ Passes(t)}
         counted == {t \in present : Hears(s, t) => Counts(s.statuses[t])}
-        lost    == {t \in present : Hears(s, t) /\ IsLost(s.statuses[t])}
+        lost    == {t \in present : Hears(s, t) /\ IsUnderRepair(s.statuses[t])}
     IN  IF counted \in s.quorums THEN "whole"
         ELSE IF lost # {} /\ (counted \cup lost) \in s.mayFill THEN "filled" ELSE "none"
 -----------------------------------------------------------------------------
@@ -52,7 +52,7 @@ QuorumWith(s, Passes(_)) ==
 (***************************************************************************)
 CanBeLed(s, other) ==
     /\ ~other.omitsReceiver
-    /\ \/ IsLost(other)
+    /\ \/ IsUnderRepair(other)
        \/ IsOlder(other.history, s.own.history)
        \/ other.history = s.own.history /\ s.stands # "leaving"
 
@@ -84,7 +84,7 @@ IsCandidate(status) == IF status.state = "LOOKING" THEN status.isElectable ELSE 
 
 \* A server can follow an established leader with any history, because that leader has every commit.
 CanFollow(s, other) ==
-    other.epoch > 0 \/ IF IsLost(s.own) THEN other.needsFillers ELSE ~IsOlder(other.history, s.own.history)
+    other.epoch > 0 \/ IF IsUnderRepair(s.own) THEN other.needsFillers ELSE ~IsOlder(other.history, s.own.history)
 
 Choice(s) ==
     LET own        == Candidacy(s)
