@@ -117,6 +117,14 @@ describe("a server without files", () => {
     expect([roleAfter(state, chooses(2, 3)), roleAfter(state, heartbeat(2, { epoch: 5, choice: 3 }))]).toEqual(["LOOKING", "FOLLOWING"])
   })
 
+  it("follows no leader that lacks a history of which it has heard before it gave up its files", () => {
+    const withHeard = (counter: number): State => ({
+      ...amongNew,
+      repair: { _tag: "Unproven", atLeast: { peerEpoch: 1, zxid: at(1, counter) } },
+    })
+    expect([7, 8].map((counter) => roleAfter(withHeard(counter), leads(3), timerEnded))).toEqual(["FOLLOWING", "LOOKING"])
+  })
+
   it("passes over no history that it sees, even if its owner is not electable", () => {
     const withData = chooses(2, 0, { ...asNew, zxid: at(0, 7), isFit: false })
     expect([roleAfter(amongNew, leads(3, asNew)), roleAfter(amongNew, withData, leads(3, asNew))]).toEqual(["FOLLOWING", "LOOKING"])

@@ -21,7 +21,7 @@ import type { Notification } from "../../../src/protocol/zookeeper/election/noti
 import { type ConfigurationReader, leaderWithConfiguration } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { says, settingsOf, three } from "../zookeeper/election/conversation.ts"
-import { beat, chooses } from "./choosing.ts"
+import { beat, chooses, leads } from "./choosing.ts"
 import { ack, at, heartbeat, received, run, type Run } from "./leading.ts"
 import { lost, roleSettings } from "./role-settings.ts"
 
@@ -250,6 +250,16 @@ describe("an empty server", () => {
     }
     expect([besideEpoch(1).repair?._tag, besideEpoch(4).repair?._tag]).toEqual(["Unproven", "UnderRepair"])
     expect(shortageText(viewOf(besideEpoch(4)))).toContain("the empty tree of server 3 would replace the restored data; start all servers")
+  })
+
+  it("is not followed by a server with a backup, even if a quorum serves with it", () => {
+    const restored = run(started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" }), beat).state
+    const roleBeside = (isEmpty: boolean): string => {
+      const announced = [2, 3].flatMap((from) => hears(from, { ...proposes(from), version: heartbeatVersion }, { isEmpty }))
+      const serving = [heartbeat(2, { epoch: 4, choice: 3, isEmpty }), leads(3, { epoch: 4, isEmpty })]
+      return run(restored, ...announced, ...serving).state.zab.role
+    }
+    expect([roleBeside(false), roleBeside(true)]).toEqual(["FOLLOWING", "LOOKING"])
   })
 
   it("is named as a danger to a backup while a server is missing", () => {
