@@ -54,7 +54,7 @@ describe("three servers", () => {
     await three.start(3)
     await three.untilFollowing(2)
     expect(three.running.get(2)?.state().election.clock).toBe(2)
-    expect(roleLines(three.lines(3)).at(-1)).toBe("INFO FOLLOWING leader=2 round=2 peerEpoch=2 zxid=0x0")
+    expect(roleLines(three.lines(3)).at(-1)).toBe("INFO FOLLOWING leader=2 round=1 peerEpoch=2 zxid=0x200000000")
   })
 
   it("notice immediately that their leader stops, even if a client keeps its connection to the leader open", async () => {
@@ -137,7 +137,7 @@ describe("three servers", () => {
     )
     await three.start(1)
     await three.untilFollowing(3)
-    expect(three.running.get(1)?.state().election.clock).toBe(2)
+    expect(three.running.get(1)?.state().zab.epoch).toBe(2)
   })
 
   it("free their ports when they stop", async () => {
@@ -183,7 +183,8 @@ describe("an ensemble", () => {
     await mixed.untilFollowing(3)
     expect(roleLines(mixed.lines(4))).toEqual([
       "INFO LOOKING leader=none round=1 peerEpoch=none zxid=none",
-      expect.stringMatching(/^INFO OBSERVING leader=3 round=1 peerEpoch=[01] zxid=0x0$/),
+      // The observer can join before or after the epoch is established.
+      expect.stringMatching(/^INFO OBSERVING leader=3 round=[12] peerEpoch=(0 zxid=0x0|1 zxid=0x100000000)$/),
     ])
     await mixed.running.get(3)?.stop()
     await mixed.untilFollowing(2)

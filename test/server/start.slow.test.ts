@@ -121,7 +121,7 @@ describe("a trace", () => {
       linesOf(file)
         .map(({ trace, action }) => trace ?? action)
         .filter((name) => name !== "Report"),
-    ).toEqual(["zoocheck/1", "LoseDisk", "Start", "Finalize", "Return"])
+    ).toEqual(["zoocheck/1", "LoseDisk", "Start", "Appoint", "Return"])
   })
 
   it("is not written into the trace of another server or into any other file", async () => {

@@ -1,5 +1,6 @@
 /** Events, servers and runs of the world of complete servers, as text. */
 import { nobody } from "../../../src/base/ensemble.ts"
+import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import type { Run } from "../../engine/explorer/command.ts"
 import { plainPacket } from "../zab/world/abstraction.ts"
 import { txnsText as historyText } from "../zab/report/words.ts"
@@ -10,6 +11,11 @@ import { losses } from "./loss.ts"
 import { serverRun } from "./picture.ts"
 import type { Step } from "./running.ts"
 import { otherTimers, partOf, type Position, type Server, type World } from "./world.ts"
+
+export const heartbeatText = (from: string | number, to: string | number, status: Heartbeat | undefined): string => {
+  if (status === undefined) return `${from} → ${to}`
+  return `${from} → ${to}: ${status.state}, ${status.availability}, chooses ${status.choice === nobody ? "nobody" : status.choice}`
+}
 
 /** Describes an event in the state before it. */
 export const eventText = (world: World, { _tag, server, other }: Event): string => {
@@ -25,10 +31,8 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
       const vote = note === undefined ? "" : `: ${note.state} for ${note.leader} in round ${note.electionEpoch}`
       return `${id(other)} → ${id(server)}${vote}`
     }
-    case "Heartbeat": {
-      const status = partOf(world, heartbeatPlace(world.stage, other, server))
-      return `${id(other)} → ${id(server)}: ${status?.state}, ${status?.availability}, chooses ${status?.choice === nobody ? "nobody" : status?.choice}`
-    }
+    case "Heartbeat":
+      return heartbeatText(id(other), id(server), partOf(world, heartbeatPlace(world.stage, other, server)))
     case "Dial":
       return `${id(server)} is connected to ${id(other)}`
     case "Connect":

@@ -58,7 +58,7 @@ describe("a server in the foreground", () => {
         .split("\n")
         .map((line) => (JSON.parse(line) as { readonly action?: string }).action)
       expect(actions.slice(0, 3)).toEqual([undefined, "LoseDisk", "Start"])
-      expect(actions).toContain("Finalize")
+      expect(actions).toContain("Appoint")
     })
 
   it("continues after SIGQUIT and SIGHUP, and logs them", async () => {

@@ -10,12 +10,13 @@ import { losses } from "../../../worlds/machine/loss.ts"
 import { type Event, isDisturbance } from "../../../worlds/timed/events.ts"
 import { replacements } from "../../../worlds/machine/replacements.ts"
 import { isGoal } from "../../../worlds/timed/step.ts"
-import { alarms, type Constants, type Moment, surroundingsOf, type World } from "../../../worlds/timed/world.ts"
+import { alarms, type Constants, heartbeatsPlace, type Moment, surroundingsOf, type World } from "../../../worlds/timed/world.ts"
 import type { Story } from "../../../../src/cli/report/story.ts"
 import { withShortZxids } from "../../../../src/cli/report/words.ts"
 import { worldStory } from "../../../engine/report/story.ts"
 import { serverRun } from "../../../worlds/machine/picture.ts"
-import { eventText as untimedText } from "../../../worlds/machine/words.ts"
+import { eventText as untimedText, heartbeatText } from "../../../worlds/machine/words.ts"
+import { partOf } from "../../../worlds/machine/world.ts"
 
 export const aboutText = (constants: Constants): string => {
   const { apache, spares, tickMs } = constants
@@ -103,6 +104,10 @@ export const shownIn = (steps: readonly Step<World, Event>[]): readonly Moment[]
 const detailOf = (world: World, event: Event): string => {
   if (event._tag === "Tick") return "time passes"
   if (event._tag === "Heal") return "all links, processes and disks work again"
+  if (event._tag === "Heartbeat") {
+    const [status] = partOf(world, heartbeatsPlace(world.stage, event.other, event.server))
+    return heartbeatText(event.other + 1, event.server + 1, status)
+  }
   if (event._tag === "Reconfigure") return `the members become ${event.members.map(memberText).join(", ")}`
   return isDisturbance(event) && event._tag !== "PowerLoss"
     ? eventText(event).replace(/^server /, "")
