@@ -264,7 +264,9 @@ export const log: FullLogPart<State> = {
     const first = server.start(settings, { ...stored, lastZxid: lastZxidOf(history), window: above(history, base) })
     const state: State = { peer: first.state, stored, tasks: [], tree: history, connections: new Map(), opened: 0, reads: [] }
     const marker: readonly FullLogOutput[] = hasLostDisk ? [{ _tag: "Write", file: "loss", data: "" }, { _tag: "Sync" }] : []
-    return finish({ state, nowMs: 0, inputs: [], outputs: [...marker, nextBeat, nextHalfTick] }, first.outputs)
+    // A server remembers one that its configuration lacks only while they are connected.
+    const inputs = idsOf(all).flatMap((peer): Input[] => (peer === self ? [] : [{ _tag: "PeerConnected", peer }]))
+    return finish({ state, nowMs: 0, inputs, outputs: [...marker, nextBeat, nextHalfTick] }, first.outputs)
   },
   step: (state, input) => {
     const call: Call = { state: { ...state, connections: new Map(state.connections) }, nowMs: input.nowMs, inputs: [], outputs: [] }

@@ -65,7 +65,6 @@ export const rareStepCounter = (): ((step: Step) => void) => {
     else if (input?._tag === "TimePassed" && input.timer === "repair" && isUnderRepair(before.repair))
       reach("polls of a server under repair")
     if (before.heartbeats?.links !== state.heartbeats?.links) linksChange(before, state)
-    if (before.abstainsMs > 0 && !isUnderRepair(before.repair) && isUnderRepair(state.repair)) reach("repairs begun during an abstention")
     if (ensemble !== before.election.settings.ensemble && ensemble.guest === self) reach("configurations borrowed")
     for (const output of outputs) {
       if (output._tag === "StartAnew") reach("empty servers that give up their ensemble")

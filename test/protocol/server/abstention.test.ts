@@ -36,6 +36,14 @@ it("a server that was elected in vain sends nothing in the next round", () => {
   ])
 })
 
+it("the beginning of a repair ends an abstention, which would hide it from the others", () => {
+  const { state } = run(
+    { ...abstaining.state, repair: { _tag: "Unproven", atLeast: undefined } },
+    notified(2, { ...voteFor(2), peerEpoch: 3 }, 1),
+  )
+  expect([abstaining.state.abstainsMs > 0, state.repair?._tag, state.abstainsMs]).toEqual([true, "UnderRepair", 0])
+})
+
 it("a server that nobody has voted for joins a later round as usual", () => {
   expect(receivers(run(looking, notified(1, voteFor(1), 2)))).toEqual([1, 2, 3, 4])
 })

@@ -9,13 +9,10 @@ import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import * as Choice from "./choice.ts"
-import { beatsInState, hasAnnounced, isBroken, linkOf, statusesOf } from "./links.ts"
+import { beatsInState, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
 import { failuresOf, type State, type Step, type View } from "./state.ts"
 import type { PeerStatus } from "./status.ts"
 import { appointedBeatsMax } from "./times.ts"
-
-const isDisconnected = ({ peers }: State, id: ServerId): boolean =>
-  peers[id]?.connection === "lost" || peers[id]?.connection === "gone"
 
 /** True if a connected server runs Apache ZooKeeper or an earlier version, or sends no heartbeats. */
 export const isOld = (state: State, id: ServerId): boolean => {

@@ -1,5 +1,4 @@
 // The failovers go through all combinations, and reveal bugs that need one of them. No random fault helps.
-import { readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { combinationsOf, combinationText } from "../../../../properties/campaigns/log/combinations.ts"
@@ -56,12 +55,12 @@ it("a combination is not covered if the library ignores its membership change", 
   expect(marked).toEqual([true, false])
 })
 
-it("the manual has the numbers of combinations, which grow with the capabilities", () => {
-  const manual = readFileSync(new URL("../../../../docs/replicated-logs.md", import.meta.url), "utf8")
-  for (const servers of [3, 5]) {
-    const lists = [{}, { ...changes, stopsRemovedServers: true }, changes].map((declared) => combinationsOf(servers, declared))
-    expect(manual).toContain(`| ${servers} | ${lists.map((list) => new Set(list.map(combinationText)).size).join(" | ")} |`)
-  }
+it.each([
+  [3, [55, 124, 154]],
+  [5, [42, 142, 342]],
+])("the combinations of %i servers grow with the capabilities", (servers, counts) => {
+  const lists = [{}, { ...changes, stopsRemovedServers: true }, changes].map((declared) => combinationsOf(servers, declared))
+  expect(lists.map((list) => new Set(list.map(combinationText)).size)).toEqual(counts)
 })
 
 describe("an injected bug", () => {

@@ -33,11 +33,10 @@ const expectValidated = async (first: World, events: readonly Event[], server: n
 }
 
 describe.each([
-  { voters: 2, leader: 2, events: [...all("Start", 1, 2), wait, ...all("LoseDisk", 1), ...all("Start", 1), wait] },
-  { voters: 4, leader: 4, events: [...all("Start", 1, 2, 3, 4), wait, ...all("LoseDisk", 1, 2), ...all("Start", 1, 2), wait] },
-])("with a filler among $voters voters", ({ voters, leader, events }) => {
+  { voters: 2, leader: 2, filler: 1, events: [...all("Start", 1, 2), wait, ...all("LoseDisk", 1), ...all("Start", 1), wait] },
+  { voters: 4, leader: 4, filler: 2, events: [...all("Start", 1, 2, 3, 4), wait, ...all("LoseDisk", 1, 2), ...all("Start", 1, 2), wait] },
+])("with a filler among $voters voters", ({ voters, leader, filler, events }) => {
   const first = ensembleOf(voters)
-  const filler = 1
 
   it.each([leader, filler])("the specification allows the steps of server %i", async (server) => {
     expect(tracesOf(first, events, server).traces[0]!.zab.text).toMatch(/"LEADERINFO","epoch":\d+,"fills":true/)
