@@ -146,8 +146,8 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     // Emptied servers beside one with its former data are under repair. If they prevent a quorum, they report the standalone server as missing.
     const silent = (): SimulatedMember | undefined => {
       const intact = voters.filter((member) => !hasHad(ensemble, member, "RepairBegun"))
-      // Half of the voters are enough if an emptied server fills their quorum.
-      const isFilled = voters.some((member) => hasHad(ensemble, member, "FillsQuorum"))
+      // Half of the voters are enough if an emptied server fills their quorum. With heartbeats, it does so only after their wait.
+      const isFilled = voters.some((member) => hasHad(ensemble, member, "FillsQuorum") || hasLogged(ensemble, member, "standaloneAwaited"))
       return 2 * intact.length > participants || isFilled
         ? intact.find((member) => !hasLogged(ensemble, member, "standaloneAwaited"))
         : voters.find(
