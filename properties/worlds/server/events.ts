@@ -8,7 +8,7 @@ import type { State, Step } from "../../../src/protocol/server/state.ts"
 import { changesOf, isUsual } from "../../../src/protocol/server/step-text.ts"
 import { hasEnded, isWithdrawn } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { LoggedEvent } from "../../../src/server/log/events.ts"
-import { rareStepCounter } from "./rare-steps.ts"
+import { countRareSteps } from "./rare-steps.ts"
 
 type Role = State["election"]["state"]
 
@@ -70,11 +70,10 @@ function* eventsBetween(before: State | undefined, state: State): Generator<Serv
 /** Returns a function that takes the steps of one server, also after restarts, and passes on their events. */
 export const stepObserver = (tell: (event: ServerEvent) => void): ((step: Step) => void) => {
   let used: Ensemble | undefined
-  const countRare = rareStepCounter()
   return (step) => {
     const { before, state, input, outputs } = step
     const { ensemble, self } = state.zab.settings
-    countRare(step)
+    countRareSteps(step)
     if (before === undefined) tell({ _tag: "Started" })
     if (ensemble !== used) {
       const isChange = used !== undefined && JSON.stringify(used.members) !== JSON.stringify(ensemble.members)

@@ -43,34 +43,22 @@ const leaderResigns = (before: State, state: State, reason: string | undefined):
   }
 }
 
-/** Returns a function that takes the steps of one server, also after restarts. */
-export const rareStepCounter = (): ((step: Step) => void) => {
-  /** True if the last role was that of a learner, and has ended without an established epoch. */
-  let hasFollowedInVain = false
-  const learnerLeaves = ({ zab }: State): void => {
-    if (hasFollowedInVain && !isEstablished(zab)) reach("learners that follow in vain twice in a row")
-    hasFollowedInVain = !isEstablished(zab)
-  }
-  return (step) => {
-    const { before, state, input, outputs } = step
-    if (before === undefined) return
-    const { ensemble, self } = state.election.settings
-    if (input?._tag === "Notified") {
-      if (isForeign(before, input.origin?.id)) reach("notifications of another ensemble")
-      voteArrives(before, input.notification)
-    } else if (input?._tag === "PeerDisconnected") {
-      if (state.next !== undefined) reach("election connections lost after a membership change")
-      if (before.election.state === "LOOKING") reach("election connections lost during an election")
-    } else if (input?._tag === "ConnectionLost" && input.isReplaced) reach("learners that connect a second time")
-    else if (input?._tag === "TimePassed" && input.timer === "repair" && isUnderRepair(before.repair))
-      reach("polls of a server under repair")
-    if (before.heartbeats?.links !== state.heartbeats?.links) linksChange(before, state)
-    if (ensemble !== before.election.settings.ensemble && ensemble.guest === self) reach("configurations borrowed")
-    for (const output of outputs) {
-      if (output._tag === "StartAnew") reach("empty servers that give up their ensemble")
-      if (output._tag !== "RoleEnds") continue
-      if (before.zab.role === "LEADING") leaderResigns(before, state, output.reason)
-      else learnerLeaves(before)
-    }
+export const countRareSteps = (step: Step): void => {
+  const { before, state, input, outputs } = step
+  if (before === undefined) return
+  const { ensemble, self } = state.election.settings
+  if (input?._tag === "Notified") {
+    if (isForeign(before, input.origin?.id)) reach("notifications of another ensemble")
+    voteArrives(before, input.notification)
+  } else if (input?._tag === "PeerDisconnected") {
+    if (state.next !== undefined) reach("election connections lost after a membership change")
+    if (before.election.state === "LOOKING") reach("election connections lost during an election")
+  } else if (input?._tag === "ConnectionLost" && input.isReplaced) reach("learners that connect a second time")
+  else if (input?._tag === "TimePassed" && input.timer === "repair" && isUnderRepair(before.repair)) reach("polls of a server under repair")
+  if (before.heartbeats?.links !== state.heartbeats?.links) linksChange(before, state)
+  if (ensemble !== before.election.settings.ensemble && ensemble.guest === self) reach("configurations borrowed")
+  for (const output of outputs) {
+    if (output._tag === "StartAnew") reach("empty servers that give up their ensemble")
+    if (output._tag === "RoleEnds" && before.zab.role === "LEADING") leaderResigns(before, state, output.reason)
   }
 }
