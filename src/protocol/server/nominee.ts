@@ -8,7 +8,7 @@ import type { Commands } from "../extensions/border.ts"
 import { statusOf } from "../extensions/heartbeats/links.ts"
 import { isMember, peerOf } from "../extensions/peers.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
-import { isNamedByQuorum, wouldLoseHistory } from "../extensions/repair/votes.ts"
+import { seesQuorum, wouldLoseHistory } from "../extensions/repair/votes.ts"
 import type { Vote } from "../zookeeper/election/notification.ts"
 import { equal } from "../zookeeper/election/vote.ts"
 import type { Draft } from "../zookeeper/peer/draft.ts"
@@ -66,7 +66,7 @@ const mayTakeRole = (step: Step, leader: ServerId): boolean => {
   if (!step.mayFollow(leader) || (isUnderRepair(repair) && repair.clearing !== undefined)) return false
   if (!needsChecks(step, leader)) return true
   const isChecked = nominee?.isChecked === true && nominee.vote.leader === leader
-  return isChecked && (repair === undefined || isNamedByQuorum(step, leader))
+  return isChecked && (repair === undefined || seesQuorum(step))
 }
 
 /** Carries out the command `appoint`. */

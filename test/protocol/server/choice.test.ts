@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
 import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
+import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../src/protocol/server/facts.ts"
 import type { Input, State } from "../../../src/protocol/server/state.ts"
 import { beat, chooses, connects, lastStatus, leads } from "./choosing.ts"
@@ -115,6 +116,20 @@ describe("a server without files", () => {
     const { state } = run(amongNew, leads(3, { epoch: 5 }))
     expect([state.repair?._tag, state.zab.role]).toEqual(["UnderRepair", "LOOKING"])
     expect([roleAfter(state, chooses(2, 3)), roleAfter(state, heartbeat(2, { epoch: 5, choice: 3 }))]).toEqual(["LOOKING", "FOLLOWING"])
+  })
+
+  it("joins its leader also if its host announces no connections", () => {
+    const notified = [2, 3].map((from) => connects(from)[1]!)
+    expect(roleAfter(empty, ...notified, leads(3, { epoch: 5 }), heartbeat(2, { epoch: 5, choice: 3 }))).toBe("FOLLOWING")
+  })
+
+  it("advises no operator to give up data beside a follower whose leader it cannot reach", () => {
+    const repairing = run(amongNew, leads(3, { epoch: 5 }), { _tag: "PeerDisconnected", peer: 3 }).state
+    const textAfter = (status: Input) => shortageText(viewOf(run(repairing, status).state))
+    expect([textAfter(chooses(2, 0)), textAfter(heartbeat(2, { epoch: 5, choice: 3 }))]).toEqual([
+      expect.stringContaining("continue"),
+      undefined,
+    ])
   })
 
   it("follows no leader that lacks a history of which it has heard before it gave up its files", () => {
