@@ -278,6 +278,8 @@ export const open = Effect.fnUntraced(function* ({
   if (zabTracing !== undefined) yield* zabTracing.begin(database.recovered, machineSettings.zab.ensemble)
   log("INFO", `server ${own.id}, ${reconfiguration.roleText()}`)
   eventLog.listening(electionPort, zabHost.connections)
+  // The ports are open already, and a server that is no member here gets heartbeats only if it connects after the first beat.
+  if (keepConnections) yield* openBeats({ feed: inbox.feedFirst, openedAtMs, progress, overdue: peerPorts.duringLongStep })
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
@@ -298,7 +300,6 @@ export const open = Effect.fnUntraced(function* ({
       Deferred.doneUnsafe(readyToStop, Effect.void)
     },
   })
-  if (keepConnections) yield* openBeats({ feed: inbox.feed, openedAtMs, progress, overdue: peerPorts.duringLongStep })
 
   // A shutdown begins here, while all parts still run. After an error, the server ends at once.
   yield* Effect.addFinalizer((exit) =>

@@ -265,7 +265,8 @@ export const log: FullLogPart<State> = {
     const state: State = { peer: first.state, stored, tasks: [], tree: history, connections: new Map(), opened: 0, reads: [] }
     const marker: readonly FullLogOutput[] = hasLostDisk ? [{ _tag: "Write", file: "loss", data: "" }, { _tag: "Sync" }] : []
     // A server remembers one that its configuration lacks only while they are connected.
-    const inputs = idsOf(all).flatMap((peer): Input[] => (peer === self ? [] : [{ _tag: "PeerConnected", peer }]))
+    const connections = idsOf(all).flatMap((peer): Input[] => (peer === self ? [] : [{ _tag: "PeerConnected", peer }]))
+    const inputs: Input[] = [{ _tag: "Beat", busyMs: 0 }, ...connections]
     return finish({ state, nowMs: 0, inputs, outputs: [...marker, nextBeat, nextHalfTick] }, first.outputs)
   },
   step: (state, input) => {

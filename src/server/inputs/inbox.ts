@@ -6,6 +6,8 @@ import { type Driver, driverOf, type DriverOptions, type Prepare } from "../../p
 import type { Input } from "../../protocol/server/state.ts"
 
 export type Inbox = Pick<Driver, "feed" | "state"> & {
+  /** Like `feed`, but before `run` the input precedes those that wait. */
+  readonly feedFirst: (input: Input) => void
   /** False before `run`. Inputs wait then, and `state` throws. */
   readonly hasStarted: () => boolean
   /** Takes the first step, and then processes the waiting inputs and all later ones, until the scope closes. */
@@ -25,6 +27,10 @@ export const newInbox = (): Inbox => {
   return {
     feed: (input) => {
       if (driver === undefined) waiting.push(input)
+      else driver.feed(input)
+    },
+    feedFirst: (input) => {
+      if (driver === undefined) waiting.unshift(input)
       else driver.feed(input)
     },
     state: () => {
