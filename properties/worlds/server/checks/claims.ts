@@ -205,12 +205,9 @@ export const claimsOf = (
     if (type !== opCode.auth && type !== opCode.sasl) conversation.unanswered.push({ xid, type, sentAt: world.now() })
   }
 
-  /** The time of each server's last watch event. */
-  const lastEventAt = new Map<number, number>()
-
-  /** True if a server is still sending the events of a large transaction. Answers wait for them, but pings do not (docs/failover.md). */
-  const hasBacklog = (id: number): boolean => {
-    if (!slicesEvents || world.now() - (lastEventAt.get(id) ?? -Infinity) > answerMaxMs) return false
+  /** Answers wait for the events of a large transaction, but a ping does not, and then has no zxid. It can precede the first event. */
+  const overtakesBacklog = (head: Buffer): boolean => {
+    if (!slicesEvents || head.readBigInt64BE(4) !== -1n) return false
     reach("pings that overtake a backlog of events")
     return true
   }
@@ -220,7 +217,6 @@ export const claimsOf = (
     const isHandshake = conversation.timeoutMs === undefined
     if (isHandshake)
       Object.assign(conversation, { timeoutMs: head.readInt32BE(4), session: head.readBigInt64BE(8), isReadOnly: head[36] === 1 })
-    if (!isHandshake && head.readInt32BE(0) === -1) lastEventAt.set(id, world.now())
     const { unanswered } = conversation
     const position = isHandshake ? 0 : unanswered.findIndex(({ xid }) => xid === head.readInt32BE(0))
     const [request] = position === -1 ? [] : unanswered.splice(position, 1)
@@ -236,7 +232,7 @@ export const claimsOf = (
       leader !== id &&
       endedAt === undefined &&
       request.sentAt > ledUntil &&
-      !hasBacklog(id)
+      !overtakesBacklog(head)
     )
       found(
         violation(
