@@ -100,7 +100,8 @@ export const ensembleIn = async (cluster: Cluster, namespace: string, level: "re
     const volumes = async (): Promise<readonly string[]> =>
       (await run(`kubectl get pvc ${claims} --ignore-not-found --output custom-columns=:spec.volumeName`)).match(/volume-\d+/g) ?? []
     const old = await volumes()
-    await run(`kubectl delete pvc ${claims} --wait=false; kubectl delete pod ${pods.join(" ")} --grace-period 1`)
+    // kubectl can miss the end of a pod whose successor has the same name, and then waits for ever.
+    await run(`kubectl delete pvc ${claims} --wait=false; kubectl delete pod ${pods.join(" ")} --grace-period 1 --wait=false`)
     await until(async () => (await volumes()).filter((volume) => !old.includes(volume)).length === pods.length)
   }
 
