@@ -147,7 +147,9 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     const silent = (): SimulatedMember | undefined => {
       const intact = voters.filter((member) => !hasHad(ensemble, member, "RepairBegun"))
       // Half of the voters are enough if an emptied server fills their quorum. With heartbeats, it does so only after their wait.
-      const isFilled = voters.some((member) => hasHad(ensemble, member, "FillsQuorum") || hasLogged(ensemble, member, "standaloneAwaited"))
+      const isFilled =
+        voters.some((member) => hasHad(ensemble, member, "FillsQuorum")) ||
+        (2 * intact.length === participants && intact.some((member) => hasLogged(ensemble, member, "standaloneAwaited")))
       return 2 * intact.length > participants || isFilled
         ? intact.find((member) => !hasLogged(ensemble, member, "standaloneAwaited"))
         : voters.find(

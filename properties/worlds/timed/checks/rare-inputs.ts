@@ -109,17 +109,18 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
   const { identity, election, zab, repair } = state
   const [first, ...rest] = otherVoters(election)
   if (identity === undefined || identity.id === noId || identity.startsAnew || first === undefined || rest.length === 0) return true
-  // The probe speaks for the others by notifications, which their real statuses would overrule.
-  if (zab.role !== "LOOKING" || [first, ...rest].some((id) => statusOf(state, id) !== undefined)) return true
+  if (zab.role !== "LOOKING") return true
   const own: Origin = { id: identity.id, isEmpty: false, files: "intact", restored: undefined, voters: identity.voters }
   const [empty, foreign] = [
     { ...own, isEmpty: true },
     { ...own, id: identity.id + 1 },
   ]
   const backup: Origin = { ...own, id: noId, files: "lost", restored: { peerEpoch: 1, zxid: { epoch: 1, counter: 1 } } }
+  // These notifications start ZooKeeper's election, which then reads the waiting votes. A report of an earlier round would not count.
+  const electionEpoch = Math.max(election.clock, ...Object.values(state.peers).map(({ last }) => last?.electionEpoch ?? 0))
   const hear = (one: State, from: number, origin: Origin, isEmpty: boolean, fields: Partial<Notification> = {}): StepResult =>
     machine.step(machine.step(one, { _tag: "PeerConnected", peer: from }).state, {
-      ...proposal(one, from, { electionEpoch: one.election.clock, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
+      ...proposal(one, from, { electionEpoch, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
       isEmpty,
     })
   const among = (origin: Origin, fields?: Partial<Notification>): State =>
