@@ -63,7 +63,7 @@ export type Input =
   | WithFormerStatus<Extract<ProcessInput, { readonly _tag: "HeartbeatReceived" }>>
   | Conclusion
 
-/** @deprecated No server steps aside any more. Read `handicap`. */
+/** @deprecated No server sets this field. Read `handicap`. */
 type FormerStatus = { readonly isAside?: boolean | undefined }
 
 type WithFormerStatus<Message> = Message & { readonly heartbeat: FormerStatus }
