@@ -78,7 +78,7 @@ export const exemptions = {
   },
   BesideApache: {
     reason:
-      "Apache's servers send no heartbeats, so only the limit of Progress applies, and only to a quorum whose servers all reach each other",
+      "Apache's servers send no heartbeats, so only the limit of Progress applies, and only to a quorum whose servers all reach each other, and no voter without a quorum",
     limit: ["mixed-ensembles", "Failover is slower"],
     run: "timed/exempt-BesideApache.json",
   },
@@ -92,6 +92,11 @@ export const exemptions = {
     reason: "after `zkServer.sh continue` at the end of a run, a leader may lack committed transactions",
     limit: ["acknowledged-writes-can-be-lost", "without the server that has the newest data"],
     run: "server/exempt-OperatorContinues.json",
+  },
+  VotesInPartition: {
+    reason: "with `keepConnections=false`, a server that reaches too few of more than three voters can win every election",
+    limit: ["the-service-can-pause", "With `keepConnections=false`, a partial partition"],
+    run: "server/exempt-VotesInPartition.json",
   },
   UnheardClient: {
     reason: "a session ends a timeout after its last request, although its client has received something since",

@@ -251,14 +251,20 @@ View(s) ==
      term     |-> [learners |-> Event.view.learners],
      statuses |-> [t \in DOMAIN Event.view.peers |-> StatusIn(Event.view.peers[t], s)]]
 
+\* The servers that speak for a leader that s does not hear.
+WitnessesOf(s, l) ==
+    IF l \in DOMAIN Event.view.peers THEN {}
+    ELSE {t \in DOMAIN Event.view.peers : LET its == View(s).statuses[t] IN its.epoch # 0 /\ its.choice = l /\ l # s}
+
 MayAppoint(s, l) ==
     \/ l = successor
     \/ l = s /\ Contract!MayLead(View(s), {t \in Voter : received[s][t].leader = s})
     \/ Contract!Follows(View(s), l)
+    \/ WitnessesOf(s, l) # {}
 
 VotesByView(s, l) ==
-    IF l \notin DOMAIN Event.view.peers THEN {KeptVote(s, l)}
-    ELSE {KeptVote(s, l), HeardVote(l, Event.view.peers[l].epoch, Event.view.peers[l].history)}
+    {KeptVote(s, l)} \cup {HeardVote(l, Event.view.peers[t].epoch, Event.view.peers[t].history) :
+                              t \in WitnessesOf(s, l) \cup ({l} \cap DOMAIN Event.view.peers)}
 
 StepOfFailOver(s) ==
     /\ Up(s)

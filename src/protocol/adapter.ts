@@ -70,6 +70,7 @@ type WithFormerStatus<Message> = Message & { readonly heartbeat: FormerStatus }
 
 /** @deprecated These fields are always 0, empty or missing. */
 type FormerCounters = {
+  readonly abstainsMs: number
   readonly heartbeats?:
     | {
         readonly told: FormerStatus | undefined
@@ -173,6 +174,7 @@ const withFormerFields = (
         ? { successor: handOver.successor, asked: handOver.asked, passed: handOver.passed }
         : undefined,
     isSuccessor: state.isAppointed,
+    abstainsMs: 0,
     repair: isUnderRepair(repair) ? { ...repair, silentPolls: {} } : repair,
     leaving: awaitsDisk(state),
     isWithdrawn: isWithdrawn(state),
@@ -218,7 +220,11 @@ export type Server = {
    */
   readonly start: (settings: Settings, recovered: Recovered) => StepResult
   /** Applies one input to a server's state. A wrapper may accept only `MachineState`. */
-  step(this: void, state: MachineState | (ProcessState & Unchecked<"isSuccessor">), input: Input): StepResult
+  step(
+    this: void,
+    state: MachineState | (ProcessState & Unchecked<"isSuccessor" | "abstainsMs">),
+    input: Input,
+  ): StepResult
 }
 
 const settingsIn = (state: ProcessState): RoleSettings => state.end.settings

@@ -35,7 +35,7 @@ const timedFormat: RunFormat<Event, Constants> = {
         ),
         Schema.TaggedStruct("HandOver", { ...ofServer, untrusted: natural }),
         Schema.TaggedStruct("Reconfigure", { ...ofServer, members: Schema.Array(member), moves: Schema.Boolean }),
-        Schema.TaggedStruct("Block", { links: Schema.Array(Schema.Tuple([server, server])) }),
+        ...tagged(["Block", "Mute"], { links: Schema.Array(Schema.Tuple([server, server])) }),
         Schema.TaggedStruct("Heal", {}),
         Schema.TaggedStruct("Tick", { toMs: duration, isLate: Schema.Boolean }),
         Schema.TaggedStruct("Run", {

@@ -29,10 +29,14 @@ ${optionLines(options)}
 Exit code 0: all properties hold; 1: a property is violated; 2: the usage is invalid.
 `
 
-const situationLines = ({ start, servers, cuts, disturbance }: Situation): readonly string[] => [
+const situationLines = ({ start, servers, cuts, isMuted, disturbance }: Situation): readonly string[] => [
   `${starts[start]}:`,
   ...servers.map(({ state, mark }, at) => `  server ${at + 1}${mark === undefined ? "" : ` (${mark})`} ${states[state]}`),
-  ...(cuts.length === 0 ? [] : [`  no packets pass between ${cuts.map((cut) => cut.join(" and ")).join(", ")}`]),
+  ...(cuts.length === 0
+    ? []
+    : [
+        `  ${isMuted === true ? "the election ports are blocked" : "no packets pass"} between ${cuts.map((cut) => cut.join(" and ")).join(", ")}`,
+      ]),
   ...(disturbance === undefined ? [] : [`  server ${disturbance.server} ${disturbances[disturbance.kind]} during the recovery`]),
 ]
 
@@ -98,7 +102,9 @@ export const exploreFailover = async (
     const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
     print(`${`failover --bound ${name}`.padEnd(38)}${count(situations).padStart(9)} situations${seconds.padStart(7)} s`)
   }
-  print(`\nThe ensemble serves from ${counted(served, "situation")}. In the others, it may wait (docs/limits.md):`)
+  print(
+    `\nThe ensemble serves from ${counted(served, "situation")}.${waits.size === 0 ? "" : " In the others, it may wait (docs/limits.md):"}`,
+  )
   for (const [outage, times] of waits) print(`${count(times).padStart(9)}  ${outages[outage].text}`)
   return 0
 }

@@ -31,6 +31,8 @@ export const quickBounds = {
   "addition-3": { ...change, marks: servers(3, "added") },
   "observer-3-one": { ...restart, marks: servers(4, "observer"), unusualMax: 1, cutsMax: 1 },
   "apache-3-one": { ...failure, marks: servers(3, "leader", "apache"), unusualMax: 1 },
+  "ports-3-first": { ...first, marks: servers(3), isMuted: true },
+  "ports-3-one": { ...restart, marks: servers(3), unusualMax: 1, isMuted: true },
   "disturbed-3-one": { ...restart, marks: servers(3), states: absent, unusualMax: 1, cutsMax: 1, isDisturbed: true },
 } as const satisfies Readonly<Record<string, Bound>>
 
@@ -46,6 +48,7 @@ export const largeBounds = {
   "removal-4": { ...change, marks: servers(4, "removed"), cutsMax: 1 },
   "addition-4": { ...change, marks: servers(4, "added"), cutsMax: 1 },
   "apache-3": { ...restart, marks: servers(3, "apache"), unusualMax: 2 },
+  "ports-5": { ...failure, marks: servers(5, "leader"), unusualMax: 1, cutsMax: 3, isMuted: true },
   "disturbed-3": { ...failure, marks: servers(3, "leader"), unusualMax: 2, cutsMax: 1, isDisturbed: true },
   "disturbed-4": { ...restart, marks: servers(4), states: absent, unusualMax: 2, cutsMax: 1, isDisturbed: true },
   "disturbed-5": { ...restart, marks: servers(5), states: absent, unusualMax: 3, cutsMax: 0, isDisturbed: true },

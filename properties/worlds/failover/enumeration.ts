@@ -9,6 +9,8 @@ export type Bound = {
   /** The most servers in other states than the usual one, and the most broken links; undefined for no limit. */
   readonly unusualMax?: number
   readonly cutsMax?: number
+  /** True if the broken links block only the election ports. */
+  readonly isMuted?: boolean
   /** True if a further fault is tried at each stage of each recovery. */
   readonly isDisturbed?: boolean
   /** The number of orders in which simultaneous steps are taken; usually one. */
@@ -88,10 +90,12 @@ const isReachable = (situation: Situation): boolean => {
 
 export function* situationsOf(bound: Bound): Generator<Situation> {
   for (const servers of assignmentsOf(bound)) {
-    const { start } = bound
+    const { start, isMuted } = bound
     if (!isReachable({ start, servers, cuts: [] })) continue
     for (const cuts of cutsOf(servers, bound.cutsMax))
       for (let order = 0; order < (bound.orders ?? 1); order++)
-        yield* new Map(numberingsOf({ start, servers, cuts, order }).map((one) => [textOf(one), one])).values()
+        yield* new Map(
+          numberingsOf({ start, servers, cuts, ...(isMuted && cuts.length > 0 && { isMuted }), order }).map((one) => [textOf(one), one]),
+        ).values()
   }
 }

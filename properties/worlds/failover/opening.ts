@@ -53,12 +53,15 @@ const each = (_tag: "Start" | "Crash" | "Hang" | "Pause" | "Write", ids: readonl
 
 const blocks = (cuts: Situation["cuts"]): Event => ({ _tag: "Block", links: cuts.flatMap(([one, other]) => both(one - 1, other - 1)) })
 
+const faultyLinks = ({ cuts, isMuted }: Situation): Event =>
+  isMuted === true ? { _tag: "Mute", links: cuts.map(([one, other]) => [one - 1, other - 1]) } : blocks(cuts)
+
 /** Pauses a server. The end of a pause heals all faults, so the lasting ones begin again. */
 export const pausing = (situation: Situation, id: number): readonly Event[] => [
   ...each("Pause", [id]),
   { _tag: "Run", ms: 1500, seed: 0 },
   { _tag: "Heal" },
-  blocks(situation.cuts),
+  faultyLinks(situation),
   ...each(
     "Hang",
     idsWith(situation, ({ state }) => state === "hung"),
@@ -155,7 +158,7 @@ const failing = (first: World, situation: Situation, key: unknown): World => {
       ...missed,
       ...behind.map((id): Event => ({ _tag: "Reset", server: id - 1, other: leader - 1 })),
       { _tag: "Heal" },
-      blocks(situation.cuts),
+      faultyLinks(situation),
       ...each("Crash", having("down", "restarted")),
       ...having("emptied").map((id): Event => ({ _tag: "LoseDisk", server: id - 1, other: 0 })),
       ...each("Start", having("restarted", "emptied")),
@@ -172,7 +175,7 @@ export const opening = (situation: Situation, { isPlain, mutant }: Servers): Wor
   const first = sharedWorld(key, () => beginning(constants, mutant))
   if (situation.start === "failure") return failing(first, situation, key)
   return play(withDisks(first, situation), [
-    blocks(situation.cuts),
+    faultyLinks(situation),
     ...each(
       "Start",
       idsWith(situation, ({ state }) => state !== "down"),

@@ -16,7 +16,12 @@ export type Recovery = {
 }
 
 /** `isExpected` is true for the servers that must follow a leader. `order` selects the order of simultaneous steps. */
-export const recover = (first: World, limitMs: number, isExpected: (at: number, leader: number) => boolean, order = 0): Recovery => {
+export const recover = (
+  first: World,
+  limitMs: number,
+  isExpected: (at: number, leader: number, world: World) => boolean,
+  order = 0,
+): Recovery => {
   const moments: Moment[] = []
   let world = first
   const play = (event: Event): void => {
@@ -34,7 +39,9 @@ export const recover = (first: World, limitMs: number, isExpected: (at: number, 
     const leader = workingLeader(world)
     if (leader === undefined) return undefined
     const learners = learnersOf(world, leader)
-    return positionsOf(world.stage).every((at) => at === leader || learners.includes(at) || !isExpected(at, leader)) ? leader : undefined
+    return positionsOf(world.stage).every((at) => at === leader || learners.includes(at) || !isExpected(at, leader, world))
+      ? leader
+      : undefined
   }
   const result = (servedMs: number | undefined, failure?: Recovery["failure"]): Recovery => {
     const [why] = positionsOf(world.stage).flatMap((at) => serverAt(world, at).failed ?? [])

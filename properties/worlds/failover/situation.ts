@@ -57,6 +57,8 @@ export type Situation = {
   readonly servers: readonly Server[]
   /** The pairs of ids between which no packet passes. */
   readonly cuts: readonly (readonly [number, number])[]
+  /** True if the cuts block only the election ports. The text then has `1~2` for `1-2`. */
+  readonly isMuted?: boolean | undefined
   readonly disturbance?: Disturbance | undefined
   /** The number of an order of simultaneous steps, other than the usual one. */
   readonly order?: number | undefined
@@ -65,11 +67,11 @@ export type Situation = {
 export const serverText = ({ state, mark }: Server): string => (mark === undefined ? state : `${state}/${mark}`)
 
 /** An example is `failure current,behind,down/leader 1-2 restart:2@37 #3`. */
-export const textOf = ({ start, servers, cuts, disturbance: late, order }: Situation): string =>
+export const textOf = ({ start, servers, cuts, isMuted, disturbance: late, order }: Situation): string =>
   [
     start,
     servers.map(serverText).join(),
-    cuts.map((cut) => cut.join("-")).join(),
+    cuts.map((cut) => cut.join(isMuted === true ? "~" : "-")).join(),
     late && `${late.kind}:${late.server}@${late.steps}`,
     order && `#${order}`,
   ]
@@ -121,14 +123,22 @@ export const situationOf = (text: string): Situation => {
     const [state = "", mark] = one.split("/")
     return { state: known("state", state, Object.keys(states) as State[]), mark: mark === undefined ? mark : known("mark", mark, marks) }
   })
+  const isMuted = cut.includes("~")
   const cuts = (cut === "" ? [] : cut.split(",")).map((pair) => {
-    const [one = 0, other = 0] = pair.split("-").map(Number)
+    const [one = 0, other = 0] = pair.split(isMuted ? "~" : "-").map(Number)
     if (servers[one - 1] === undefined || servers[other - 1] === undefined || one === other)
-      throw new UsageError(`"${pair}" is no link; name two of the ${servers.length} servers, as in 1-2`)
+      throw new UsageError(`"${pair}" is no link; name two of the ${servers.length} servers, as in 1${isMuted ? "~" : "-"}2`)
     return [one, other] as const
   })
   const disturbance = late === undefined ? late : disturbanceOf(late, servers.length)
-  return checked({ start: known("start", start, Object.keys(starts) as Start[]), servers, cuts, disturbance, order })
+  return checked({
+    start: known("start", start, Object.keys(starts) as Start[]),
+    servers,
+    cuts,
+    ...(isMuted && { isMuted }),
+    disturbance,
+    order,
+  })
 }
 
 export const idsWith = ({ servers }: Situation, has: (server: Server) => boolean): readonly number[] =>

@@ -1,6 +1,7 @@
 /** Judges a situation by the specification, and by the peer without extensions. */
 import { aimNames, aims } from "../timed/aims.ts"
 import type { Event } from "../timed/events.ts"
+import { learnersOf } from "../timed/situation.ts"
 import { type Moment, serverAt, type World } from "../timed/world.ts"
 import { opening, pausing, play } from "./opening.ts"
 import type { Oracle } from "./oracle.ts"
@@ -26,13 +27,21 @@ export type Judge = { readonly oracle: Oracle; readonly mutant: string | undefin
 const haveHeartbeatRules = ({ start, servers }: Situation): boolean =>
   start !== "first" && servers.every(({ mark }) => mark === undefined || mark === "leader" || mark === "observer")
 
-/** A member must follow a leader that it reaches. Only an intact voter with heartbeats also does so while other links are broken. */
+/**
+ * A member must follow a leader that it reaches. Only an intact voter with heartbeats also does so while other links are broken. Behind a blocked
+ * election port, it joins a later epoch than it has promised, if it hears a follower.
+ */
 const expectedIn =
   (situation: Situation, world: World) =>
-  (at: number, leader: number): boolean => {
+  (at: number, leader: number, present: World): boolean => {
     const { state, mark } = situation.servers[at]!
     if (state === "down" || state === "hung" || mark === "removed" || mark === "added") return false
     const isIntactVoter = mark !== "observer" && serverAt(world, at).loss === undefined
+    if (situation.isMuted === true && !isLinked(situation, at + 1, leader + 1)) {
+      const isWitness = (id: number): boolean => isLinked(situation, at + 1, id) && learnersOf(present, leader).includes(id - 1)
+      const isLater = serverAt(present, leader).disk.current > serverAt(world, at).disk.accepted
+      return isLater && (isIntactVoter || situation.servers.length === 3) && idsWith(situation, () => true).some(isWitness)
+    }
     return situation.cuts.length === 0 || (haveHeartbeatRules(situation) && isIntactVoter && isLinked(situation, at + 1, leader + 1))
   }
 

@@ -44,10 +44,7 @@ export const tags = [
   "PowerLoss",
   "Cut",
   "Heal",
-  /**
-   * Half a tick passes: the leader `server` checks its quorum, or a server that waits for its disk withdraws. For a server that abstains, all
-   * half ticks of its abstention pass.
-   */
+  /** Half a tick passes: the leader `server` checks its quorum, or a server that waits for its disk withdraws. */
   "HalfTick",
   /** `server` notices that its connection to the election port of `other` has ended, and cannot open it again. */
   "LosePeer",
@@ -176,7 +173,6 @@ const situationOf = ({ peer, disk, todo, timers }: Server) => {
     phase: peer?.zab.phase,
     isLeaving: peer?.rolePhase._tag === "AwaitingDisk",
     isWithdrawn: peer && isWithdrawn(peer),
-    abstains: (peer?.abstainsMs ?? 0) > 0,
     otherTimers: timers & (timerBits.readOnly | timerBits.repair | timerBits.founding),
     hasTimer: (timers & timerBits.role) !== 0,
     isPausing: peer?.rolePhase._tag === "Pausing",
@@ -288,7 +284,7 @@ const ownEvents = (reader: Reader, stage: Stage, server: Position): readonly Eve
   const hasRoleTimer = stage.pauses && own.role === "FOLLOWING" && own.hasTimer && own.hasPause && !own.isLeaving
   if (hasRoleTimer && (!own.isPausing || hasRounds(stage, own.clock))) add("TimerEnds")
   for (const [other, timer] of otherTimers.entries()) if (timer && (own.otherTimers & timerBits[timer]) !== 0) add("TimerEnds", other)
-  if (own.abstains || (stage.hangs && own.isLeaving && own.isWithdrawn !== true)) add("HalfTick")
+  if (stage.hangs && own.isLeaving && own.isWithdrawn !== true) add("HalfTick")
   if (stage.removesLeaders && hasRounds(stage, own.clock) && !own.isLeaving) {
     const leader = reader.read(layout.server(server), connectedTo)
     if (own.isHandingOver) {

@@ -233,11 +233,9 @@ export const takeTurn = (turn: Turn, { _tag, other }: Event): void => {
       turn.feed({ _tag: "PeerDisconnected", peer: id })
       turn.feed({ _tag: "PeerUnreachable", peer: id })
       break
-    case "HalfTick": {
-      const ticks = Math.ceil((2 * (turn.server.peer?.abstainsMs ?? 0)) / roleSettings.tickMs)
-      for (let left = Math.max(ticks, 1); left > 0; left--) turn.feed({ _tag })
+    case "HalfTick":
+      turn.feed({ _tag })
       break
-    }
     case "Deliver":
       deliver(turn, stage, draft, at, other)
       break

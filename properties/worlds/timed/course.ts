@@ -48,6 +48,7 @@ const concerned = (event: Disturbance, leader: Position): number => {
     case "Heal":
       return 0
     case "Block":
+    case "Mute":
       return bitsOf(event.links.flatMap(ofLink))
     case "Reset":
       return bitsOf(ofLink([event.server, event.other]))
@@ -160,7 +161,7 @@ export class Course {
     const { nowMs } = surroundingsOf(before)
     this.#learn(moment)
     const isLate = event._tag === "Tick" && event.isLate
-    if (isLate || event._tag === "Block" || event._tag === "Pause") this.#delayedSinceMs ??= nowMs
+    if (isLate || event._tag === "Block" || event._tag === "Mute" || event._tag === "Pause") this.#delayedSinceMs ??= nowMs
     if (isLate || endsEpoch(moment) || event._tag === "Restart") {
       this.#disturb(after, -1)
       this.hasOneFailure = false

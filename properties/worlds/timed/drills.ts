@@ -139,6 +139,20 @@ function* failOver(scene: Scene): Generator<Event> {
   yield* load(scene, 1)
 }
 
+/** A firewall blocks some election ports, so that a server can learn of the next leader only from its followers. */
+export function* blockedPorts(present: () => World, seed: number): Generator<Event> {
+  const scene = { present, random: new Random(seed) }
+  const { random } = scene
+  const isRunning = random.chance(0.7)
+  if (isRunning) yield* ending(present, seed)
+  yield { _tag: "Mute", links: Array.from({ length: random.between(1, everybody(scene).length - 2) }, () => pick(random, pairsOf(scene))) }
+  if (isRunning) yield* acts[pick<Act>(random, ["restart", "kill", "stop", "lost files"])](scene, victimOf(scene, "leader"))
+  yield* starts(scene)
+  yield* failOver(scene)
+  if (random.chance(0.5)) yield* interruption(scene)
+  yield* run(scene, { ms: 2500 })
+}
+
 /** An operator moves the leader: first at rest, and then while a follower is behind, joins or fails. */
 export function* handOvers(present: () => World, seed: number): Generator<Event> {
   const scene = { present, random: new Random(seed) }

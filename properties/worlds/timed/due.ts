@@ -11,6 +11,7 @@ import {
   heartbeatsPlace,
   isApache,
   isLinked,
+  isMuted,
   type Link,
   type Position,
   type Process,
@@ -101,10 +102,11 @@ export class Agenda {
 
   #ofElectionPort(at: Position, other: Position, { state, dialedMs }: Link): void {
     const world = this.#world
+    const isOpen = !isMuted(this.#surroundings, at, other)
     if (state === "dialing") {
-      if (this.#reaches(at, other)) this.#add("Dial", at, other)
+      if (isOpen && this.#reaches(at, other)) this.#add("Dial", at, other)
       else this.#addAt(dialedMs + connectMs, "Dial", at, other)
-    } else if (state !== "closed" && arrives(this.#surroundings, other, at)) {
+    } else if (state !== "closed" && isOpen && arrives(this.#surroundings, other, at)) {
       if (partOf(world, world.stage.layout.wire(other, at)) !== undefined) this.#add("Notify", at, other)
       else if (partOf(world, heartbeatsPlace(world.stage, other, at)).length > 0) this.#add("Heartbeat", at, other)
       else if (state === "reset") this.#add("HangUp", at, other)

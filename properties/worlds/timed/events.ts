@@ -56,6 +56,8 @@ export type Disturbance =
   | Of<"Replace">
   /** Packets get lost from the first server of each pair to the second one. */
   | { readonly _tag: "Block"; readonly links: readonly (readonly [from: Position, to: Position])[] }
+  /** Only the election ports of each pair are blocked, in both directions. */
+  | { readonly _tag: "Mute"; readonly links: readonly (readonly [Position, Position])[] }
   /** All links, processes and disks work again. */
   | { readonly _tag: "Heal" }
   /** A client asks `server` for other members. If `moves` is true, this leader also gets new addresses. */
@@ -80,6 +82,7 @@ const disturbances: ReadonlySet<Event["_tag"]> = new Set<Disturbance["_tag"]>([
   "HandOver",
   "Replace",
   "Block",
+  "Mute",
   "Heal",
   "Reconfigure",
 ])

@@ -7,7 +7,20 @@ import type { ExemptionName } from "../../engine/exemptions.ts"
 import { foreignId } from "../machine/replacements.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { isConnected } from "./due.ts"
-import { ghostsOf, has, isApache, isLinked, type Position, positionsOf, processAt, serverAt, surroundingsOf, type World } from "./world.ts"
+import {
+  ghostsOf,
+  has,
+  isApache,
+  isLinked,
+  isMuted,
+  type Position,
+  positionsOf,
+  processAt,
+  serverAt,
+  type Surroundings,
+  surroundingsOf,
+  type World,
+} from "./world.ts"
 
 /** Remembers the last result, because many properties ask for it in the same state. */
 const remembered = <T>(factOf: (world: World) => T): ((world: World) => T) => {
@@ -31,9 +44,10 @@ export const isHealthy = (world: World, at: Position): boolean => {
   )
 }
 
+const hasBadLinks = ({ unheard, muted }: Surroundings): boolean => unheard.some((bits, at) => (bits | muted[at]!) !== 0)
+
 export const hasFaults = remembered(
-  (world): boolean =>
-    surroundingsOf(world).unheard.some((bits) => bits !== 0) || positionsOf(world.stage).some((at) => !isHealthy(world, at)),
+  (world): boolean => hasBadLinks(surroundingsOf(world)) || positionsOf(world.stage).some((at) => !isHealthy(world, at)),
 )
 
 export const haveAllHeartbeats = ({ stage }: World): boolean => stage.constants.apache.length === 0
@@ -141,13 +155,20 @@ const isNewer = (world: World, one: Position, other: Position): boolean => {
   return (first.current - second.current || Zxid.compare(lastZxidOf(historyOf(first)), lastZxidOf(historyOf(second)))) > 0
 }
 
-/** The healthy, intact voters that reach each other in both directions, if they are a quorum, and have no link to a voter outside. */
-export const isolatedQuorum = (world: World): readonly Position[] | undefined => {
+/**
+ * True if ZooKeeper's election finds a leader: a quorum of healthy, intact voters reach each other in both directions. None of them may hear a
+ * voter that reaches no such quorum, because its vote would be passed on, and could win every round.
+ */
+const canVote = (world: World): boolean => {
   const [members, surroundings] = [membersOf(world), surroundingsOf(world)]
   const voters = positionsOf(world.stage).filter((at) => isVoter(members, at + 1) && isHealthy(world, at) && isIntact(world, at))
-  return voters
-    .map((at) => voters.filter((other) => isLinked(surroundings, at, other)))
-    .find((group) => isQuorumIn(members, group) && group.every((one) => group.every((other) => isLinked(surroundings, one, other))))
+  const neighboursOf = (at: Position): readonly Position[] => voters.filter((other) => isLinked(surroundings, at, other))
+  const misleading = voters.filter((at) => !isQuorumIn(members, neighboursOf(at)))
+  const isWhole = (group: readonly Position[]): boolean =>
+    group.every(
+      (one) => group.every((other) => isLinked(surroundings, one, other)) && !misleading.some((at) => isLinked(surroundings, one, at)),
+    )
+  return voters.map(neighboursOf).some((group) => isQuorumIn(members, group) && isWhole(group))
 }
 
 /**
@@ -162,18 +183,18 @@ export const obstacleIn = (world: World): "no quorum" | ExemptionName | undefine
         weightOf(members, at + 1) > 0 &&
         isQuorumIn(
           members,
-          servers.filter((one) => isLinked(surroundings, at, one) && supports(one, at)),
+          servers.filter((one) => isLinked(surroundings, at, one) && !isMuted(surroundings, at, one) && supports(one, at)),
         ),
     )
   const healthy = positionsOf(world.stage).filter((at) => isHealthy(world, at))
   const intact = healthy.filter((at) => isIntact(world, at))
   if (!canOneLead(healthy)) return "no quorum"
   if (!canOneLead(intact)) {
-    const isWhole = (surroundings.paused | surroundings.hung) === 0 && surroundings.unheard.every((bits) => bits === 0)
+    const isWhole = (surroundings.paused | surroundings.hung) === 0 && !hasBadLinks(surroundings)
     return isWhole && needsNoOperator(world, healthy) ? undefined : "TooFewIntact"
   }
   if (isChanging(world)) return "ChangeInProgress"
-  if (!haveAllHeartbeats(world)) return isolatedQuorum(world) === undefined ? "BesideApache" : undefined
+  if (!haveAllHeartbeats(world)) return canVote(world) ? undefined : "BesideApache"
   return canOneLead(intact, (one, leader) => !isNewer(world, one, leader)) ? undefined : "PartialPartition"
 }
 

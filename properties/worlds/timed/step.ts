@@ -25,6 +25,7 @@ import {
   arrives,
   has,
   isLinked,
+  isMuted,
   type Moment,
   noProcess,
   type Position,
@@ -109,7 +110,8 @@ const takeDue = (change: Change, world: World, event: Due): void => {
       return change.turn(at, (turn) => turn.feed(turn.hangUp(other)))
     case "Dial": {
       const surroundings = surroundingsOf(world)
-      if (serverAt(world, other).peer === undefined || !isLinked(surroundings, at, other) || has(surroundings.paused, other))
+      const isOpen = isLinked(surroundings, at, other) && !isMuted(surroundings, at, other)
+      if (serverAt(world, other).peer === undefined || !isOpen || has(surroundings.paused, other))
         return change.turn(at, (turn) => turn.dialFailed(other))
       change.turn(at, (turn) => turn.linked(other))
       return change.turn(other, (turn) => turn.linked(at))
@@ -157,6 +159,9 @@ const hasEarlyVoter = (world: World, except: Position): boolean => {
   return all.some((at) => at !== except && serverAt(world, at).identity === undefined && isAdded(at))
 }
 
+const withLinks = (senders: readonly number[], links: readonly (readonly Position[])[]): readonly number[] =>
+  senders.map((bits, at) => links.reduce((all, [from, to]) => (to === at ? all | (1 << from!) : all), bits))
+
 /** Takes one step. Returns false if the event is impossible. */
 const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean | void => {
   const surroundings = surroundingsOf(world)
@@ -164,14 +169,14 @@ const take = (change: Change, world: World, event: Exclude<Event, Run>): boolean
     case "Tick":
       return change.surround({ nowMs: event.toMs })
     case "Block":
-      return change.surround({
-        unheard: surroundings.unheard.map((bits, at) =>
-          event.links.reduce((all, [from, to]) => (to === at ? all | (1 << from) : all), bits),
-        ),
-      })
-    case "Heal":
+      return change.surround({ unheard: withLinks(surroundings.unheard, event.links) })
+    case "Mute":
+      return change.surround({ muted: withLinks(surroundings.muted, [...event.links, ...event.links.map((link) => link.toReversed())]) })
+    case "Heal": {
+      const nobody = surroundings.unheard.map(() => 0)
       for (const at of positionsOf(world.stage)) if (has(surroundings.paused, at)) change.turn(at, (turn) => turn.forgetSilence())
-      return change.surround({ unheard: surroundings.unheard.map(() => 0), paused: 0, hung: 0, untrusted: 0 })
+      return change.surround({ unheard: nobody, muted: nobody, paused: 0, hung: 0, untrusted: 0 })
+    }
     default:
   }
   const { server: at, other } = event

@@ -51,6 +51,8 @@ export type Surroundings = {
   readonly nowMs: number
   /** For each server, the servers whose packets do not reach it. TCP delivers them after the fault. */
   readonly unheard: readonly number[]
+  /** For each server, the servers that reach it only on the quorum port. */
+  readonly muted: readonly number[]
   readonly paused: number
   /** The servers whose disks finish no task. */
   readonly hung: number
@@ -147,6 +149,8 @@ export const arrives = ({ unheard }: Surroundings, from: Position, to: Position)
 export const isLinked = (surroundings: Surroundings, one: Position, other: Position): boolean =>
   arrives(surroundings, one, other) && arrives(surroundings, other, one)
 
+export const isMuted = ({ muted }: Surroundings, one: Position, other: Position): boolean => has(muted[one]!, other)
+
 export const closedLink: Link = { state: "closed", dialedMs: 0, last: undefined, readsHeartbeats: false, unansweredMs: undefined }
 
 /** The parts of a server that is down. */
@@ -190,7 +194,8 @@ export const beginning = (constants: Constants, mutant: string | undefined): Wor
   const zab = constants.spares === undefined ? untimed.zab : { ...untimed.zab, membersAfter: configurations.membersAfter }
   const stage: Stage = { ...untimed, zab, constants, role: roleOf(constants), configurations }
   const positions = positionsOf(stage)
-  const surroundings: Surroundings = { nowMs: 0, unheard: positions.map(() => 0), paused: 0, hung: 0, untrusted: 0 }
+  const nobody = positions.map(() => 0)
+  const surroundings: Surroundings = { nowMs: 0, unheard: nobody, muted: nobody, paused: 0, hung: 0, untrusted: 0 }
   const processes = positions.map((at) => noProcess(stage, configurations.inFirstFiles(at + 1)))
   return { stage, parts: [...parts, surroundings, ...processes, ...positions.flatMap(() => positions.map(() => []))] }
 }

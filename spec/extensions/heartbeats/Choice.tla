@@ -10,7 +10,8 @@
 (*    reaches and can follow.                                              *)
 (* 3. A server leads when a quorum chooses it, and gives up when too few   *)
 (*    can establish its epoch.                                             *)
-(* 4. A server follows its choice while that one says that it leads.       *)
+(* 4. A server follows its choice while that one says that it leads, or a  *)
+(*    follower says so for it.                                             *)
 (*                                                                         *)
 (* The operators have the names of the functions in choice.ts.             *)
 (***************************************************************************)
@@ -20,6 +21,7 @@ EXTENDS Naturals
 \*   self
 \*   voters, quorums   the servers with weight in its own configuration, and their quorums
 \*   own               its history (an epoch and a zxid), availability and failedTerms
+\*   lastEpoch         the latest epoch that it has promised, or has tried to join by hearsay
 \*   stands            "yes", "leaving" if a change in its log removes it, or "never"
 \*   statuses          the last status on each link that works, by sender, with the fields of status.ts
 \*   absent            the servers that are known to be down or out of reach
@@ -86,14 +88,21 @@ IsCandidate(status) == IF status.state = "LOOKING" THEN status.isElectable ELSE 
 CanFollow(s, other) ==
     other.epoch > 0 \/ IF IsUnderRepair(s.own) THEN other.needsFillers ELSE ~IsOlder(other.history, s.own.history)
 
+\* The servers whose statuses stand for an absent leader, whose quorum port may still be open. A server tries each epoch once.
+Witnesses(s) ==
+    {t \in DOMAIN s.statuses : /\ s.statuses[t].epoch > s.lastEpoch /\ ~s.statuses[t].isLeaderless
+                               /\ s.statuses[t].choice \in s.absent \ DOMAIN s.statuses}
+
 Choice(s) ==
     LET own        == Candidacy(s)
         others     == {t \in DOMAIN s.statuses : IsCandidate(s.statuses[t]) /\ CanFollow(s, s.statuses[t]) /\ t \in s.mayFollow}
-        candidates == IF own.isElectable THEN others \cup {s.self} ELSE others
+        witnesses  == {t \in Witnesses(s) : s.statuses[t].choice \in s.mayFollow}
+        speakers   == others \cup witnesses \cup IF own.isElectable THEN {s.self} ELSE {}
         itself     == [epoch |-> 0, hasFollowers |-> FALSE, handicap |-> own.handicap, history |-> s.own.history]
         Status(t)  == IF t = s.self THEN itself ELSE s.statuses[t]
-    IN  IF candidates = {} THEN Nobody
-        ELSE CHOOSE c \in candidates : \A d \in candidates \ {c} : IsBetter(c, Status(c), d, Status(d))
+        Named(t)   == IF t \in witnesses THEN s.statuses[t].choice ELSE t
+    IN  IF speakers = {} THEN Nobody
+        ELSE Named(CHOOSE c \in speakers : \A d \in speakers \ {c} : ~IsBetter(Named(d), Status(d), Named(c), Status(c)))
 -----------------------------------------------------------------------------
 \* Rule 3. The choice of a server with a role only repeats that role, so it elects nobody.
 Chooses(s, t, chosen) == Hears(s, t) /\ s.statuses[t].state = "LOOKING" /\ s.statuses[t].choice = chosen
@@ -132,4 +141,7 @@ CanEstablish(s, term) ==
 -----------------------------------------------------------------------------
 \* Rule 4. The server begins to follow `chosen`, or continues to wait for its epoch.
 Follows(s, chosen) == Hears(s, chosen) /\ Leads(s.statuses[chosen])
+
+\* The server begins to follow `chosen` by hearsay.
+IsHearsay(s, chosen) == \E t \in Witnesses(s) : s.statuses[t].choice = chosen
 =============================================================================

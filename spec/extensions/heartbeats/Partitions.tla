@@ -103,9 +103,12 @@ ToldHistory(s, epoch) == IF epoch = 0 THEN HistoryOf(s) ELSE [epoch |-> 0, zxid 
 \* Module Backstops replaces this count.
 FailedTerms(s) == 0
 
+\* A link has both ports, so no server tries to join an epoch by hearsay. Module LateStatuses has these attempts.
+AllEpochs == 1000
+
 \* The situation of module Choice. All servers are intact, and follow a leader of any configuration.
 SituationOf(s, statuses, absent) ==
-    [self |-> s, voters |-> VotersOf(s), quorums |-> QuorumsOf(s), stands |-> Stands(s),
+    [self |-> s, voters |-> VotersOf(s), quorums |-> QuorumsOf(s), stands |-> Stands(s), lastEpoch |-> AllEpochs,
      own |-> [history |-> HistoryOf(s), availability |-> "intact", failedTerms |-> FailedTerms(s)],
      statuses |-> statuses, absent |-> absent, mayFollow |-> Voter, mayFill |-> {}]
 

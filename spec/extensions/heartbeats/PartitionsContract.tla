@@ -17,7 +17,8 @@ EXTENDS Choice
 IsQuorumWith(v, servers) == ((servers \cup {v.self}) \cap v.voters) \in v.quorums
 IsIntact(status)         == status.availability = "intact"
 IsNewLeader(v)           == v.leader = v.self /\ v.epoch = 0
-SeesLaterEpoch(v)        == \E t \in v.participants \cap DOMAIN v.statuses : v.statuses[t].epoch > v.epoch
+SeesEpochAfter(v, epoch) == \E t \in v.participants \cap DOMAIN v.statuses : v.statuses[t].epoch > epoch
+SeesLaterEpoch(v)        == SeesEpochAfter(v, v.epoch)
 
 \* The server has lost its leader or its quorum.
 MustBeFree(v) ==
@@ -68,6 +69,7 @@ MayLead(v, voters) == IsQuorumWith(v, voters \cup {t \in v.voters : Chooses(v, t
 \*   role            its state in Zab, which remains for a while after the end of a role
 \*   successor       the next leader by a hand-over, or Nobody
 \*   isAppointed     TRUE if it has its role from a hand-over
+\*   hearsay         the epoch of its leader if it has its role by hearsay, or 0
 \*   beats           the beats since it has taken its role
 \*   promised        its acceptedEpoch
 \*   disconnected    the servers whose connections have ended
@@ -76,7 +78,7 @@ MayLead(v, voters) == IsQuorumWith(v, voters \cup {t \in v.voters : Chooses(v, t
 \* ZooKeeper's election runs instead of module Choice.
 UsesVotes(v) == v.hearsOldVoter \/ \E t \in DOMAIN v.statuses : v.statuses[t].hearsOldVoter
 
-\* The servers of a hand-over wait for each other for this number of beats.
+\* The servers of a hand-over wait for each other for this number of beats, and a follower by hearsay for its leader.
 AppointedBeats == 8
 
 IsLateSuccessor(v) == IsNewLeader(v) /\ v.isAppointed /\ v.term.epoch = 0 /\ v.beats > AppointedBeats
@@ -101,7 +103,7 @@ MaySend(v, told) ==
 MayChoose(v, chosen) == chosen = IF IsChoosing(v) THEN Choice(v) ELSE IF v.leader # Nobody THEN v.leader ELSE v.successor
 
 \* Rules 3 and 4 give the server a role with the leader l.
-MayTake(v, l) == ~UsesVotes(v) /\ l = Choice(v) /\ IF l = v.self THEN IsChosen(v, l) ELSE Follows(v, l)
+MayTake(v, l) == ~UsesVotes(v) /\ l = Choice(v) /\ IF l = v.self THEN IsChosen(v, l) ELSE Follows(v, l) \/ IsHearsay(v, l)
 
 \* The server takes that role, unless the guards of data hold it. A new leader can first wait for a better candidate.
 MustTake(v, isWaiting) ==
@@ -110,19 +112,19 @@ MustTake(v, isWaiting) ==
 \* Rules 3 and 4 end a role before its epoch is established. A follower leaves a silent leader only with a pre-vote quorum.
 GivesUp(v) ==
     /\ v.leader # Nobody /\ v.epoch = 0 /\ ~UsesVotes(v)
-    /\ v.isAppointed => v.beats > AppointedBeats
+    /\ v.isAppointed \/ v.hearsay # 0 => v.beats > AppointedBeats
     /\ IF v.leader = v.self THEN ~CanEstablish(v, v.term)
-       ELSE v.term.epoch = 0 /\ (Hears(v, v.leader) \/ v.leader \in v.disconnected) /\ ~Follows(v, v.leader)
+       ELSE v.term.epoch = 0 /\ (Hears(v, v.leader) \/ v.leader \in v.disconnected \/ v.hearsay # 0) /\ ~Follows(v, v.leader)
+
+\* A follower by hearsay expects others in the epoch that it joins.
+HasReasonToEnd(v) == ReachesFreeQuorum(v) \/ HearsPreVoteQuorum(v) \/ (SeesLaterEpoch(v) /\ SeesEpochAfter(v, v.hearsay))
 
 \* Heartbeats end a role.
-MayEnd(v)        == GivesUp(v) \/ (v.leader # Nobody /\ (MayBeFree(v) \/ IsLateSuccessor(v)) /\ HasReasonToLeave(v))
+MayEnd(v)        == GivesUp(v) \/ (v.leader # Nobody /\ (MayBeFree(v) \/ IsLateSuccessor(v)) /\ HasReasonToEnd(v))
 MustEnd(v, told) == GivesUp(v) \/ (v.leader # Nobody /\ told.isLeaderless /\ (told.hasPreVoteQuorum \/ HearsPreVoteQuorum(v)))
 
 \* The successor can lead, and the learners that hear its name are a quorum with the leader.
 MayName(v, successor) ==
     LET able == {t \in v.term.learners \ v.silent : Hears(v, t) => IsIntact(v.statuses[t])}
     IN  successor \in able \cap v.voters \cap v.participants /\ IsQuorumWith(v, able)
-
-\* The server sends no votes for a while.
-MayAbstain(v) == ~IsQuorumWith(v, DOMAIN v.statuses)
 =============================================================================

@@ -8,7 +8,7 @@
 (***************************************************************************)
 EXTENDS Election
 
-\* A looking server takes back its vote, for example after an abstention.
+\* A looking server takes back its vote, for example when its repair begins.
 NewRound(s) == state[s] = Looking /\ LookForLeader(s)
 
 (***************************************************************************)

@@ -23,10 +23,9 @@ type Step = View &
 /** The vote for a server, by its status. An established leader reports no history, so its epoch stands for that. */
 const voteFor = (step: Step, leader: ServerId): Vote | undefined => {
   if (leader === step.state.zab.settings.self) return { leader, ...step.history() }
-  const status = statusOf(step.state, leader)
-  if (status === undefined) return undefined
-  const { epoch, peerEpoch, zxid } = status
-  return epoch === 0 ? { leader, peerEpoch, zxid } : { leader, peerEpoch: epoch, zxid: { epoch, counter: 0 } }
+  const [status, epoch] = [statusOf(step.state, leader), step.epochOf(leader)]
+  if (epoch > 0) return { leader, peerEpoch: epoch, zxid: { epoch, counter: 0 } }
+  return status && { leader, peerEpoch: status.peerEpoch, zxid: status.zxid }
 }
 
 /** The intact servers check the leader of a filler, and an established leader needs no check. */
@@ -61,8 +60,8 @@ export const nominate = (step: Step, leader: ServerId, isFinal: boolean): void =
 
 /** True if the guards of data allow a role. A server that may be new founds an ensemble only with a quorum that it sees itself. */
 const mayTakeRole = (step: Step, leader: ServerId): boolean => {
-  const { nominee, repair, zab } = step.state
-  if (leader !== zab.settings.self && statusOf(step.state, leader)?.state !== "LEADING") return false
+  const { nominee, repair } = step.state
+  if ((statusOf(step.state, leader)?.state ?? "LEADING") !== "LEADING") return false
   if (!step.mayFollow(leader) || (isUnderRepair(repair) && repair.clearing !== undefined)) return false
   if (!needsChecks(step, leader)) return true
   const isChecked = nominee?.isChecked === true && nominee.vote.leader === leader

@@ -50,7 +50,6 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     handOver: undefined,
     synchronizedLast: [],
     unasked: [],
-    abstainsMs: 0,
     stalls: noStalls,
   }
 }

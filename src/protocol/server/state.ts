@@ -38,7 +38,6 @@ export type State = PeerView &
   EarlyCommit.Own &
   Heartbeats.Own &
   HandOver.Own &
-  QuickElection.Own &
   Stalls.Own
 
 /** The timers of the peer and of the extensions, beside that of the election. */

@@ -48,6 +48,7 @@ const others = [1, 3, 4] as const
 
 type Own = Partial<Choice.Situation["own"]> & {
   readonly voters?: readonly number[]
+  readonly lastEpoch?: number
   readonly stands?: Choice.Situation["stands"]
   readonly forbidden?: number
   /** The number of servers that may fill a quorum. */
@@ -56,12 +57,16 @@ type Own = Partial<Choice.Situation["own"]> & {
 
 const ensembles = new Map<string, ReturnType<typeof majority>>()
 
-const situationOf = (links: readonly Link[], { voters = [1, 2, 3], stands = "yes", forbidden, fillFrom = 3, ...own }: Own = {}) => {
+const situationOf = (
+  links: readonly Link[],
+  { voters = [1, 2, 3], lastEpoch = 2, stands = "yes", forbidden, fillFrom = 3, ...own }: Own = {},
+) => {
   if (!ensembles.has(voters.join())) ensembles.set(voters.join(), majority(voters))
   return {
     self,
     ensemble: ensembles.get(voters.join())!,
     own: { ...same, availability: "intact", failedTerms: 0, ...own },
+    lastEpoch,
     stands,
     statuses: new Map(links.flatMap((link, index) => (typeof link === "string" ? [] : [[others[index]!, { ...usual, ...link }]]))),
     isAbsent: (id) => links[others.findIndex((other) => other === id)] === "absent",
@@ -132,6 +137,26 @@ it("choice is Choice", () => {
     module,
     "Choice(s)",
     situations.map((one) => ({ s: situationData(one), answer: idOf(Choice.choice(one)) })),
+  )
+})
+
+it("choice is Choice, and isHearsay is IsHearsay, beside followers of other leaders", async () => {
+  const followers = combinations({ state: ["FOLLOWING"], epoch: [0, 2, 3, 4], choice: [self, 3, 4], isLeaderless: [false, true] })
+  const third = [...withoutStatus, {}, ...combinations({ state: ["LEADING"], epoch: [3, 4], hasFollowers: [true], choice: [3] })]
+  const links = combinations({ one: followers, other: third, last: [...withoutStatus, ...followers] })
+  const situations = situationsOf(
+    links.map(({ one, other, last }) => [one, other, last]),
+    combinations({ voters: [[1, 2, 3, 4]], lastEpoch: [2, 3], forbidden: [1, 3] }),
+  ).map((one) => ({ one, s: Object.freeze(situationData(one)) }))
+  await expectEqual(
+    module,
+    "Choice(s)",
+    situations.map(({ one, s }) => ({ s, answer: idOf(Choice.choice(one)) })),
+  )
+  await expectEqual(
+    module,
+    "IsHearsay(s, chosen)",
+    situations.flatMap(({ one, s }) => [3, 4].map((chosen) => ({ s, chosen, answer: Choice.isHearsay(one, chosen) }))),
   )
 })
 

@@ -39,6 +39,8 @@ const eventText = (event: Event): string => {
     }
     case "Block":
       return `no packets pass: ${event.links.map(([from, to]) => `${from + 1} → ${to + 1}`).join(", ")}`
+    case "Mute":
+      return `the election ports are blocked: ${event.links.map(([one, other]) => `${one + 1} ↔ ${other + 1}`).join(", ")}`
     case "Heal":
     case "Tick":
       return ""

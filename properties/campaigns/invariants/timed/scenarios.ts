@@ -274,6 +274,7 @@ const shortDrills = fc.oneof(
   { weight: 3, arbitrary: drill(ofSizes({ losses: "any" }, 2, 2, 4), Drills.halfLost) },
   { weight: 1, arbitrary: drill(ofSizes({ losses: "any" }, 3), Drills.shortage) },
   { weight: 3, arbitrary: beginningScenarios },
+  { weight: 1, arbitrary: drill(ofSizes({ losses: "minority" }, 3, 3, 5), Drills.blockedPorts) },
   { weight: 1, arbitrary: drill(ofSizes({ spares: 0 }, 4), Drills.interruptedChange) },
   { weight: 2, arbitrary: drill(ofSizes({ spares: 0, ...longEpochs }, 3, 4, 5), Drills.changes) },
 )

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { zero } from "../../../../src/base/zxid.ts"
 import type { WirePacket } from "../../../../src/wire/quorum-packet-contents.ts"
 import { pick } from "../../../engine/ensembles.ts"
-import { countJudged } from "../../../engine/exemptions.ts"
+import { countJudged, isExempt } from "../../../engine/exemptions.ts"
 import type { SimulatedEnsemble } from "../ensemble.ts"
 import { becomes, type Observed } from "../events.ts"
 import { connectFrame, exchange, requestFrame } from "../service/clients/connection.ts"
@@ -30,7 +30,7 @@ const stallMaxMs = ({ tickMs, syncLimitMs, initLimitMs }: TimeLimits, faulty: nu
   2 * syncLimitMs + 2 * faulty * initLimitMs + 5 * tickMs
 
 /** Creates the check `QuorumCommits`. The sessions of the probe must not disturb the checks between the phases with faults. */
-export const writeProbe = (world: World, limits: TimeLimits, voters: Voters, hasFaults: () => boolean) => {
+export const writeProbe = (world: World, limits: TimeLimits, voters: Voters, hasFaults: () => boolean, hasHeartbeats: boolean) => {
   // The deletion fails, but needs a quorum like every write, and leaves the tree as it is.
   const frames = [
     connectFrame(zero, 4 * limits.tickMs, undefined),
@@ -55,6 +55,8 @@ export const writeProbe = (world: World, limits: TimeLimits, voters: Voters, has
       quorums.filter((one) => !isTroubled(troubles.all, one, changedAt + 1, now + 1)),
     )
     if (quorum === undefined) return
+    const hasBadLink = troubles.all.some(({ servers, fromMs, untilMs }) => servers.length === 2 && fromMs <= now && now < untilMs)
+    if (!hasHeartbeats && ids.length > 3 && hasBadLink && isExempt("VotesInPartition")) return
     countJudged("QuorumCommits")
     if (now - changedAt > stallMaxMs(limits, ids.length - quorum.length) && wrong.length === 0) {
       wrong.push(

@@ -4,9 +4,9 @@ import type { ConditionDefinition, Part, Run } from "../condition.ts"
 import { hangFaults } from "../faults/hangs.ts"
 
 /** With `areLong`, all these faults last longer than the ensemble may need to acknowledge writes again. */
-export const openHangs = ({ simulation, shape, timeLimits, voters, hasFaults }: Run, areLong: boolean): Part => {
+export const openHangs = ({ simulation, shape, timeLimits, voters, hasFaults, hasLeases }: Run, areLong: boolean): Part => {
   const { world } = simulation
-  const probe = writeProbe(world, timeLimits, voters, hasFaults)
+  const probe = writeProbe(world, timeLimits, voters, hasFaults, hasLeases)
   return {
     drawnFaults: (drawn, others) => [...drawn, ...hangFaults(simulation, { tickTimeMs: shape.tickTimeMs, areLong, others })],
     install: (ensemble) => void world.spawn(world.machineAt("probe"), () => void probe.run(ensemble)),

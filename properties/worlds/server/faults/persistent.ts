@@ -113,7 +113,7 @@ export const persistentFaults = ({ simulation: { world, network }, shape: { part
       )
       const end = obstruct(ensemble, links, obstacleOf(options))
       await writes(leader, 2000)
-      // With `keepConnections=false`, no server steps aside, as the known limits say.
+      // With `keepConnections=false`, no leader gets a handicap, as the known limits say.
       if (!hasLeases) return sleep(initLimitMs).then(end)
       // Each victim can fail twice, and a further term follows earlier failures.
       const withinMs = 2 * syncLimitMs + (2 * victims.length + 1) * (initLimitMs + 2 * tickMs)

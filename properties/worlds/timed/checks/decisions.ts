@@ -73,10 +73,6 @@ const rolesHaveGrounds: Property = {
   },
 }
 
-const roundsHaveGrounds: Property = {
-  ofStep: ({ before, state }, _, course) => state.abstainsMs <= (before?.abstainsMs ?? 0) || allows(course, "Abstains", state),
-}
-
 const rolesEndRightly: Property = {
   ofStep: (step, _, course) => {
     const { state, moves } = step
@@ -97,7 +93,6 @@ export const ofDecisions: Properties = {
   StatusIsTrue: statusIsTrue,
   VotesCount: votesCount,
   RolesHaveGrounds: rolesHaveGrounds,
-  RoundsHaveGrounds: roundsHaveGrounds,
   RolesEndRightly: rolesEndRightly,
   SuccessorIsReady: successorIsReady,
 }

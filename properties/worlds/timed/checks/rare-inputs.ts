@@ -116,15 +116,15 @@ const startsAnewRightly = inEachStage("anew", (machine, state, course) => {
     { ...own, id: identity.id + 1 },
   ]
   const backup: Origin = { ...own, id: noId, files: "lost", restored: { peerEpoch: 1, zxid: { epoch: 1, counter: 1 } } }
-  // These notifications start ZooKeeper's election, which then reads the waiting votes. A report of an earlier round would not count.
-  const electionEpoch = Math.max(election.clock, ...Object.values(state.peers).map(({ last }) => last?.electionEpoch ?? 0))
+  // These notifications start ZooKeeper's election. A waiting vote could then begin a round, in which they would be outdated.
+  const peers = Object.fromEntries(Object.entries(state.peers).map(([id, peer]) => [id, { ...peer, isWaiting: false }]))
   const hear = (one: State, from: number, origin: Origin, isEmpty: boolean, fields: Partial<Notification> = {}): StepResult =>
     machine.step(machine.step(one, { _tag: "PeerConnected", peer: from }).state, {
-      ...proposal(one, from, { electionEpoch, peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
+      ...proposal(one, from, { peerEpoch: 0, zxid: Zxid.zero, ...fields }, origin),
       isEmpty,
     })
   const among = (origin: Origin, fields?: Partial<Notification>): State =>
-    rest.reduce((one, id) => hear(one, id, origin, false, fields).state, state)
+    rest.reduce((one, id) => hear(one, id, origin, false, fields).state, { ...state, peers })
   const startsAnew = (one: State, origin: Origin, isEmpty = true): boolean => puts(hear(one, first, origin, isEmpty), "StartAnew")
   const amongEmpty = among(empty)
   const emptyForeign = { ...foreign, isEmpty: true }

@@ -9,5 +9,7 @@ AnyColdInit ==
     /\ \E writes \in [Voter -> 0..MaxLag] : history = [s \in Voter |-> WithWrites(writes[s])]
     /\ left = Allowed
 
+EndsMuted == {{1, 3}}
+
 LateColdSpec == AnyColdInit /\ NothingHeard /\ [][LateNext]_lateVars /\ LateFairness
 =============================================================================

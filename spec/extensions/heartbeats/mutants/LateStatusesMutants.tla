@@ -10,4 +10,7 @@ AwaitsLaterFollower(s) == 0
 
 \* SkipsWait: a server leads as soon as a quorum chooses it. Replaces WaitIsOver.
 SkipsWait(s) == TRUE
+
+\* IgnoresHearsay: a server follows only a leader that it hears. Replaces LastEpoch.
+IgnoresHearsay(s) == AllEpochs
 =============================================================================

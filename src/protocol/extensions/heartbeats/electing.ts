@@ -10,7 +10,7 @@ import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import * as Choice from "./choice.ts"
 import { beatsInState, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
-import { failuresOf, type State, type Step, type View } from "./state.ts"
+import { failuresOf, hearsayEpoch, type State, type Step, type View } from "./state.ts"
 import type { PeerStatus } from "./status.ts"
 import { appointedBeatsMax } from "./times.ts"
 
@@ -50,6 +50,7 @@ export const situationOf = (view: View): Choice.Situation => {
     self,
     ensemble,
     own: { ...view.history(), availability: view.availability(), failedTerms: failuresOf(state).failedTerms },
+    lastEpoch: Math.max(state.zab.acceptedEpoch, state.heartbeats?.hearsay?.epoch ?? 0),
     stands: standingOf(state),
     statuses: statusesOf(state),
     isAbsent: (id) =>
@@ -89,21 +90,22 @@ export const ballotOf = (view: View): Choice.Candidacy & Pick<PeerStatus, "choic
 }
 
 /**
- * The reason to end a role before its epoch is established. The servers of a handover first get time
- * to hear of it. A follower leaves a silent leader only with a pre-vote quorum, as in an established epoch.
+ * The reason to end a role before its epoch is established. After a handover or by hearsay, a server
+ * first waits for its leader's word. Otherwise a follower leaves a silent leader only with a pre-vote quorum, as in an established epoch.
  */
 export const reasonToGiveUp = (view: View): string | undefined => {
   const { state } = view
   const { role, epoch, leader } = state.zab
   if (role === "LOOKING" || isEstablished(state.zab) || hasEnded(state) || usesVotes(state)) return undefined
-  if (state.isAppointed && beatsInState(state) <= appointedBeatsMax) return undefined
+  const isHearsay = hearsayEpoch(state) > 0
+  if ((state.isAppointed || isHearsay) && beatsInState(state) <= appointedBeatsMax) return undefined
   const situation = situationOf(view)
   if (role === "LEADING")
     return Choice.canEstablish(situation, termOf(state)) ? undefined : "lost its quorum: too few voters can follow"
+  if (epoch !== 0 || Choice.follows(situation, leader)) return undefined
+  if (isHearsay) return `lost its leader: server ${leader} does not answer`
   const isKnown = situation.statuses.has(leader) || isDisconnected(state, leader)
-  return epoch === 0 && isKnown && !Choice.follows(situation, leader)
-    ? `lost its leader: server ${leader} does not lead`
-    : undefined
+  return isKnown ? `lost its leader: server ${leader} does not lead` : undefined
 }
 
 /** Takes the role that rules 3 and 4 give to this server, as soon as the guards of data have checked the leader. */
@@ -111,8 +113,12 @@ export const takeRole = (step: Step): void => {
   if (step.state.zab.role !== "LOOKING" || usesVotes(step.state)) return step.nominate(nobody, false)
   const situation = situationOf(step)
   const chosen = Choice.choice(situation)
-  const follows = Choice.follows(situation, chosen)
+  const epoch = Choice.isHearsay(situation, chosen) ? step.epochOf(chosen) : 0
+  const follows = epoch > 0 || Choice.follows(situation, chosen)
   if (!follows && !Choice.isChosen(situation, chosen)) return step.nominate(nobody, false)
   step.nominate(chosen, follows || Choice.isUnanimous(situation, chosen))
   if (follows || chosen === situation.self) step.appoint(chosen)
+  const { heartbeats, election } = step.state
+  if (epoch > 0 && heartbeats !== undefined && election.state !== "LOOKING")
+    step.set({ heartbeats: { ...heartbeats, hearsay: { epoch, round: election.clock } } })
 }

@@ -1,6 +1,6 @@
 /**
  * Quick election: ends an election as soon as nothing is left to wait for, and lets no server lead
- * in vain. abstention.ts, calls.ts and later-epoch.ts each end one more wait.
+ * in vain. calls.ts and later-epoch.ts each end one more wait.
  *
  * Apache's servers wait in three situations. In the first two, they wait 200 ms:
  *
@@ -27,18 +27,10 @@ import type { Call, TimingStep, ViewOf } from "../border.ts"
 import { isWithoutVote } from "../messages.ts"
 import { nextLeader, otherVoters, peerOf, type Peers } from "../peers.ts"
 
-export type Own = {
-  /**
-   * The time for which this server sends no notification, unless it hears from a quorum, in ms;
-   * usually 0.
-   */
-  readonly abstainsMs: number
-}
-
 /** The timer ends the pause before the next attempts to reach other servers. */
 export type Output = Call | SetTimer<"calls">
 
-export type Step = ViewOf<Own, "isBroken" | "reachesQuorum" | "awaitsEpoch" | "originOf"> & TimingStep<Own, Output>
+export type Step = ViewOf<object, "isBroken" | "awaitsEpoch" | "originOf"> & TimingStep<object, Output>
 
 /** Time for a voter to accept a better vote before this server sends it again. */
 export const answerWithinMs = 20

@@ -2,12 +2,7 @@
 import { assert } from "../../../base/assert.ts"
 import type { ServerId } from "../../../base/ensemble.ts"
 import type { History } from "../../../base/history.ts"
-import {
-  createElection,
-  type Input as ElectionInput,
-  type Output as ElectionOutput,
-  type State as ElectionState,
-} from "../election/election.ts"
+import { createElection, type Input as ElectionInput, type Output as ElectionOutput } from "../election/election.ts"
 import type { Notification } from "../election/notification.ts"
 import type { LearnerInfo, Packet } from "../zab/packet.ts"
 import type { Action as ZabAction, Output as ZabOutput, State as ZabState } from "../zab/state.ts"
@@ -57,8 +52,6 @@ export type Hooks<Step = Draft> = {
   /** False keeps clients away in an established epoch. */
   mayServe(step: Step): boolean
 
-  /** The election has a new state. Its outputs follow. */
-  electionChanged?(step: Step, before: ElectionState, input: ElectionInput): void
   /** An action of the election is complete. */
   moved?(step: Step, action: Action, outputs: readonly ElectionOutput[], received?: ReceivedVote): void
   roundStarted?(step: Step): void

@@ -44,11 +44,6 @@ it("the module refuses a server that always reports itself as its choice", async
   expect(await violationWith("VotesCount", selfish)).toBe("VotesCount")
 })
 
-it("the module refuses an abstention of a server that hears a quorum", async () => {
-  const abstaining = (state: State): State => (state.zab.phase === "BROADCAST" ? { ...state, abstainsMs: state.abstainsMs + 1 } : state)
-  expect(await violationWith("RoundsHaveGrounds", abstaining)).toBe("RoundsHaveGrounds")
-})
-
 it("the runs find a stopped leader that waits for a follower in vain", async () => {
   expect(await violationWith("StopLosesNothing", (state) => ({ ...state, unasked: [] }), returnScenarios, 1000)).toBe("StopLosesNothing")
 })
