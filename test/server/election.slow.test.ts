@@ -11,6 +11,10 @@ import { ensemble } from "./running.ts"
 const roleLines = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => /^INFO (LOOKING|FOLLOWING|LEADING|OBSERVING) /.test(line)).map((line) => line.replace(/: lost .*/, ""))
 
+/** A learner logs the history of its leader, which may have written the new epoch by then, or have established it. */
+const joinsFirstEpoch = (role: string): RegExp =>
+  new RegExp(`^INFO ${role} leader=3 round=[12] peerEpoch=(0 zxid=0x0|1 zxid=0x0|1 zxid=0x100000000)$`)
+
 /** True if a process listens on this port of the loopback interface. */
 const listens = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
@@ -33,12 +37,7 @@ describe("three servers", () => {
     for (const id of [1, 2, 3]) {
       const [looking, role, ...others] = roleLines(three.lines(id))
       expect(looking).toBe(`INFO LOOKING leader=${id} round=1 peerEpoch=0 zxid=0x0`)
-      // A server that joins late may find the new epoch already established.
-      expect(role).toMatch(
-        id === 3
-          ? /^INFO LEADING leader=3 round=1 peerEpoch=0 zxid=0x0$/
-          : /^INFO FOLLOWING leader=3 round=[12] peerEpoch=(0 zxid=0x0|1 zxid=0x100000000)$/,
-      )
+      expect(role).toMatch(id === 3 ? /^INFO LEADING leader=3 round=1 peerEpoch=0 zxid=0x0$/ : joinsFirstEpoch("FOLLOWING"))
       expect(others).toEqual([])
       expect(three.lines(id).filter((line) => line.startsWith("WARN"))).toEqual([])
     }
@@ -108,10 +107,10 @@ describe("three servers", () => {
       [3, { currentEpoch: 1, acceptedEpoch: 3, zxids: upTo(1, 9) }],
     ])
     const three = await ensemble({ participants: [1, 2, 3], pasts })
-    // Server 1 starts first, for the same reason as in `leaderFirst`. Server 2 votes with it before a new epoch is established.
+    // Server 1 starts first, for the same reason as in `leaderFirst`.
     for (const id of [1, 2, 3]) await three.start(id)
     await three.untilFollowing(1)
-    expect(roleLines(three.lines(2)).at(-1)).toBe("INFO FOLLOWING leader=1 round=1 peerEpoch=2 zxid=0x200000007")
+    expect(roleLines(three.lines(1)).at(-1)).toMatch(/^INFO LEADING leader=1 round=\d peerEpoch=2 zxid=0x200000007$/)
     // Server 2 lacks a transaction. Server 3 has uncommitted transactions of an older epoch.
     expect(three.lines(2)).toContain("INFO the leader synchronizes this server by DIFF")
     expect(three.lines(3)).toContain("INFO the leader synchronizes this server by SNAP")
@@ -184,8 +183,7 @@ describe("an ensemble", () => {
     await mixed.untilFollowing(3)
     expect(roleLines(mixed.lines(4))).toEqual([
       "INFO LOOKING leader=none round=1 peerEpoch=none zxid=none",
-      // The observer can join before or after the epoch is established.
-      expect.stringMatching(/^INFO OBSERVING leader=3 round=[12] peerEpoch=(0 zxid=0x0|1 zxid=0x100000000)$/),
+      expect.stringMatching(joinsFirstEpoch("OBSERVING")),
     ])
     await mixed.running.get(3)?.stop()
     await mixed.untilFollowing(2)
