@@ -87,8 +87,7 @@ it("hand-over moves the role to the named server, and no client notices it", asy
 })
 
 it("keepConnections=false disconnects them, as ZooKeeper does", async () => {
-  // A first start with ZooKeeper's election can wait for initLimit, and no connection is held here.
-  const { leader, states } = await started({ keepConnections: false, tickTime: 1000 })
+  const { leader, states } = await started({ keepConnections: false })
   await leader.kill()
   await expect.poll(() => states.filter((state) => state === "connecting").length, { timeout: 60_000 }).toBeGreaterThanOrEqual(3)
 })

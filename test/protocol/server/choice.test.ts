@@ -107,6 +107,32 @@ describe("a server follows", () => {
   })
 })
 
+describe("a server that cannot hear an established leader", () => {
+  const serves = (epoch: number): Input => heartbeat(2, { epoch, choice: 3, availability: "intact" })
+  const waits = (beats: number, epoch: number): readonly Input[] => Array.from({ length: beats }, () => [beat, serves(epoch)]).flat()
+  const beside = run(looking, beat, ...connects(2)).state
+  const trying = run(beside, ...waits(4, 5)).state
+
+  it("follows it by hearsay once it is absent, unless it has promised that epoch already", () => {
+    const { acceptedEpoch } = looking.zab
+    expect([roleAfter(beside, ...waits(2, 5)), trying.zab.leader, roleAfter(beside, ...waits(4, acceptedEpoch))]).toEqual([
+      "LOOKING",
+      3,
+      "LOOKING",
+    ])
+  })
+
+  it("gives up soon without an answer, and tries again only in a later epoch", () => {
+    const { state, lines } = run(trying, ...waits(30, 5))
+    expect(lines).toEqual([expect.stringMatching(/^LOOKING .*: lost its leader: server 3 does not answer$/)])
+    expect(roleAfter(state, serves(6))).toBe("FOLLOWING")
+  })
+
+  it("takes no word about its own former role", () => {
+    expect(viewOf(run(connected, heartbeat(2, { epoch: 5, choice: 1 })).state).epochOf(1)).toBe(0)
+  })
+})
+
 describe("a server without files", () => {
   const empty = run(lookingWith({ currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, loss: "possible" }), beat).state
   const asNew = { peerEpoch: 0, zxid: zero, isIntact: false, availability: "new" } as const

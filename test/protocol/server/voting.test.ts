@@ -81,7 +81,7 @@ it("a leader is not abandoned if a quorum is connected to it, whatever these ser
   expect([peers, withPeer(peers, 1, { isLearner: true })].map((all) => isAbandoned(all, state))).toEqual([true, false])
 })
 
-it("a server without a leader reconnects to a disconnected server once in a round, and a leader does not", () => {
+it("a server without a leader reconnects at once only once in a round, and a leader does not", () => {
   const common = { ensemble: majority([1, 2, 3]), self: 2, configuration: "" }
   let { state } = start(
     {
@@ -99,6 +99,8 @@ it("a server without a leader reconnects to a disconnected server once in a roun
     }).length
   const lost: Input = { _tag: "PeerDisconnected", peer: third }
   expect(calls(lost, lost)).toBe(1)
+  // A proxy accepts connections for a server that is down, and an election that waits repeats no vote.
+  expect(calls({ _tag: "TimePassed", timer: "calls" })).toBe(1)
   const notification = votes(1, state.election.clock + 1)
   expect(calls({ _tag: "Notified", notification: { _tag: "Received", from: 1, notification } }, lost)).toBe(1)
   expect(calls({ _tag: "Appointed", leader: 2 }, lost)).toBe(0)

@@ -10,13 +10,20 @@ import { hasAllVotes, type Step } from "./quick-election.ts"
  */
 const callAgainMs = 2000
 
+const callLater = (step: Step, peer: ServerId): void => {
+  if (!Object.values(step.state.peers).some(({ isCallDue }) => isCallDue)) step.emit(setTimer("calls", callAgainMs))
+  step.note(peer, { isCallDue: true })
+}
+
 /**
  * Handles the end of the connection to another server. This server's vote may have been lost with
- * it, so it connects again, once in each round.
+ * it, so it connects again. Only the first call of a round is immediate, because a proxy accepts and
+ * closes each connection to a server that is down.
  */
 export const disconnected = (step: Step, peer: ServerId): void => {
   const { election, peers } = step.state
-  if (election.state !== "LOOKING" || peerOf(peers, peer).calledIn === election.clock) return
+  if (election.state !== "LOOKING") return
+  if (peerOf(peers, peer).calledIn === election.clock) return callLater(step, peer)
   step.note(peer, { calledIn: election.clock })
   step.emit({ _tag: "Call", peer })
 }
@@ -24,8 +31,7 @@ export const disconnected = (step: Step, peer: ServerId): void => {
 /** Handles a failed attempt to reach another server. */
 export const unreachable = (step: Step, peer: ServerId): void => {
   const { election, peers } = step.state
-  if (!Object.values(peers).some(({ isCallDue }) => isCallDue)) step.emit(setTimer("calls", callAgainMs))
-  step.note(peer, { isCallDue: true })
+  callLater(step, peer)
   if (peerOf(peers, peer).connection === "gone" && hasAllVotes(peers, election)) step.setElectionTimer(0)
 }
 
