@@ -296,8 +296,8 @@ export type ZabEvent =
       /** Those that have asked for transactions instead of a snapshot. */
       readonly wantTxns?: readonly number[]
       /**
-       * For a LEADERINFO to a server under repair: the epoch in the leader's last notification, if
-       * that has the state LEADING.
+       * For a LEADERINFO to a server under repair: the epoch that the leader or a follower
+       * has reported as established.
        */
       readonly established?: number
       readonly sent?: TracedSends

@@ -2,7 +2,7 @@
 import type { Ensemble, ServerId } from "../../base/ensemble.ts"
 import { compare, format, uninitialized } from "../../base/zxid.ts"
 import { fillerVersion, intactVersion, noticeIn } from "../extensions/messages.ts"
-import { statusOf } from "../extensions/heartbeats/links.ts"
+import { epochOf } from "../extensions/heartbeats/links.ts"
 import { peerOf } from "../extensions/peers.ts"
 import { acknowledgedBy } from "../extensions/repair/learner.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
@@ -235,16 +235,13 @@ export const earlyCommitEvents = (step: Step): readonly EarlyCommitEvent[] => {
 }
 
 /**
- * Adds the epoch that the leader has reported as established to the event in which a server under
+ * Adds the epoch that the leader or a follower has reported as established to the event in which a server under
  * repair accepts an epoch.
  */
 const withEstablished = ({ before }: Step, event: ZabEvent): ZabEvent => {
   if (event.action !== "HearLeaderInfo" || before === undefined || !isUnderRepair(before.repair)) return event
   const { last } = peerOf(before.peers, before.zab.leader)
-  const established = Math.max(
-    statusOf(before, before.zab.leader)?.epoch ?? 0,
-    last?.state === "LEADING" ? last.peerEpoch : 0,
-  )
+  const established = Math.max(epochOf(before, before.zab.leader), last?.state === "LEADING" ? last.peerEpoch : 0)
   return established > 0 ? { ...event, established } : event
 }
 
