@@ -128,6 +128,11 @@ describe("a server that cannot hear an established leader", () => {
     expect(roleAfter(state, serves(6))).toBe("FOLLOWING")
   })
 
+  it("keeps its read-only clients if it has missed the election", () => {
+    const readOnly: State = { ...run(beside, beat, beat, beat, beat).state, isReadOnly: true }
+    expect([roleAfter(readOnly, ...waits(4, 5)), roleAfter(readOnly, chooses(2, 3), ...waits(4, 5))]).toEqual(["LOOKING", "FOLLOWING"])
+  })
+
   it("takes no word about its own former role", () => {
     expect(viewOf(run(connected, heartbeat(2, { epoch: 5, choice: 1 })).state).epochOf(1)).toBe(0)
   })

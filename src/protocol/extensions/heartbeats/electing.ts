@@ -10,7 +10,7 @@ import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { otherVoters, peerOf } from "../peers.ts"
 import * as Choice from "./choice.ts"
 import { beatsInState, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
-import { failuresOf, hearsayEpoch, type State, type Step, type View } from "./state.ts"
+import { failuresOf, hearsayEpoch, noteHearsay, type State, type Step, type View } from "./state.ts"
 import type { PeerStatus } from "./status.ts"
 import { appointedBeatsMax } from "./times.ts"
 
@@ -118,7 +118,5 @@ export const takeRole = (step: Step): void => {
   if (!follows && !Choice.isChosen(situation, chosen)) return step.nominate(nobody, false)
   step.nominate(chosen, follows || Choice.isUnanimous(situation, chosen))
   if (follows || chosen === situation.self) step.appoint(chosen)
-  const { heartbeats, election } = step.state
-  if (epoch > 0 && heartbeats !== undefined && election.state !== "LOOKING")
-    step.set({ heartbeats: { ...heartbeats, hearsay: { epoch, round: election.clock } } })
+  if (step.state.election.state !== "LOOKING") noteHearsay(step, epoch, step.state.election.clock)
 }
