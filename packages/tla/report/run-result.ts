@@ -1,6 +1,7 @@
 /** The progress and the result of a model check, in the same form for this checker and for TLC. */
 import type { Cause } from "../src/explanation/cause.ts"
 import type { Step } from "./steps.ts"
+import type { EditFacts } from "./edit-check.ts"
 import type { Evidence } from "./evidence.ts"
 
 /** The counts of a running search, defined as in TLC. */
@@ -42,6 +43,8 @@ export type RunResult = {
   readonly cause?: Cause | null
   /** The values that violate the property, if they were asked for. */
   readonly evidence?: Evidence | null
+  /** The effect of an edit on this model, if it was asked for. */
+  readonly edit?: EditFacts
 }
 
 /** The result of a job whose search did not run or has no counts. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { createRequire } from "node:module"
 import { performance } from "node:perf_hooks"
-import { dirname, join, relative, resolve, sep } from "node:path"
+import { basename, dirname, join, relative, resolve, sep } from "node:path"
 import process from "node:process"
 import { setFlagsFromString } from "node:v8"
 import { brotliDecompressSync } from "node:zlib"
@@ -30,6 +30,8 @@ export type SpecFiles = {
   readonly config?: string
   /** The text of the configuration. With it, `config` is not read, and only names the configuration in messages. */
   readonly configText?: string | undefined
+  /** Texts that replace the files of modules, by module name. */
+  readonly moduleTexts?: Readonly<Record<string, string>> | undefined
   readonly searchPath?: readonly string[]
   /** Checks that replace the invariants and properties of the configuration. */
   readonly checks?: ReplacementChecks
@@ -79,11 +81,16 @@ export const configSource = ({ config: file, configText: text }: SpecFiles): Sou
  */
 export const loadFiles = (input: SpecFiles): Promise<Spec> =>
   withoutOptimizingParser(async () => {
+    const replaced = (name: string, source: Source | null): Source | null => {
+      const text = input.moduleTexts?.[name]
+      return text === undefined ? source : { file: source?.file ?? `${name}.tla`, text: decodeText(Buffer.from(text)) }
+    }
     const root = readSource(input.module)
     const config = configSource(input)
     await loadGrammar()
     const find = moduleFinder([dirname(resolve(input.module)), ...(input.searchPath ?? [])])
-    return loadSource(root, find, config, input.checks, input.constants, nodeHost)
+    const source = replaced(basename(input.module, ".tla"), root) ?? root
+    return loadSource(source, (name) => replaced(name, find(name)), config, input.checks, input.constants, nodeHost)
   })
 
 /** Loads a specification whose root module and configuration are already read. */

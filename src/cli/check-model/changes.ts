@@ -1,31 +1,12 @@
 /** `--changed`: finds the models that depend on the files which differ from a commit. */
-import { spawnSync } from "node:child_process"
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
-import { basename, join, normalize, relative, resolve } from "node:path"
+import { basename, join, normalize, relative } from "node:path"
 import { counted } from "../../base/plural.ts"
 import { configurationFiles } from "../spec/configuration.ts"
 import { modulesOf } from "../spec/dependencies.ts"
+import { changedFiles } from "./git.ts"
 import { isOrdinary, type Model } from "./manifest.ts"
 import { inOrder } from "./selection.ts"
-
-/** @throws Error with the message of Git */
-const git = (folder: string, ...args: readonly string[]): string => {
-  // A hook of a linked worktree gets GIT_DIR alone, with which Git takes any folder for the top of the worktree.
-  const env = process.env["GIT_WORK_TREE"] === undefined ? { ...process.env, GIT_DIR: undefined } : process.env
-  const { status, stdout, stderr, error } = spawnSync("git", args, { cwd: folder, env, encoding: "utf8", maxBuffer: 2 ** 26 })
-  if (status === 0) return stdout
-  const reason = error?.message ?? stderr.split("\n")[0]
-  throw new Error(`Git cannot list the changed files (${reason}); name a commit with --since, or select models with --module`)
-}
-
-/** The modules and configurations in the repository of a folder that were edited, added or removed since a commit. */
-const changedFiles = (folder: string, commit: string): readonly string[] => {
-  const top = resolve(folder, git(folder, "rev-parse", "--show-cdup").trim())
-  const kinds = ["--", "*.tla", "*.cfg"]
-  const edited = git(top, "diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, ...kinds)
-  const added = git(top, "ls-files", "--others", "--exclude-standard", "-z", ...kinds)
-  return (edited + added).split("\0").flatMap((file) => (file === "" ? [] : [join(top, file)]))
-}
 
 /** The modules in these folders that are among these files, or depend on one. */
 const dependentsOf = (files: readonly string[], folders: readonly string[]): readonly string[] =>
@@ -40,7 +21,7 @@ const dependentsOf = (files: readonly string[], folders: readonly string[]): rea
 
 const isProof = (module: string): boolean => /^THEOREM\b/m.test(readFileSync(module, "utf8"))
 
-type Changes = {
+export type Changes = {
   /** The changed files that models use, and the others in the specification, relative to its folder. */
   readonly used: readonly string[]
   readonly unused: readonly string[]
@@ -49,6 +30,8 @@ type Changes = {
   readonly affected: readonly string[]
   /** Those with the fewest modules come first, because they examine the changed module most closely. */
   readonly concerned: readonly Model[]
+  /** The changed files that a model uses. */
+  readonly usedBy: (model: Model) => readonly string[]
 }
 
 /** @throws Error if Git fails, or if a file of a model is unreadable */
@@ -71,7 +54,14 @@ export const changesSince = (commit: string, models: readonly Model[], directory
   const proofs = named(dependents.filter(isProof))
   const hasModel = (module: string): boolean => [...modules.values()].some((names) => names.has(basename(module, ".tla")))
   const affected = named(dependents.filter((module) => !files.includes(module) && !isProof(module) && !hasModel(module)))
-  return { used: named([...used]), unused, proofs, affected, concerned: inOrder(concerned, ({ spec }) => modules.get(spec)?.size ?? 0) }
+  return {
+    usedBy: (model) => named(usedBy(model)),
+    used: named([...used]),
+    unused,
+    proofs,
+    affected,
+    concerned: inOrder(concerned, ({ spec }) => modules.get(spec)?.size ?? 0),
+  }
 }
 
 /**

@@ -1,116 +1,33 @@
-/** The command `npm run check:model`: parses its flags, selects models and engines, and checks the models. */
-import { availableParallelism } from "node:os"
+/** The command `npm run check:model`: selects models and engines, and checks the models. */
 import { existsSync, readFileSync } from "node:fs"
 import { dirname, join, relative, resolve } from "node:path"
-import { fileURLToPath } from "node:url"
 import * as Command from "effect/cli/Command"
-import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
-import * as Schema from "effect/Schema"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
+import { TlaError } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
 import { dockerEngine } from "../engines/docker.ts"
 import { shellText } from "../engines/tlc-command.ts"
 import { tlcEngine } from "../engines/tlc.ts"
 import { embeddedEngine } from "../engines/embedded.ts"
 import { engineNames, type Engine, type EngineName, type Job } from "../engines/engine.ts"
-import { changesSince, concernedAmong } from "./changes.ts"
 import { counterexampleLines } from "./counterexample.ts"
+import { compareGraphs, type EditEffect, effectLines, unevaluatedIn } from "./effect.ts"
+import { flags, type Input, ownManifest } from "./flags.ts"
 import { differencesInCounts, differencesInVerdict, judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
-import { defaultMemoryMiB, defaultMemoryShare, runPlan } from "./run.ts"
-import { inOrder, isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
+import { defaultMemoryMiB, defaultMemoryShare, runJob, runPlan } from "./run.ts"
+import { scopeOf } from "./scope.ts"
+import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
 import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
 import { editedCopies, hasCopies, refreshCopies } from "../spec/copies.ts"
 import { styleOf } from "../report/layout.ts"
-
-const positive = Schema.Finite.check(Schema.isGreaterThan(0))
-const wholePositive = Schema.Int.check(Schema.isGreaterThan(0))
-
-const list = (flag: Flag.Flag<string>): Flag.Flag<readonly string[]> =>
-  flag.pipe(
-    Flag.map((text): readonly string[] =>
-      text
-        .split(",")
-        .map((name) => name.trim())
-        .filter((name) => name !== ""),
-    ),
-    Flag.withDefault([]),
-  )
-
-const ownManifest = fileURLToPath(new URL("../../../spec/manifest.json", import.meta.url))
-
-const flags = {
-  engine: list(Flag.String("engine")).pipe(
-    Flag.withDescription("Engines, separated by commas: embedded, tlc, docker (default: embedded, and tlc if it is installed)"),
-  ),
-  module: list(Flag.String("module")).pipe(Flag.withDescription("Check only the models of these modules, separated by commas")),
-  model: list(Flag.String("model")).pipe(
-    Flag.withDescription("Check only these models, separated by commas, and show their counterexamples"),
-  ),
-  changed: Flag.Boolean("changed").pipe(
-    Flag.withDescription(
-      "Check only the properties of the models that depend on uncommitted changes, and stop at the first violation (default engine: embedded)",
-    ),
-    Flag.withDefault(false),
-  ),
-  since: Flag.String("since").pipe(Flag.withDescription("Like --changed, for all changes since this commit or branch"), Flag.optional),
-  update: Flag.Boolean("update").pipe(
-    Flag.withDescription(
-      "Write changed counts into the manifest and its tables, if all verdicts are as expected. Without --engine, TLC repeats only the models with changed counts",
-    ),
-    Flag.withDefault(false),
-  ),
-  deep: Flag.Boolean("deep").pipe(
-    Flag.withDescription("Also check the deep models, which take longer than a minute"),
-    Flag.withDefault(false),
-  ),
-  workers: Flag.Int("workers").pipe(
-    Flag.withSchema(wholePositive),
-    Flag.withDescription("Models checked in parallel (default: the number of cores)"),
-    Flag.withDefault(availableParallelism()),
-  ),
-  timeout: Flag.Finite("timeout").pipe(
-    Flag.withSchema(positive),
-    Flag.withDescription("Time limit per model in seconds; a longer search is reported as not finished"),
-    Flag.optional,
-  ),
-  maxStates: Flag.Int("max-states").pipe(
-    Flag.withSchema(wholePositive),
-    Flag.withDescription("Limit of distinct states per model; a larger search is reported as not finished"),
-    Flag.optional,
-  ),
-  maxMemory: Flag.Int("max-memory").pipe(
-    Flag.withSchema(wholePositive),
-    Flag.withDescription(
-      "Memory limit per engine process or thread in MiB (default: 60 % of the memory of the machine or container, divided by --workers)",
-    ),
-    Flag.optional,
-  ),
-  json: Flag.Boolean("json").pipe(
-    Flag.withDescription("Print one JSON object per model and engine to standard output, and the progress to standard error"),
-    Flag.withDefault(false),
-  ),
-  html: Flag.Boolean("html").pipe(
-    Flag.withDescription("Print one HTML page with the first counterexample and all verdicts, for a browser"),
-    Flag.withDefault(false),
-  ),
-  verbose: Flag.Boolean("verbose").pipe(
-    Flag.withDescription("Print all steps of a counterexample, and the table of all results"),
-    Flag.withDefault(false),
-  ),
-  dryRun: Flag.Boolean("dry-run").pipe(Flag.withDescription("Print the commands without running them"), Flag.withDefault(false)),
-  manifest: Flag.String("manifest").pipe(
-    Flag.withDescription("Manifest to use instead of spec/manifest.json; the specifications are read from the folder of this manifest"),
-    Flag.withDefault(ownManifest),
-  ),
-}
 
 /** Creates the screen of the progress display from a stream. */
 const screenOf = (stream: NodeJS.WriteStream) => ({
@@ -127,6 +44,10 @@ const fail = (message: string): Effect.Effect<number> =>
     return 2
   })
 
+/** Runs a function, and returns its result or the message of its error. */
+const attempt = <A>(run: () => Promise<A>): Effect.Effect<Result.Result<A, string>> =>
+  Effect.result(Effect.tryPromise({ try: run, catch: (error) => (error instanceof TlaError ? error.format() : (error as Error).message) }))
+
 const isEngineName = (name: string): name is EngineName => engineNames.some((known) => known === name)
 
 /** Error messages for files that the selected models need and that do not exist. */
@@ -139,8 +60,6 @@ const missingFiles = (models: readonly Model[], specDirectory: string): readonly
 
 const missingFolders = (library: readonly string[], specDirectory: string): readonly string[] =>
   library.filter((folder) => !existsSync(`${join(specDirectory, folder)}/`)).map((folder) => `library: the folder ${folder} does not exist`)
-
-type Input = Command.Command.Config.Infer<typeof flags>
 
 /** Runs the command. Returns its exit code. */
 export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.Return<number> {
@@ -161,15 +80,9 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const edited = hasCopies(specDirectory) ? editedCopies(specDirectory, manifest.success) : []
   if (edited.length > 0) return yield* fail(edited.join("\n"))
   const isNamed = input.model.length > 0
-  const commit = Option.getOrElse(input.since, () => (input.changed ? "HEAD" : null))
-  const narrowed = Result.try(() =>
-    commit === null
-      ? { chosen: inOrder(selected), notes: [] }
-      : concernedAmong(selected, changesSince(commit, models, specDirectory, library), input.update || isNamed),
-  )
-  if (Result.isFailure(narrowed)) return yield* fail((narrowed.failure as Error).message)
-  const { chosen: order, notes } = narrowed.success
-  const chosen = selected.filter((model) => order.includes(model))
+  const scope = yield* attempt(() => scopeOf(input, selected, models, specDirectory, library))
+  if (Result.isFailure(scope)) return yield* fail(scope.failure)
+  const { order, chosen, notes, edit, raise, budgetNames } = scope.success
   const derived = new Map<Model, string | undefined>()
   for (const model of chosen) {
     const complete = Result.try(() => derivedConfiguration(join(specDirectory, model.config)))
@@ -180,15 +93,18 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   if (input.json && input.html) return yield* fail("--json and --html exclude each other; use one of them")
   const unknownEngine = unknownNames("engine", input.engine, engineNames)
   if (unknownEngine !== null) return yield* fail(unknownEngine)
+  const option = (name: string, values: readonly string[]): string =>
+    values.length === 0 ? "" : ` --${name} ${shellText([values.join()])}`
   const suffix = manifestPath === ownManifest ? "" : ` --manifest ${shellText([manifestName])}`
-  const reproduce = ({ model, engine }: Pick<Job, "model" | "engine">): string => reproduceCommand(model, engine, models) + suffix
+  const reproduce = ({ model, engine }: Pick<Job, "model" | "engine">): string =>
+    reproduceCommand(model, engine, models) + option("more", input.more) + suffix
   const make: Readonly<Record<EngineName, () => Engine>> = {
     embedded: () => embeddedEngine(reproduce),
     tlc: () => tlcEngine(process.env),
     docker: () => dockerEngine(dirname(ownManifest)),
   }
   const requested = [...new Set(input.engine.filter(isEngineName))]
-  const isForChange = commit !== null || input.update
+  const isForChange = edit !== undefined || input.update
   const usual: readonly EngineName[] = isForChange ? ["embedded"] : ["embedded", "tlc"]
   const candidates = (requested.length > 0 ? requested : usual).map((name) => make[name]())
   const limits = {
@@ -199,15 +115,18 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   }
   const jobsOf = (engines: readonly Engine[]): readonly Job[] =>
     chosen.flatMap((model) =>
-      engines.map((engine) => ({
-        model,
-        engine: engine.name,
-        specDirectory,
-        library,
-        configText: derived.get(model),
-        limits,
-        isExplained: (isNamed && !input.json) || model.expected.verdict === "holds",
-      })),
+      engines.map((engine) =>
+        raise({
+          model,
+          engine: engine.name,
+          specDirectory,
+          library,
+          configText: derived.get(model),
+          changedLines: edit?.lines,
+          limits,
+          isExplained: (isNamed && !input.json) || model.expected.verdict === "holds",
+        }),
+      ),
     )
 
   if (input.dryRun) {
@@ -250,7 +169,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
         order,
         engines: new Map(engines.map((one) => [one.name, one])),
         workers: input.workers,
-        stopsEarly: commit !== null,
+        stopsEarly: edit !== undefined,
         show,
       },
       screen,
@@ -276,9 +195,27 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     remarks.push(...renewed.success)
   }
 
+  let effect: EditEffect | undefined
+  const embedded = ready.find(({ name }) => name === "embedded")
+  if (edit !== undefined && embedded !== undefined && judgement.exitCode === 0) {
+    screen.write(`Comparing the state graphs with those at ${edit.commit}.\n`)
+    const formerJobs = new Map(jobsOf([embedded]).map((job) => [job.model, edit.formerJob(job)]))
+    const graphs = yield* compareGraphs(outcomes, input.workers, (model) => {
+      const job = formerJobs.get(model)
+      return job === undefined ? Effect.undefined : runJob(raise(job), embedded, () => undefined)
+    })
+    const unevaluated = [...unevaluatedIn(outcomes), ...edit.unloaded]
+    const budgets = unevaluated.length > 0 || graphs.sameGraphs === true ? yield* Effect.promise(budgetNames) : []
+    const budget = budgets.find((name) => !input.more.includes(name)) ?? budgets[0]
+    const since = Option.isSome(input.since) ? option("since", [edit.commit]) : " --changed"
+    const again = `npm run check:model --${since}${option("module", input.module)}${option("model", input.model)}${suffix}`
+    effect = { unevaluated, ...graphs, next: budget === undefined ? null : again + option("more", [budget]) }
+    remarks.push(...effectLines(effect, edit.commit, budgets))
+  }
+
   if (input.json || input.html) {
     const page = () => outcomesPage(outcomes, judgement, { isNamed, reproduce })
-    process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome)}\n`).join(""))
+    process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome, effect)}\n`).join(""))
     for (const line of [...judgement.changed, ...judgement.unexpected, ...judgement.unchecked, ...remarks]) screen.write(`${line}\n`)
   } else {
     const tableWidth = screen.live ? screen.columns : Number.POSITIVE_INFINITY

@@ -23,9 +23,10 @@ import { variableTerms } from "../spec/variable-terms.ts"
 /** A result with the first effect of its mutant, and the reason why its run makes no progress. */
 export type Explained = RunResult & { readonly deviation?: Deviation | undefined; readonly standstill?: Standstill }
 
-const filesOf = ({ specDirectory, model, library }: Job) => ({
+const filesOf = ({ specDirectory, model, library, configText, moduleTexts }: Job) => ({
   module: join(specDirectory, model.spec),
-  configText: configurationText(join(specDirectory, model.config)),
+  configText: configText ?? configurationText(join(specDirectory, model.config)),
+  moduleTexts,
   searchPath: library.map((folder) => join(specDirectory, folder)),
 })
 

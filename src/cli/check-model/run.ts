@@ -25,7 +25,7 @@ export const defaultMemoryMiB = (workers: number): number =>
  */
 const graceSeconds = 3
 
-const runJob = (job: Job, engine: Engine, onProgress: (progress: Progress) => void): Effect.Effect<RunResult> =>
+export const runJob = (job: Job, engine: Engine, onProgress: (progress: Progress) => void): Effect.Effect<RunResult> =>
   Effect.suspend(() => {
     let last: Progress = { generated: 0, distinct: 0, queue: 0, depth: 0 }
     const search = engine.run(job, (progress) => {

@@ -1,4 +1,5 @@
 /** Formats outcomes as a table, or as one JSON object per line. */
+import type { EditEffect } from "./effect.ts"
 import { differencesFromManifest, type Outcome } from "./judge.ts"
 
 const count = (value: number): string => value.toLocaleString("en-US")
@@ -24,7 +25,7 @@ const expectedText = (outcome: Outcome): string => {
     const length = expected.diameter === null ? "" : `, ${expected.diameter} ${expected.diameter === 1 ? "state" : "states"}`
     return `violated: ${expected.property ?? "?"}${length}${mark}`
   }
-  return `holds, ${count(expected.distinct ?? 0)}, ${expected.diameter ?? 0}${mark}`
+  return expected.distinct === null ? `holds${mark}` : `holds, ${count(expected.distinct)}, ${expected.diameter ?? 0}${mark}`
 }
 
 /** Returns null for a count of 0, which means that the count is unknown: every search finds at least one state. */
@@ -79,9 +80,9 @@ export const table = (outcomes: readonly Outcome[], width = Number.POSITIVE_INFI
 
 /**
  * Formats an outcome as a line of JSON. The first ten keys must not change, because scripts outside this repository may read them. The
- * other keys are details. Unknown counts are null.
+ * other keys are details. Unknown counts are null. `edit` describes the whole run, so it is the same in all lines.
  */
-export const jsonLine = (outcome: Outcome): string => {
+export const jsonLine = (outcome: Outcome, edit?: EditEffect): string => {
   const { model, engine, result } = outcome
   return JSON.stringify({
     module: model.module,
@@ -99,5 +100,6 @@ export const jsonLine = (outcome: Outcome): string => {
     notChecked: [],
     detail: result.detail,
     unexpected: differencesFromManifest(outcome),
+    edit,
   })
 }

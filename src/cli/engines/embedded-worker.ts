@@ -3,6 +3,7 @@
  * only plain data, because an instance of a class loses its methods when it is sent to another thread.
  */
 import { parentPort } from "node:worker_threads"
+import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
@@ -13,6 +14,9 @@ export type EmbeddedInput = {
   readonly module: string
   readonly config: string
   readonly configText: string | undefined
+  readonly moduleTexts: Readonly<Record<string, string>> | undefined
+  readonly changedLines: ChangedLines | undefined
+  readonly isGraphOnly: boolean
   readonly searchPath: readonly string[]
   readonly maxStates: number | null
   readonly maxSeconds: number | null
@@ -102,20 +106,31 @@ const threadMemoryBytes = (): number => {
 }
 
 const run = async (input: EmbeddedInput): Promise<RunResult> => {
+  const { module, config, configText, moduleTexts, searchPath, changedLines } = input
+  const files = {
+    module,
+    config,
+    configText,
+    moduleTexts,
+    searchPath,
+    ...(input.isGraphOnly && { checks: { invariants: [], properties: [] } }),
+  }
+  const options: CheckOptions = {
+    ...(input.maxStates === null ? {} : { maxStates: input.maxStates }),
+    ...(input.maxSeconds === null ? {} : { maxSeconds: input.maxSeconds }),
+    nowMs: () => performance.now(),
+    maxMemoryBytes: input.maxMemoryBytes,
+    memoryBytes: threadMemoryBytes,
+    progressEveryMs: 200,
+    onProgress: ({ generated, distinct, queue, depth }) => send({ _tag: "Progress", progress: { generated, distinct, queue, depth } }),
+  }
+  if (changedLines !== undefined) {
+    const { checkEdit } = await import("../../../packages/tla/report/edit-check.ts")
+    const check = await checkEdit(files, options, changedLines)
+    return { ...resultOf(check), edit: check.edit }
+  }
   const evaluator = (await import(input.evaluator)) as Evaluator
-  const check = await evaluator.checkFiles(
-    { module: input.module, config: input.config, configText: input.configText, searchPath: input.searchPath },
-    {
-      ...(input.maxStates === null ? {} : { maxStates: input.maxStates }),
-      ...(input.maxSeconds === null ? {} : { maxSeconds: input.maxSeconds }),
-      maxMemoryBytes: input.maxMemoryBytes,
-      memoryBytes: threadMemoryBytes,
-      progressEveryMs: 200,
-      onProgress: ({ generated, distinct, queue, depth }) => send({ _tag: "Progress", progress: { generated, distinct, queue, depth } }),
-    },
-    input.isExplained,
-  )
-  return resultOf(check)
+  return resultOf(await evaluator.checkFiles(files, options, input.isExplained))
 }
 
 parentPort?.on("message", (input: EmbeddedInput) => {

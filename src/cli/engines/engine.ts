@@ -3,6 +3,7 @@
  * `RunResult`.
  */
 import type { Effect } from "effect/Effect"
+import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
 import type { Progress, RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { Model } from "../check-model/manifest.ts"
 
@@ -34,6 +35,12 @@ export type Job = {
   readonly library: readonly string[]
   /** The complete text of the configuration, if it is a derived one. */
   readonly configText?: string | undefined
+  /** Texts that replace modules, by name. TLC takes only that of the root module, together with `configText`. */
+  readonly moduleTexts?: Readonly<Record<string, string>> | undefined
+  /** The lines of an edit. With them, a result of the embedded engine has the key `edit`. */
+  readonly changedLines?: ChangedLines | undefined
+  /** True if the embedded engine should skip the invariants and properties. */
+  readonly isGraphOnly?: boolean
   readonly limits: Limits
   /** True if the result should have the cause of a violation. */
   readonly isExplained?: boolean

@@ -1,7 +1,7 @@
 /** The temporary folder of a run of TLC. */
 import { accessSync, chmodSync, constants, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { dirname, join, resolve } from "node:path"
+import { basename, dirname, join, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import { cacheDirectory } from "../../../packages/tla/tlc/installation.ts"
 import type { Job } from "./engine.ts"
@@ -20,6 +20,8 @@ const parentOf = ({ engine }: Job): string => {
   }
 }
 
+const rootText = ({ model, moduleTexts }: Job): string | undefined => moduleTexts?.[basename(model.spec, ".tla")]
+
 /** The folder is private. The user of a container can read the model in it, if its folder is mounted. */
 export const withScratch = <A>(job: Job, run: (scratch: string) => Effect.Effect<A>): Effect.Effect<A> =>
   Effect.acquireUseRelease(
@@ -29,7 +31,9 @@ export const withScratch = <A>(job: Job, run: (scratch: string) => Effect.Effect
         const [config, module] = derivedFiles(job, scratch)
         mkdirSync(dirname(config))
         writeFileSync(config, job.configText)
-        copyFileSync(join(job.specDirectory, job.model.spec), module)
+        const text = rootText(job)
+        if (text === undefined) copyFileSync(join(job.specDirectory, job.model.spec), module)
+        else writeFileSync(module, text)
         for (const path of [dirname(config), config, module]) chmodSync(path, 0o755)
       }
       return run(scratch)
@@ -42,10 +46,13 @@ export const scratchInShell = (job: Job): { readonly scratch: string; readonly p
   const scratch = join(parentOf(job), "zoocheck-tlc")
   if (job.configText === undefined) return { scratch, prepare: shellText(["mkdir", "-p", scratch]) }
   const [config, module] = derivedFiles(job, scratch)
+  const printed = (lines: readonly string[], file: string): string =>
+    `${shellText(["printf", String.raw`%s\n`, ...lines])} > ${shellText([file])}`
+  const text = rootText(job)
   const steps = [
     shellText(["mkdir", "-p", dirname(config)]),
-    `${shellText(["printf", String.raw`%s\n`, ...job.configText.trim().split(/\n\s*/)])} > ${shellText([config])}`,
-    shellText(["cp", join(job.specDirectory, job.model.spec), module]),
+    printed(job.configText.trim().split(/\n\s*/), config),
+    text === undefined ? shellText(["cp", join(job.specDirectory, job.model.spec), module]) : printed(text.trimEnd().split("\n"), module),
   ]
   return { scratch, prepare: steps.join(" && ") }
 }

@@ -19,8 +19,10 @@ const keywords =
 
 const plurals: Readonly<Record<string, string>> = { CONSTANT: "CONSTANTS", INVARIANT: "INVARIANTS", PROPERTY: "PROPERTIES" }
 
+export const withoutComments = (configuration: string): string => configuration.replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "")
+
 const sectionsOf = (configuration: string): Sections => {
-  const [, ...parts] = configuration.replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, "").split(keywords)
+  const [, ...parts] = withoutComments(configuration).split(keywords)
   const sections: Sections = new Map()
   for (let at = 0; at < parts.length; at += 2) {
     const [word = "", text = ""] = parts.slice(at)
@@ -31,7 +33,7 @@ const sectionsOf = (configuration: string): Sections => {
   return sections
 }
 
-const sectionsIn = (file: string): Sections => sectionsOf(readFileSync(file, "utf8"))
+const readText = (file: string): string => readFileSync(file, "utf8")
 
 const nameOf = (entry: string): string => entry.replace(/\W.*/, "")
 
@@ -40,12 +42,12 @@ const nameOf = (entry: string): string => entry.replace(/\W.*/, "")
  *
  * @throws Error if a file is unreadable, or if the differences do not fit the base
  */
-export const derivedConfiguration = (file: string): string | undefined => {
-  const { EXTENDS: bases, WITHOUT: removed = [], CONSTANTS: constants = [], ...replaced } = Object.fromEntries(sectionsIn(file))
+export const derivedConfiguration = (file: string, read = readText): string | undefined => {
+  const { EXTENDS: bases, WITHOUT: removed = [], CONSTANTS: constants = [], ...replaced } = Object.fromEntries(sectionsOf(read(file)))
   if (bases === undefined) return undefined
   const [base] = bases
   if (base === undefined || bases.length > 1) throw new Error("EXTENDS needs the path of one configuration")
-  const sections = sectionsIn(resolve(dirname(file), base))
+  const sections = sectionsOf(read(resolve(dirname(file), base)))
   if (sections.has("EXTENDS")) throw new Error(`${base} is derived itself`)
   const known = new Set([...sections].flat(2).map(nameOf))
   const unknown = removed.filter((name) => !known.has(name))
@@ -60,12 +62,12 @@ export const derivedConfiguration = (file: string): string | undefined => {
 }
 
 /** The complete text of any configuration. */
-export const configurationText = (file: string): string => derivedConfiguration(file) ?? readFileSync(file, "utf8")
+export const configurationText = (file: string, read = readText): string => derivedConfiguration(file, read) ?? read(file)
 
 /** The file of a configuration, and that of its base. */
 export const configurationFiles = (file: string): readonly string[] => [
   file,
-  ...(sectionsIn(file).get("EXTENDS") ?? []).map((base) => resolve(dirname(file), base)),
+  ...(sectionsOf(readText(file)).get("EXTENDS") ?? []).map((base) => resolve(dirname(file), base)),
 ]
 
 /** The invariants and properties that a configuration checks. */

@@ -19,6 +19,7 @@ import { chooseCode, quantifierCode, setFilterCode, setMapCode } from "./loops.t
 import { Marks } from "./marks.ts"
 import { builtinOperatorCode } from "./operators.ts"
 import type { Operand } from "./operands.ts"
+import type { Probes } from "./probes.ts"
 import type { Linker } from "./references.ts"
 import type { LibraryContext } from "../library/library.ts"
 import type { StoredUpdate } from "../value/update-cache.ts"
@@ -71,6 +72,8 @@ export class Generator {
   readonly constantValues: ReadonlyMap<object, Value>
   /** If defined, the program records its named actions here, and does not split them into subactions. */
   trail: ActionCall[] | undefined
+  /** If defined, the program records which of the observed expressions it evaluates. */
+  probes: Probes | undefined
   #fresh = 0
   #owner: DefinitionSymbol | null = null
 
@@ -207,7 +210,15 @@ export class Generator {
 
   /** Generates `expr`. Adds statements to `block`. The returned JavaScript expression is valid after these statements. */
   expression(expr: Expr, given: Environment, block: Block): Code {
-    return hoistedCode(this, expr, given) ?? this.plainExpression(expr, given, block)
+    const code = hoistedCode(this, expr, given) ?? this.plainExpression(expr, given, block)
+    const probe = this.probes?.of(expr)
+    return probe === undefined ? code : { js: `(${this.constant(probe)}.hasRun = true, ${code.js})`, type: code.type }
+  }
+
+  /** Records the evaluation of an action, if it is observed. */
+  probe(action: Expr, block: Block): void {
+    const probe = this.probes?.of(action)
+    if (probe !== undefined) block.push(`${this.constant(probe)}.hasRun = true;`)
   }
 
   /** Applies an operator that was passed as an argument. */

@@ -246,6 +246,7 @@ const addAlternative = (builder: ActionBuilder, subaction: number, at: SourceLoc
  */
 const splitAction = (builder: ActionBuilder, expr: Expr, env: Environment, block: Block, subaction: number, at = expr.at): void => {
   const { g } = builder
+  g.probe(expr, block)
   const scoped = (generate: (b: Block) => void): void => {
     block.push("{")
     generate(block.nested())

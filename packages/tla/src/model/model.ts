@@ -6,6 +6,7 @@ import { Block } from "../compile/block.ts"
 import { InstanceFrame } from "../compile/environment.ts"
 import type { CodeScope } from "../compile/environment.ts"
 import { Generator } from "../compile/generator.ts"
+import type { Probes } from "../compile/probes.ts"
 import { compileProgram } from "../compile/program.ts"
 import type { Entries, Formula, Program } from "../compile/program.ts"
 import { Linker } from "../compile/references.ts"
@@ -44,13 +45,22 @@ export class Model {
   readonly program: Program
   readonly #binding: ReturnType<typeof bindConstants>
   readonly #storedUpdate: StoredUpdate
+  readonly #probes: Probes | undefined
   /** The values of constants in addition to those of the configuration. */
   readonly #constants: ConstantValues
   /** The compiled inspections, which the models with the same compiled program share. */
   readonly #shared: { inspected?: ReturnType<Model["compileInspections"]> }
 
   /** `compiled` is another model of the same specification. The new model uses the compiled program and the value table of that model. */
-  constructor(spec: ResolvedSpec, config: Config, constants: ConstantValues = {}, compiled?: Model, host: Host | null = null) {
+  constructor(
+    spec: ResolvedSpec,
+    config: Config,
+    constants: ConstantValues = {},
+    compiled?: Model,
+    host: Host | null = null,
+    probes?: Probes,
+  ) {
+    this.#probes = probes
     this.spec = spec
     this.config = config
     this.#constants = constants
@@ -195,6 +205,7 @@ export class Model {
     })
     if (args.length > 0) top.block.push(`const values_ = ${generator.constant(args)};`)
     const selected = select({ formula: (expr, mode) => formulaIn(frame, expr, mode), linker, usage })
+    generator.probes = this.#probes
     generator.trail = selected.trail
     return { program: compileProgram(generator, this.variables, selected.entries), selected }
   }

@@ -1,0 +1,23 @@
+// Probes record which expressions a program evaluates. A program without probes has no code for them.
+import type { Expr } from "../syntax/ast.ts"
+
+/** The probes of the expressions that `isObserved` selects. */
+export class Probes {
+  readonly #isObserved: (expr: Expr) => boolean
+  readonly #probes = new Map<Expr, { hasRun: boolean }>()
+
+  constructor(isObserved: (expr: Expr) => boolean) {
+    this.#isObserved = isObserved
+  }
+
+  /** The object in which the code of `expr` sets `hasRun`; undefined if `expr` is not observed. */
+  of(expr: Expr): object | undefined {
+    if (!this.#probes.has(expr) && this.#isObserved(expr)) this.#probes.set(expr, { hasRun: false })
+    return this.#probes.get(expr)
+  }
+
+  /** Undefined if the expression has no code of its own, like the variables after UNCHANGED. */
+  hasRun(expr: Expr): boolean | undefined {
+    return this.#probes.get(expr)?.hasRun
+  }
+}

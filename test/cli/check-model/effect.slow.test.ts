@@ -1,0 +1,119 @@
+/** `--more`, and the report of `--changed` about the effect of an edit, in a repository with a small specification. */
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, it } from "vitest"
+import { checkModel, commitAll, scratch } from "../fake-program.ts"
+import { model } from "../outcomes.ts"
+
+const counter = String.raw`---- MODULE Counter ----
+EXTENDS Naturals
+CONSTANTS Budget, MaxWrites
+VARIABLES x, crashes
+NoFaults == [crash |-> 0, cut |-> 0]
+vars == <<x, crashes>>
+Write ==
+  /\ x < MaxWrites
+  /\ x' = x + 1
+  /\ UNCHANGED crashes
+Crash == crashes < Budget.crash /\ crashes' = crashes + 1 /\ x' = x
+Spec == x = 0 /\ crashes = 0 /\ [][Write \/ Crash]_vars
+Small == x <= MaxWrites
+====
+`
+
+const repository = () => {
+  const folder = scratch()
+  const path = (name: string): string => join(folder, name)
+  const expected = { verdict: "holds", property: null, distinct: 3, diameter: 3 } as const
+  const entry = model({ module: "Counter", model: "counter", spec: "Counter.tla", config: "counter.cfg", expected })
+  writeFileSync(path("Counter.tla"), counter)
+  writeFileSync(
+    path("counter.cfg"),
+    "SPECIFICATION Spec\nCONSTANTS\nBudget <- NoFaults\nMaxWrites = 2\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n",
+  )
+  writeFileSync(path("manifest.json"), JSON.stringify({ models: [entry] }))
+  commitAll(folder)
+  const check = (args: string) => checkModel(["--manifest", path("manifest.json"), "--engine", "embedded", ...args.split(" ")])
+  return {
+    path,
+    check,
+    json: (args: string): unknown => JSON.parse(check(`${args} --json`).stdout),
+    edit: (from: string, to: string, file = "Counter.tla") => writeFileSync(path(file), readFileSync(path(file), "utf8").replace(from, to)),
+  }
+}
+
+describe("check:model --changed", () => {
+  it("names an edit that no model reaches, and a command that finds its bug", () => {
+    const { check, edit } = repository()
+    edit("x' = x\n", "x' = x + 5\n")
+    const { code, stdout } = check("--changed")
+    expect(code).toBe(0)
+    expect(stdout).toMatch(/Counter\.tla:11:\d+ {2}x' = x \+ 5\nNo effect: .*\nNext, .*\(crash, cut, txns\): .* --changed .*--more crash\n/)
+    expect(check("--changed --more crash")).toMatchObject({ code: 1, stdout: expect.stringMatching(/--model counter .*--more crash/) })
+  })
+
+  it("recognizes a refactoring, also with repeated steps and another order of variables", () => {
+    const { json, edit } = repository()
+    edit("x' = x + 1", "(x' = 1 + x \\/ x' = x + 1)")
+    edit("VARIABLES x, crashes", "VARIABLES crashes, x")
+    edit("<<x, crashes>>", "<<crashes, x>>")
+    expect(json("--changed")).toMatchObject({ edit: { unevaluated: [], sameGraphs: true, changedModel: null } })
+  })
+
+  it.each([
+    ["other states", "x = 0 /\\ crashes = 0", "x = 0 /\\ crashes = 1"],
+    ["one more step", "Write \\/ Crash", "Write \\/ Crash \\/ (x' = 0 /\\ UNCHANGED crashes)"],
+  ])("notices %s, although the counts stay", (_, from, to) => {
+    const { json, edit } = repository()
+    edit(from, to)
+    expect(json("--changed")).toMatchObject({ unexpected: [], edit: { sameGraphs: false, changedModel: "counter", next: null } })
+  })
+
+  it("names the expression from which a line was removed, and an unused definition", () => {
+    const { path, json, edit } = repository()
+    edit("/\\ x' = x\n", "/\\ (x' =\n 0 +\n x)\n")
+    commitAll(path("."))
+    edit(" 0 +\n", "")
+    edit("====", "Unused == 7\n====")
+    expect(json("--changed")).toMatchObject({ edit: { unevaluated: [{ line: 11, text: "(x' = x)" }, { text: "7" }] } })
+  })
+
+  it("compares with the former configuration, and names a module that no model uses", () => {
+    const { path, json, edit } = repository()
+    edit("MaxWrites = 2", "MaxWrites = 3", "counter.cfg")
+    writeFileSync(path("Other.tla"), "")
+    expect(json("--changed")).toMatchObject({ edit: { sameGraphs: false, unevaluated: [{ file: expect.stringContaining("Other.tla") }] } })
+  })
+
+  it("makes no claim about the graphs if the former specification fails", () => {
+    const { path, json, edit } = repository()
+    edit("x + 1", "x + y")
+    commitAll(path("."))
+    edit("x + y", "x + 1")
+    expect(json("--changed")).toMatchObject({ verdict: "holds", edit: { sameGraphs: null } })
+  })
+})
+
+describe("check:model --more", () => {
+  it("raises fields and constants by one for each mention, and compares no counts", () => {
+    const { check, json } = repository()
+    expect(json("--more crash,txns --more crash")).toMatchObject({ distinct: 12, expectedDistinct: null, unexpected: [] })
+    expect(check("--more txns").code).toBe(0)
+  })
+
+  it("lists the budgets after an unknown name, and refuses --update", () => {
+    const { check } = repository()
+    expect(check("--model counter --more power")).toMatchObject({
+      code: 2,
+      stderr: 'check:model: the model counter has no budget "power"; its budgets are: crash, cut, txns\n',
+    })
+    expect(check("--more power")).toMatchObject({ code: 2, stderr: expect.stringContaining("crash, cut, txns") })
+    expect(check("--more crash --update")).toMatchObject({ code: 2, stderr: expect.stringContaining("exclude each other") })
+  })
+
+  it("gives TLC the raised budget", () => {
+    const { path } = repository()
+    const { stdout } = checkModel(["--manifest", path("manifest.json"), "--engine", "tlc", "--dry-run", "--more", "cut"])
+    expect(stdout).toMatch(/Budget <- RaisedBudget.*RaisedBudget == \[NoFaults EXCEPT !\.cut = @ \+ 1\]/)
+  })
+})
