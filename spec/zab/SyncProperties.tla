@@ -199,10 +199,12 @@ LastSent(l, s) ==
         last         == packets[Len(packets)]
     IN  IF packets = <<>> THEN Heard(s) ELSE IF last.type = "PROPOSAL" THEN last.txn.zxid ELSE last.zxid
 
+\* A learner that has refused a TRUNC leaves, and gets the history on its next connection.
 LearnersAreSynchronized ==
     \A l, s \in Server : phase[l] # "DISCOVERY" =>
         /\ at[l][s] \notin {"ACKEPOCH", "REJOINED"}
-        /\ (Open(l, s) /\ s \in Voter /\ at[l][s] \in Forwarded) => LastSent(l, s) = LastZxid(CommittedHistory(l) \o pending[l])
+        /\ (Open(l, s) /\ s \in Voter /\ at[l][s] \in Forwarded /\ ~(phase[s] = "DISCOVERY" /\ barred[s] = epoch[l])) =>
+              LastSent(l, s) = LastZxid(CommittedHistory(l) \o pending[l])
 
 (***************************************************************************)
 (* I18.                                                                    *)

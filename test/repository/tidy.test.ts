@@ -103,6 +103,14 @@ describe("the manifest", () => {
     expect(read(`spec/${name}`)).toBe(withCounts(read(`spec/${name}`), specManifest().models))
   })
 
+  it("has no model that its page lacks", () => {
+    const [ordinary, mutants] = [read("spec/models.md"), read("spec/mutants.md")]
+    const missing = specManifest().models.filter(
+      ({ model, mutant }) => !(mutant === null ? ordinary : mutants).includes(`| \`${model}\` |`),
+    )
+    expect(missing.map(({ model }) => model)).toEqual([])
+  })
+
   it("lists every configuration of a model", () => {
     const { models } = specManifest()
     const configs = files.filter((file) => /^spec\/.+\/(?:models|mutants)\//.test(file) && file.endsWith(".cfg"))

@@ -74,10 +74,11 @@ Forgets ==
     /\ notice' = [s \in Server |-> IF role'[s] = "FOLLOWING" THEN notice[s] ELSE 0]
     /\ shown' = [s \in Server |-> IF role'[s] = "FOLLOWING" THEN shown[s] ELSE 0]
 
-ZabStep ==
-    /\ Next
+HeedsNotices ==
     /\ \A l, s \in Server : Unknown(l, s) # <<>> => at'[l][s] # "SYNCING"
     /\ Forgets
+
+ZabStep == Next /\ HeedsNotices
 -----------------------------------------------------------------------------
 EarlyInit == Init /\ announced = [l \in Server |-> Nothing] /\ notice = Nothing /\ shown = Nothing
 

@@ -208,7 +208,8 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     const budgets = unevaluated.length > 0 || graphs.sameGraphs === true ? yield* Effect.promise(budgetNames) : []
     const budget = budgets.find((name) => !input.more.includes(name)) ?? budgets[0]
     const since = Option.isSome(input.since) ? option("since", [edit.commit]) : " --changed"
-    const again = `npm run check:model --${since}${option("module", input.module)}${option("model", input.model)}${suffix}`
+    // One more fault can make a large model a hundred times larger.
+    const again = `npm run check:model --${since}${option("module", input.module)}${option("model", input.model)}${suffix} --max-states 200000`
     effect = { unevaluated, ...graphs, next: budget === undefined ? null : again + option("more", [budget]) }
     remarks.push(...effectLines(effect, edit.commit, budgets))
   }

@@ -14,7 +14,9 @@ const isChoice = (given: Expr): boolean => {
   return ["or", "if", "case"].includes(expr.kind) || (expr.kind === "quantifier" && expr.quantifier === "exists")
 }
 
-const chooses = ({ symbol: { body } }: ActionCall): boolean => body?.kind === "expression" && isChoice(body.expr)
+/** A definition without parameters that only calls an operator leaves the choice to that operator. */
+const chooses = ({ symbol: { body, params } }: ActionCall): boolean =>
+  body?.kind === "expression" && (isChoice(body.expr) || (params.length === 0 && body.expr.kind === "apply" && body.expr.fixity === "call"))
 
 const takesOperators = ({ symbol }: ActionCall): boolean => symbol.params.some(({ arity }) => arity > 0)
 
