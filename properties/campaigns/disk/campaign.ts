@@ -46,6 +46,7 @@ const options = {
 }
 
 const epoch = Schema.optionalKey(natural)
+const mark = Schema.optionalKey(Schema.Literal(true))
 
 const schema = schemaOf<Test>()(
   Schema.Struct({
@@ -55,8 +56,11 @@ const schema = schemaOf<Test>()(
     operations: Schema.optionalKey(
       Schema.Array(
         Schema.Union([
-          ...tagged(["Flush", "Begin", "Part", "End", "Adopt", "Purge", "Restart", "Clear", "Save"], {}),
-          Schema.TaggedStruct("Append", { count: natural, epoch, isHeld: Schema.optionalKey(Schema.Literal(true)) }),
+          ...tagged(
+            ["CatchUp", "Flush", "Roll", "Begin", "Part", "End", "Adopt", "TruncateUnknown", "Purge", "Restart", "Clear", "Save"],
+            {},
+          ),
+          Schema.TaggedStruct("Append", { count: natural, epoch, isHeld: mark, hasDigests: mark }),
           Schema.TaggedStruct("Accept", { epoch }),
           Schema.TaggedStruct("Truncate", { back: natural, orInstall: Schema.optionalKey(Schema.Boolean) }),
           Schema.TaggedStruct("Install", {
@@ -76,15 +80,15 @@ const threadOf = threadsOf(simulator)
 
 export const campaign = defineCampaign({
   name: "disk",
-  about: `Runs the database of a server on simulated disks. First, in fixed sequences of operations, the server crashes once or twice at every
-possible point, its files are damaged, and its disk reports errors. Random sequences follow until the time is over, but at least 16.
-A mutant gets only the fixed sequences, with several seeds.`,
+  about: `Runs the database of a server on simulated disks. First, in fixed sequences of operations, its files are damaged, and its disk
+reports errors. Random sequences follow until the time is over, but at least 16; in half of them, the server crashes at every possible point.
+npm run explore -- disk tries the crashes of fixed and short sequences. A mutant gets only the fixed sequences, with several seeds.`,
   options,
   mutants: diskMutantNames,
   limits: { seconds: 30, runsMin: 16, mutantSeed: 1 },
   directed: (_, { seed, mutant }) =>
     Object.fromEntries(
-      (mutant === undefined ? fixedTests(seed) : testsFor(mutant, seed)).map((test) => [
+      (mutant === undefined ? fixedTests("damage", seed) : testsFor(mutant, seed)).map((test) => [
         `${test.script}/${test.kind.replace(" ", "-")}/${test.seed}`,
         test,
       ]),

@@ -46,7 +46,7 @@ const seedsMax = 8
 export const testsFor = (name: string, seed: number): readonly Test[] => {
   const { kind: wanted = "one crash" } = diskMutantNamed(name)
   const seeds = Array.from({ length: seedsMax }, (_, index) => seed + index)
-  return seeds.flatMap((one) => fixedTests(one).filter(({ kind }) => kind === wanted))
+  return seeds.flatMap((one) => fixedTests(wanted, one))
 }
 
 /** The first of these tests in which a mutant violates a property. Undefined if there is none. With `property`, other violations do not count. */

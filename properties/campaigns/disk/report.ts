@@ -27,12 +27,15 @@ const effectOf = (operation: Operation, before: readonly string[], after: readon
       return `stops, loses files (${operation.what}), and starts${after ? ` with [${after.join(", ")}]` : ""}`
     default:
       return {
+        CatchUp: `appends ${added ? listed(added) : "a transaction"} from a DIFF, and does not wait`,
         Flush: "waits until the database reports all transactions as durable",
+        Roll: "ends its log file",
         Begin: "begins a fuzzy snapshot",
         Part: "continues the snapshot",
         End: "completes the snapshot",
         Accept: "writes a new acceptedEpoch",
         Adopt: "writes the accepted epoch as currentEpoch",
+        TruncateUnknown: "is asked to truncate after a transaction that it lacks",
         Purge: "deletes old snapshots and logs",
         Restart: "stops cleanly, and starts",
         Clear: "ends its repair",

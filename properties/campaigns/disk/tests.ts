@@ -40,8 +40,4 @@ export const run = (threads: Pick<Threads<Tests>, "call">, test: Test): Promise<
   return "stride" in given ? threads.call("damage", given) : threads.call("crashes", given)
 }
 
-/** All tests of the fixed sequences with a seed. The slow kinds alternate, so that a bug that needs two crashes does not wait for all other tests. */
-export const fixedTests = (seed: number): readonly Test[] => [
-  ...scriptNames.map((script): Test => ({ kind: "one crash", script, seed })),
-  ...scriptNames.flatMap((script) => kinds.slice(1).map((kind): Test => ({ kind, script, seed }))),
-]
+export const fixedTests = (kind: Test["kind"], seed: number): readonly Test[] => scriptNames.map((script) => ({ kind, script, seed }))

@@ -1,14 +1,11 @@
 /** Lets the real storage code repeat the disk operations of a simulated server, and judges its recoveries by module RecoveryProperties. */
 import * as fc from "fast-check"
-import type { PlainData } from "../../../packages/tla/src/index.ts"
-import { causeIn } from "../../../src/cli/spec/cause.ts"
-import { stateOf } from "../../engine/formulas.ts"
 import { among, bits } from "../../engine/walk/scenarios.ts"
 import type { Failure } from "../../worlds/disk/crashes.ts"
 import { simulator } from "../disk/tests.ts"
-import type { Recovered, Recoveries } from "../../worlds/disk/recoveries.ts"
+import { violatedFormula } from "../../worlds/disk/formulas.ts"
+import type { Recoveries } from "../../worlds/disk/recoveries.ts"
 import type { Operation } from "../../worlds/disk/script.ts"
-import { loadWith, setOf, type Template } from "../../worlds/elections/checks/specification.ts"
 import { partOf, type Server, type World } from "../../worlds/machine/world.ts"
 import { historyOf, sameTxn } from "../../worlds/zab/world/world.ts"
 
@@ -87,57 +84,14 @@ export const operationsOf = (
   })
 }
 
-/**
- * The formulas speak of `Restore(image)` for all images of the disk. Here the real code has already restored one image, and its result is the value
- * of the variable `disk`. The tree of the specification gets the paths of the run.
- */
-const template: Template = {
-  root: {
-    file: "Stage.tla",
-    text: `---- MODULE Stage ----
-EXTENDS RecoveryProperties
-CONSTANT Parents
-StageParentOf(p) == Parents[p]
-StageImages(found) == {found}
-StageRestore(found) == found
-Stopped == FALSE
-====
-`,
-  },
-  config: "INIT Stopped\nNEXT Stopped\nCONSTANTS\n  ParentOf <- StageParentOf\n  Images <- StageImages\n  Restore <- StageRestore",
-  checks: { invariants: ["RecoveryIsPrefix", "AckedIsDurable", "Restartable"], properties: [] },
-}
-
-/** Constants that the formulas do not read. */
-const unused = { InitialDisk: 0, Budget: 0, Atomic: setOf([]), Retain: 0, MaxQueue: 0 }
-
 /** A violated property, with the crash and the explanation as lines. */
 export type DiskFailure = { readonly property: string; readonly lines: readonly string[] }
 
 /** The first recovery that violates a formula. */
-export const judged = async ({ constants, recoveries }: Pick<Recoveries, "constants" | "recoveries">): Promise<DiskFailure | undefined> => {
-  const spec = await loadWith(template, { ...unused, ...constants })
-  const { inspector } = spec
-  const statesOf = ({ found, promises }: Recovered): readonly Readonly<Record<string, PlainData>>[] =>
-    promises.map((promised) => ({ disk: found, promised, faults: { lost: 0 } }))
-  for (const recovery of recoveries) {
-    // The formulas accept every history of the run, also one that a leader has replaced meanwhile.
-    if (!recovery.isInHistory)
-      return {
-        property: "RecoveryIsPrefix",
-        lines: [...recovery.causes, "the history of the server does not have the last recovered transaction"],
-      }
-    const states = statesOf(recovery)
-    // While a leader's history replaces that of the server, the promise of either one may count.
-    const violated = inspector.inspections.find((part) =>
-      states.every((state) => !inspector.inspect(part, stateOf(inspector.variables, (name) => state[name]).value).holds),
-    )
-    if (violated === undefined) continue
-    const state = { ...Object.fromEntries(inspector.variables.map((name) => [name, 0])), ...states[0] }
-    return {
-      property: violated.check,
-      lines: [...recovery.causes, ...(causeIn(spec, violated.check, [state])?.explain().lines ?? [])],
-    }
+const judged = async ({ recoveries }: Recoveries): Promise<DiskFailure | undefined> => {
+  for (const { candidates, causes } of recoveries) {
+    const violated = await violatedFormula(candidates, ["Restartable", "RecoveryIsPrefix", "AckedIsDurable"])
+    if (violated !== undefined) return { ...violated, lines: [...causes, ...violated.lines] }
   }
   return undefined
 }

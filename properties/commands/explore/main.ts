@@ -3,6 +3,7 @@
  * property is violated, 2 the result is not decided or the usage is invalid.
  */
 import { exploreDefaultServer } from "./default-server.ts"
+import { diskCommand, exploreDisk } from "./disk.ts"
 import { exploreFailover, failoverCommand } from "./failover.ts"
 import { driftCommand } from "./drift/command.ts"
 import { hasEditedCopies } from "../edited-copies.ts"
@@ -42,6 +43,7 @@ Without arguments, explores the quick bounds of the default server, and lists ea
   service    the client service: leases, holds and early commits
 
 npm run explore -- failover goes through the situations in which an ensemble must elect a leader. It also runs without arguments.
+npm run explore -- disk crashes the storage code at each file operation, and checks its recovery. It also runs without arguments.
 npm run explore -- drift finds the first step in which code and specification differ.
 --subject FILE explores another implementation of the protocol (docs/implementations.md).
 npm run explore -- NAME --help lists the options.
@@ -49,8 +51,10 @@ npm run explore -- NAME --help lists the options.
 
 const run = async (given: readonly string[]): Promise<number> => {
   if (hasEditedCopies()) return 2
-  if (given.length === 0) return (await exploreDefaultServer()) || (console.log(), exploreFailover())
+  if (given.length === 0)
+    return (await exploreDefaultServer()) || (console.log(), await exploreFailover()) || (console.log(), exploreDisk())
   if (given[0] === "failover") return failoverCommand(given.slice(1))
+  if (given[0] === "disk") return diskCommand(given.slice(1))
   if (given[0] === "drift") return driftCommand(given.slice(1))
   let args = given
   if ((await runWithHelp([], help, async () => ((args = await withWorld("explore", given)), 0))) !== 0) return 2

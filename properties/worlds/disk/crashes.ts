@@ -72,36 +72,56 @@ export const recorded = async (
   return { from: given.from, moments: recorder?.moments() ?? [], states: run.states, violation }
 }
 
-/**
- * Returns a function that recovers a server from an image, in which one file can be unreadable. The result depends only on the files and on
- * `unreadable`, so it is reused for images with equal files.
- */
+/** Recovers a server from an image, in which one file can be unreadable. */
+export const recoveryFrom = async (machine: Machine, image: Image, unreadable = ""): Promise<Recovery> => {
+  if (unreadable !== "")
+    machine.disk.fault = {
+      code: "EIO",
+      concerns: new RegExp(`/${unreadable.replaceAll(".", "\\.")}$`),
+      calls: /./,
+      callsLeft: 0,
+      isLasting: true,
+    }
+  const result = await machine
+    .run(image, () => recover(machine.system))
+    .catch((error: Error): Recovery => ({
+      _tag: "Failed",
+      what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
+    }))
+  machine.disk.fault = undefined
+  if (result._tag !== "Recovered" || result.window.length === machine.system.sizes.store.protocol.windowSize) return result
+  return { ...result, base: snapshotsIn(directoriesOf(machine.root).data.names)[0]?.zxid }
+}
+
+/** Returns `recoveryFrom` for a machine. The result depends only on the files and on `unreadable`, so it is reused for images with equal files. */
 export const recoveries = (machine: Machine): ((image: Image, unreadable?: string) => Promise<Recovery>) => {
   const known = new Map<string, Recovery>()
   return async (image, unreadable = "") => {
     const key = `${contentKey(image)} ${unreadable}`
-    const before = known.get(key)
-    if (before !== undefined) return before
-    if (unreadable !== "")
-      machine.disk.fault = {
-        code: "EIO",
-        concerns: new RegExp(`/${unreadable.replaceAll(".", "\\.")}$`),
-        calls: /./,
-        callsLeft: 0,
-        isLasting: true,
-      }
-    const result = await machine
-      .run(image, () => recover(machine.system))
-      .catch((error: Error): Recovery => ({
-        _tag: "Failed",
-        what: error instanceof Stuck ? error.message : (error.stack ?? error.message),
-      }))
-    machine.disk.fault = undefined
-    const recovery =
-      result._tag === "Recovered" ? { ...result, base: snapshotsIn(directoriesOf(machine.root).data.names)[0]?.zxid } : result
+    const recovery = known.get(key) ?? (await recoveryFrom(machine, image, unreadable))
     known.set(key, recovery)
     return recovery
   }
+}
+
+/** The violation if an image lacks a file that the server must keep. */
+export const judgeKeptFiles = (image: Image, { kept }: Expectation): Violation | undefined => {
+  const digests = new Set(filesIn(image).map(({ file }) => digestOf(file)))
+  return kept.every((digest) => digests.has(digest))
+    ? undefined
+    : { property: "KeepsDamagedFiles", what: "a damaged file or a saved tree is gone or changed" }
+}
+
+/** The expectation for the process that starts from the image of a crash. */
+export const expectedAfter = (image: Image, expected: Expectation): Expectation => {
+  const inUse = stillInUse(image)
+  return { ...expected, kept: expected.kept.filter((digest) => !inUse.includes(digest)) }
+}
+
+/** A process up to its crash at the moment with this index. */
+export const crashedLeg = (leg: Leg, at: number, { how }: Survivor): Leg => {
+  const next = leg.moments[at]?.next
+  return { ...leg, moments: leg.moments.slice(0, at + 1), crash: `crashes${next === undefined ? "" : ` before "${next.text}"`}: ${how}` }
 }
 
 /** Tries all crash points of a script, until the first violation. `onRecovery` gets each recovery, also the violating one, and `onFailure` the way to it. */
@@ -136,24 +156,16 @@ export const attempt = async (
     const { expected, operation } = moment.situation
     const crashes = [...before, `crash ${before.length + 1} in ${placeOf(moment)}: ${how}`]
     images += 1
-    const digests = new Set(filesIn(image).map(({ file }) => digestOf(file)))
-    if (!expected.kept.every((digest) => digests.has(digest)))
-      return {
-        property: "KeepsDamagedFiles",
-        what: "a damaged file or a saved tree is gone or changed",
-        causes: crashes,
-        interrupted: operation,
-      }
+    const gone = judgeKeptFiles(image, expected)
+    if (gone !== undefined) return { ...gone, causes: crashes, interrupted: operation }
     const recovery = await recoveryOf(image)
     onRecovery?.(recovery, expected, crashes)
     const verdict = judgeCrash(recovery, expected)
     if (verdict._tag === "Violated") return { ...verdict.violation, causes: crashes, interrupted: operation }
     if (crashes.length >= most) return undefined
-    const inUse = stillInUse(image)
-    const kept = expected.kept.filter((digest) => !inUse.includes(digest))
     for (const from of continuations(script, operation)) {
       if (isKnown(`${from} ${imageKey(image)} ${expectationKey(expected)}`)) continue
-      const failure = await runFrom(image, from, { ...expected, kept }, crashes)
+      const failure = await runFrom(image, from, expectedAfter(image, expected), crashes)
       if (failure !== undefined) return failure
     }
     return undefined
@@ -171,8 +183,7 @@ export const attempt = async (
         const failure = await crashed(moment, survivor, crashes)
         if (failure === undefined) continue
         if (legs.length === 0) started = survivor.image
-        const prevented = moment.next === undefined ? "" : ` before "${moment.next.text}"`
-        legs.unshift({ ...leg, moments: leg.moments.slice(0, at + 1), crash: `crashes${prevented}: ${survivor.how}` })
+        legs.unshift(crashedLeg(leg, at, survivor))
         return failure
       }
     }

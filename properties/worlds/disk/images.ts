@@ -88,7 +88,8 @@ const pendingKey = once((file: File): string =>
 
 /** Identifies everything that a process can read, and what a power loss can take from it. */
 export const imageKey = (image: Image): string => {
-  const pending = [...foldersOf(image).map(([, { changes }]) => changes.length), ...filesIn(image).map(({ file }) => pendingKey(file))]
+  const names = foldersOf(image).map(([, { changes }]) => changes.map((change) => change.map(([name]) => name).join(">")).join(" "))
+  const pending = [...names, ...filesIn(image).map(({ file }) => pendingKey(file))]
   return `${contentKey(image)} ${pending.join()}`
 }
 

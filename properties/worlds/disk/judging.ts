@@ -39,7 +39,7 @@ const prefixKeys = once((history: History): readonly string[] => {
 })
 
 /** Identifies the first `count` transactions. Transactions with the same zxid and the same predecessors are equal. */
-const historyKey = (history: History, count = history.length): string => prefixKeys(history)[count] ?? ""
+export const historyKey = (history: History, count = history.length): string => prefixKeys(history)[count] ?? ""
 
 /** The fingerprints of trees by their history, because many recoveries are compared with the same history. */
 const fingerprints = new Map<string, string>()
@@ -113,6 +113,7 @@ export const properties = {
     "before a leader's history removes nodes, the server sets files aside that contain its whole tree, or the tail that a truncation without a warning removes",
   KeepsOnlyTail: "a truncation without a warning keeps no logged transaction that it does not remove",
   FewFilesSuffice: "the newest snapshot and the three newest logs of an idle server contain its whole tree",
+  PurgeKeepsSnapshots: "a purge keeps the configured number of snapshots",
   WarnsOfLoss: "a server warns if it loses a committed node, and not if it loses only an uncommitted tail",
 } as const
 
@@ -125,7 +126,7 @@ export type Recovery =
   | {
       readonly _tag: "Recovered"
       readonly last: Zxid.Zxid
-      /** The zxid of the newest snapshot after the start, if the disk was inspected. */
+      /** The zxid of the newest snapshot after the start, if the disk was inspected, and `window` has room for all later transactions. */
       readonly base?: Zxid.Zxid | undefined
       readonly accepted: number
       readonly current: number

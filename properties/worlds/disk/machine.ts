@@ -18,6 +18,13 @@ const constantsFor = (seed: number) => ({
   ...(seed % 8 === 5 && { "storage/filledRangeBytes": 1024 }),
   // Each tree counts as large, so received snapshots go to a file, and outlines have several parts.
   ...(seed % 3 === 0 && { "server/smallTreeBytesMax": 0, "storage/comparedRowsMax": 2 }),
+  // The buffer of recent commits wraps around, and files are read and synced in several parts.
+  ...(seed % 16 === 13 && {
+    "protocol/windowSize": 2,
+    "server/firstReadPartBytes": 100,
+    "server/readPartBytes": 500,
+    "storage/syncedPartBytes": 512,
+  }),
 })
 
 const withoutLinks = (system: System): System => {

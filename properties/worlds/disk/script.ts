@@ -6,10 +6,15 @@ export type Operation =
   /**
    * Appends transactions of an epoch, by default of the accepted one, without waiting for the disk.
    * With `isHeld`, no commit arrives for them, so a truncation can drop them without rebuilding the tree.
+   * Without `hasDigests`, no digest of the tree helps a recovery to find a gap.
    */
-  | { readonly _tag: "Append"; readonly count: number; readonly epoch?: number; readonly isHeld?: true }
+  | { readonly _tag: "Append"; readonly count: number; readonly epoch?: number; readonly isHeld?: true; readonly hasDigests?: true }
+  /** Appends a transaction of the same epoch as the last one, as a DIFF can do after a later epoch was accepted. */
+  | { readonly _tag: "CatchUp" }
   /** Waits until all transactions are durable. */
   | { readonly _tag: "Flush" }
+  /** Ends the log file, as scrubbing does. The next transaction begins a new one. */
+  | { readonly _tag: "Roll" }
   /** Lets a periodic snapshot begin after the last appended transaction, and waits until its file exists. */
   | { readonly _tag: "Begin" }
   /** Lets the snapshot continue for a moment. */
@@ -22,6 +27,8 @@ export type Operation =
   | { readonly _tag: "Adopt" }
   /** Truncates the last `back` transactions, if possible. With `orInstall`, the server otherwise gets a snapshot without them. */
   | { readonly _tag: "Truncate"; readonly back: number; readonly orInstall?: boolean }
+  /** Asks for a truncation after a transaction that the server lacks, at the end of its first epoch. The server must refuse. */
+  | { readonly _tag: "TruncateUnknown" }
   /**
    * Installs a snapshot of a leader. It lacks the server's last `back` transactions, and has `add` other transactions of the accepted
    * epoch. If `marked` is true and the server has no transactions of the accepted epoch yet, `add` is ignored, and the zxid of the snapshot
@@ -57,23 +64,24 @@ export const operationText = (operation: Operation): string => {
   }
 }
 
-const append = (count: number): Operation => ({ _tag: "Append", count })
-const truncate = (back: number): Operation => ({ _tag: "Truncate", back })
-const install = (back: number, add: number, marked = false): Operation => ({ _tag: "Install", back, add, marked })
-const [flush, begin, part, finish, accept, adopt, purge] = (["Flush", "Begin", "Part", "End", "Accept", "Adopt", "Purge"] as const).map(
-  (_tag): Operation => ({ _tag }),
-) as [Operation, Operation, Operation, Operation, Operation, Operation, Operation]
+export const append = (count: number): Operation => ({ _tag: "Append", count })
+export const truncate = (back: number): Operation => ({ _tag: "Truncate", back })
+export const install = (back: number, add: number, marked = false): Operation => ({ _tag: "Install", back, add, marked })
+export const [flush, begin, part, finish, accept, adopt, purge] = (
+  ["Flush", "Begin", "Part", "End", "Accept", "Adopt", "Purge"] as const
+).map((_tag): Operation => ({ _tag })) as [Operation, Operation, Operation, Operation, Operation, Operation, Operation]
 
-const lose = (what: Harm): Operation => ({ _tag: "Lose", what })
-const restart: Operation = { _tag: "Restart" }
-const clear: Operation = { _tag: "Clear" }
-const save: Operation = { _tag: "Save" }
+export const lose = (what: Harm): Operation => ({ _tag: "Lose", what })
+export const roll: Operation = { _tag: "Roll" }
+export const restart: Operation = { _tag: "Restart" }
+export const clear: Operation = { _tag: "Clear" }
+export const save: Operation = { _tag: "Save" }
 
 /** Appends transactions, and waits until they are durable. */
-const log = (count: number): readonly Operation[] => [append(count), flush]
-const snapshot = [begin, finish] as const
+export const log = (count: number): readonly Operation[] => [append(count), flush]
+export const snapshot = [begin, finish] as const
 /** Begins the next epoch. */
-const epoch = [accept, adopt] as const
+export const epoch = [accept, adopt] as const
 
 /** The fixed sequences by name. All their crash points are tried. */
 export const scripts = {

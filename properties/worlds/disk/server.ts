@@ -33,7 +33,7 @@ import {
 import type { Machine } from "./machine.ts"
 import { judgeKept, judgeWarning, restores } from "./replacements.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
-import { txnAfter } from "./transactions.ts"
+import { txnAfter, withDigest } from "./transactions.ts"
 import { reportsReadError, reportsRenamedFile } from "../recovery-notes.ts"
 
 /** The folders of the server, on the machine `disk`. */
@@ -46,10 +46,10 @@ const logSettings = { preallocBytes: 4096, marks: true } as const
 const snapshotPartBytes = 1
 
 /** The number of snapshots that a purge keeps. It is small, so that short runs remove some. */
-const retained = 2
+export const retained = 2
 
 /** The options of a member of an ensemble. */
-const options = { folders, windowSize: 500, logSettings, repairs: true } as const
+const optionsOf = (system: System) => ({ system, folders, windowSize: system.sizes.store.protocol.windowSize, logSettings, repairs: true })
 
 const recoveryOf = (database: Database): Recovery => {
   const { lastZxid, acceptedEpoch, currentEpoch, window, loss } = database.recovered
@@ -75,7 +75,7 @@ const refusalOf = (error: unknown) => {
 
 /** Starts a server on its files, and returns what it has recovered. */
 export const recover = (system: System): Promise<Recovery> =>
-  openDatabase({ ...options, system, done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
+  openDatabase({ ...optionsOf(system), done: () => undefined, failed: () => undefined }).then(recoveryOf, refusalOf)
 
 /** Thrown at the first violation in a run. If the server reports a failed disk operation, this also counts as a violation. */
 export class Failed extends Error {
@@ -104,14 +104,17 @@ export type States = Map<number, { readonly history: History; readonly committed
 /** The zxid of the next transaction of an epoch. */
 export const nextZxid = (last: Zxid.Zxid, epoch: number): Zxid.Zxid => ({ epoch, counter: last.epoch === epoch ? last.counter + 1 : 1 })
 
+type Adding = { readonly count: number; readonly epochs?: readonly number[] | undefined; readonly hasDigests?: boolean }
+
 /** Creates transactions after `last`, and applies them to the state. */
-const following = (state: ReplayedTree, last: Zxid.Zxid, epoch: number, count: number, epochs: readonly number[] = []): History => {
+const following = (state: ReplayedTree, last: Zxid.Zxid, epoch: number, task: Adding): History => {
+  const { count, epochs = [], hasDigests = false } = task
   let zxid = last
   return Array.from({ length: count }, (_, at) => {
     zxid = nextZxid(zxid, epochs[at] ?? epoch)
     const payload = txnAfter(state, zxid)
     applyTo(state, payload)
-    return { zxid, payload }
+    return { zxid, payload: hasDigests ? withDigest(payload, state) : payload }
   })
 }
 
@@ -274,13 +277,30 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     await until(() => repairs > count)
   }
 
+  const truncateUnknown = async (database: Database): Promise<void> => {
+    await leave(database)
+    const end = lastOf(history.filter(({ zxid }) => zxid.epoch === history[0]?.zxid.epoch))
+    const unknown = nextZxid(end, end.epoch)
+    if ((await database.truncationProblem(unknown)) === undefined)
+      throw new Failed("Continues", `the server accepts a truncation after ${Zxid.format(unknown)}, which its history lacks`)
+    isWriting = false
+  }
+
+  const purge = async (database: Database): Promise<void> => {
+    const count = (): number => snapshotsIn(directoriesOf(root).data.names).length
+    const least = Math.min(retained, count())
+    // The server continues if old files cannot be removed.
+    await database.purge(retained).catch(refusalOf)
+    if (count() < least) throw new Failed("PurgeKeepsSnapshots", `the purge leaves ${count()} of the newest ${least} snapshots`)
+  }
+
   const execute = async (database: Database, task: Exclude<Operation, { readonly _tag: "Lose" | "Restart" }>): Promise<void> => {
     switch (task._tag) {
       case "Append": {
         // There are no transactions before the first epoch.
         if (accepted.told === 0) return
         isHeld = task.isHeld === true
-        const added = following(made, last, task.epoch ?? accepted.told, task.count)
+        const added = following(made, last, task.epoch ?? accepted.told, task)
         history = [...history, ...added]
         last = lastOf(history)
         for (const txn of added) {
@@ -291,8 +311,12 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         if (!isHeld && random.chance(0.4)) deliver(database, true)
         return
       }
+      case "CatchUp":
+        return execute(database, { _tag: "Append", count: 1, epoch: last.epoch || accepted.told })
       case "Flush":
         return until(() => flushed === history.length)
+      case "Roll":
+        return database.scrubbed.exclusively(database.scrubbed.roll)
       case "Begin":
         // The snapshot begins by itself, after the number of transactions that `snapshotInterval` returns.
         deliver(database, true)
@@ -330,6 +354,8 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         if (problem !== undefined) return instead()
         return replace(database, { _tag: "Truncate", zxid }, left)
       }
+      case "TruncateUnknown":
+        return truncateUnknown(database)
       case "Install": {
         await leave(database)
         const epoch = accepted.told
@@ -337,14 +363,13 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
         const marked = task.marked && !history.some(({ zxid }) => zxid.epoch === epoch)
         const shared = history.slice(0, Math.max(0, history.length - task.back))
         const content = stateAfter(shared)
-        const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, task.add, task.epochs)]
+        const received = marked ? shared : [...shared, ...following(content, lastOf(shared), epoch, { ...task, count: task.add })]
         const label = marked ? { epoch, counter: 0 } : lastOf(received)
         treeReplica().relabel(content, label)
         return replace(database, { _tag: "InstallSnapshot", zxid: label, content: sentTo(database, label, content) }, received, label)
       }
       case "Purge":
-        // The server continues if old files cannot be removed.
-        return void (await database.purge(retained).catch(refusalOf))
+        return purge(database)
       case "Clear":
         if (loss === undefined) return
         // The server counts again only when it has logged everything.
@@ -368,8 +393,7 @@ export const serverRun = ({ random, root, system }: Machine, { script, from, bef
     const { expected } = situation()
     let opened: Database | undefined
     const database = await openDatabase({
-      ...options,
-      system,
+      ...optionsOf(system),
       snapshotPartBytes,
       snapshotInterval: () => {
         isWriting = opened !== undefined

@@ -2,28 +2,35 @@
  * The possible disks after a crash. After a kill, all completed writes are left, and the beginning of an interrupted one. After a power loss, everything
  * durable is left, and any subset of the other sectors and names.
  */
-import { indivisibleBytes, loseChanges, write } from "../server/system/disk.ts"
+import { isTemporary } from "../../../src/store/storage/directory.ts"
+import { indivisibleBytes, loseChanges, type Node, write } from "../server/system/disk.ts"
 import type { Random } from "../../../src/base/random.ts"
-import { copyForPowerLoss, copyOf, fileIn, isDurable, type Image } from "./images.ts"
+import { isKept } from "./harm.ts"
+import { copyForPowerLoss, copyOf, fileIn, filesIn, isDurable, type Image } from "./images.ts"
 import type { Moment, Write } from "./recording.ts"
 
 /** A disk after a crash, and a description of the crash. */
 export type Survivor = { readonly image: Image; readonly how: string }
 
 /** Returns true if the change with this number is left after a power loss. */
-type Choice = (place: number) => boolean
+type Choice = (place: number, node: Node, sector: number | undefined) => boolean
 
 /** The disk after a power loss, with a sign for each change: `+` if it is left. Later writes to a sector are lost with earlier ones. */
 const powerLoss = (image: Image, survives: Choice): { readonly image: Image; readonly signs: string } => {
   const left = copyForPowerLoss(image)
   let signs = ""
-  loseChanges(left, () => {
-    const isKept = survives(signs.length)
-    signs += isKept ? "+" : "-"
-    return isKept
+  loseChanges(left, (node, sector) => {
+    const isLeft = survives(signs.length, node, sector)
+    signs += isLeft ? "+" : "-"
+    return isLeft
   })
   return { image: left, signs }
 }
+
+const survivorOf = ({ image, signs }: ReturnType<typeof powerLoss>): Survivor => ({
+  image,
+  how: `power lost, ${signs.replaceAll("-", "").length} of ${signs.length} unsynced changes left (${signs})`,
+})
 
 /** Up to this number of changes, all subsets are tried. */
 const allSubsetsMax = 5
@@ -83,11 +90,37 @@ export const afterPowerLoss = (image: Image, random: Random, draws: Draws): read
     draws === "lean"
       ? [() => false, ...(length > 1 ? [(place: number) => place > 0, (place: number) => place < length - 1] : [])]
       : choices(length, random, draws)
-  return tried.map((survives) => {
-    const { image: left, signs } = powerLoss(image, survives)
-    const kept = signs.replaceAll("-", "").length
-    return { image: left, how: `power lost, ${kept} of ${signs.length} unsynced changes left (${signs})` }
-  })
+  return tried.map((survives) => survivorOf(powerLoss(image, survives)))
+}
+
+/**
+ * Yields each way to lose unsynced changes, beginning with the loss of all. A file that is temporary or set aside keeps all of its
+ * unsynced content or none, because an unfinished snapshot or copy has thousands of mixtures, and no start reads it.
+ */
+export function* everyPowerLoss(image: Image): Generator<Survivor, void, undefined> {
+  const inUse = new Set(filesIn(image).flatMap(({ name, file }) => (isTemporary(name) || isKept(name) ? [] : file.number)))
+  /** The first decisions of the next power loss. All further changes are lost. */
+  let planned: readonly boolean[] = []
+  for (;;) {
+    const decisions: boolean[] = []
+    /** The decisions that also apply to later changes: that of a whole file, and the loss of a sector. */
+    const lasting = new Map<string, boolean>()
+    const left = powerLoss(image, (_, { _tag, number }, sector) => {
+      const isWhole = _tag === "File" && !inUse.has(number)
+      const unit = isWhole ? `${number}` : `${number} ${sector}`
+      const known = lasting.get(unit)
+      if (known !== undefined) return known
+      const isLeft = planned[decisions.length] ?? false
+      decisions.push(isLeft)
+      if (isWhole || (sector !== undefined && !isLeft)) lasting.set(unit, isLeft)
+      return isLeft
+    })
+    const last = decisions.lastIndexOf(false)
+    // If all changes are left, the disk is the same as after a kill.
+    if (last < 0) return
+    yield survivorOf(left)
+    planned = [...decisions.slice(0, last), true]
+  }
 }
 
 export const afterCrash = (moment: Pick<Moment<unknown>, "image" | "next">, random: Random, draws: Draws): readonly Survivor[] => [

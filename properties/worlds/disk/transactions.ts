@@ -2,10 +2,11 @@
 import type { Zxid } from "../../../src/base/zxid.ts"
 import type { ReplayedTree } from "../../../src/store/storage/replica.ts"
 import { openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
+import { digestOf } from "../../../src/store/tree/apply.ts"
 import { childrenOf, znodeAt } from "../../../src/store/tree/content.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
-import type { Txn } from "../../../src/store/tree/txn.ts"
-import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { digestVersion, type Txn, type TxnRecord } from "../../../src/store/tree/txn.ts"
+import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 
 const text = (from: string): Uint8Array => Uint8Array.from(from, (character) => character.charCodeAt(0))
 
@@ -80,3 +81,7 @@ export const txnAfter = ({ tree }: ReplayedTree, zxid: Zxid): Uint8Array => {
     rest: new Uint8Array(),
   })
 }
+
+/** Adds the digest of the tree to a transaction that was just applied to it. */
+export const withDigest = (txn: Uint8Array, { tree }: ReplayedTree): Uint8Array =>
+  encodeTxn({ ...(decodeTxn(txn) as TxnRecord), digest: { version: digestVersion, treeDigest: digestOf(tree) } })

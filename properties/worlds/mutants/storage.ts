@@ -183,6 +183,10 @@ server/disk/snapshots.ts
 store/storage/truncation.ts
 -[syncDirectory("data")]
 +[syncDirectory("log")]`,
+  PurgeKeepsTooFew: mutant("a purge keeps one snapshot less than configured")`
+store/storage/purge.ts
+-usable.at(-1)
++usable.at(-2)`,
   OwnSnapshotGoesOn: mutant("a periodic snapshot continues while that of the leader is installed")`
 server/disk/database.ts
 -    await snapshots.abandon()

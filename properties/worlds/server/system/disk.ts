@@ -187,15 +187,17 @@ const sectorsOf = (one: Change): readonly Change[] => {
   return sectors
 }
 
-const losePowerOfFile = (file: File, isKept: () => boolean): number => {
+/** Returns false to remove a change of a file or folder. Only a write has a sector. */
+type IsKept = (node: Node, sector?: number) => boolean
+
+const losePowerOfFile = (file: File, isKept: IsKept): number => {
   const parts = file.changes.flatMap(sectorsOf)
   // The system writes whole sectors, so a change survives only together with all earlier changes of the same sector.
   const old = new Set<number>()
   const kept = parts.filter((one) => {
-    const isLeft = isKept()
-    if (one._tag === "Size") return isLeft
+    if (one._tag === "Size") return isKept(file)
     const sector = Math.floor(one.offset / sectorBytes)
-    if (!isLeft) old.add(sector)
+    if (!isKept(file, sector)) old.add(sector)
     return !old.has(sector)
   })
   makeDurable(file, kept)
@@ -209,7 +211,7 @@ const losePowerOfFile = (file: File, isKept: () => boolean): number => {
  * Removes changes that are not durable, in a folder and everything in it. `isKept` is called for each change, and returns false to remove
  * it. A write to several sectors counts as several changes. Returns the number of removed changes.
  */
-export const loseChanges = (root: Folder, isKept: () => boolean): number => {
+export const loseChanges = (root: Folder, isKept: IsKept): number => {
   const seen = new Set<Node>()
   let lost = 0
   const visit = (node: Node): void => {
@@ -219,7 +221,7 @@ export const loseChanges = (root: Folder, isKept: () => boolean): number => {
       lost += losePowerOfFile(node, isKept)
       return
     }
-    const kept = node.changes.filter(isKept)
+    const kept = node.changes.filter(() => isKept(node))
     lost += node.changes.length - kept.length
     makeNamesDurable(node, kept)
     node.written = new Map(node.durable)

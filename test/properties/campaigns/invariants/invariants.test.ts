@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest"
 import type { InvariantName } from "../../../../properties/invariants.ts"
 import { optionsIn } from "../../../../properties/campaigns/invariants/options.ts"
 import { situationsOf, withPresentReason } from "../../../../properties/campaigns/invariants/search.ts"
-import { judged } from "../../../../properties/campaigns/invariants/storage.ts"
 import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
 import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { check } from "./invariant-check.ts"
@@ -37,24 +36,6 @@ describe("the code", () => {
 
 it("the storage gets no lower epoch from a server that crashes under repair", async () => {
   expect((await check("RecoveryIsPrefix", { seed: 2_027_938_553, path: "1:7", runs: 1 })).report).toBeUndefined()
-})
-
-it.each([
-  [0, undefined],
-  [1, "RecoveryIsPrefix"],
-])("the formula judges a recovered node that was never changed, and has the version %d: %s", async (version, property) => {
-  const node = (zxid: number, fields: object) => ({ czxid: zxid, mzxid: zxid, pzxid: 17, version: 0, cversion: 0, owner: 0, ...fields })
-  const nodes = {
-    "#fn": [
-      ["/", node(0, { cversion: 1 })],
-      ["/a", node(17, { version })],
-    ],
-  }
-  const found = { why: "", db: { nodes, sessions: { "#set": [] }, zxid: 17 }, base: 0, tail: [17] }
-  const create = { type: "create", path: "/a", owner: 0, number: 1, paths: { "#set": [] } }
-  const constants = { Operations: { "#fn": [[17, [create]]] }, Terms: [{ history: [17] }], Parents: { "#fn": [["/a", "/"]] } }
-  const recoveries = [{ found, isInHistory: true, promises: [{ term: 1, count: 1 }], causes: [] }]
-  expect((await judged({ constants, recoveries }))?.property).toBe(property)
 })
 
 describe("the command line", () => {

@@ -1,7 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { recoveries } from "../../../../properties/worlds/disk/crashes.ts"
 import { judge, nothing } from "../../../../properties/worlds/disk/judging.ts"
-import { scriptNames } from "../../../../properties/campaigns/disk/tests.ts"
 import { type Machine, Stuck } from "../../../../properties/worlds/disk/machine.ts"
 import { operationText, randomScript } from "../../../../properties/worlds/disk/script.ts"
 import { fileTree } from "../../../../properties/worlds/server/system/file-tree.ts"
@@ -24,13 +23,6 @@ it.each([new Stuck("the server waits"), new TypeError("the server has a defect")
 )
 
 describe("a server recovers from a crash at every point", () => {
-  it.each(scriptNames)("of the sequence %s", async (name) => {
-    const { failure, points, images } = await crashed(name, "one crash")
-    expect(failure).toBeUndefined()
-    expect(points).toBeGreaterThan(40)
-    expect(images).toBeGreaterThan(2 * points)
-  })
-
   it.each(["epochs"] as const)("of the sequence %s, and from a second crash during the next start", expectRecoversTwice)
 
   it("if a received snapshot goes to a file first", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { copyOf, filesIn, type Image, imageKey } from "../../../../properties/worlds/disk/images.ts"
 import { recorderOf } from "../../../../properties/worlds/disk/recording.ts"
-import { afterKill, afterPowerLoss } from "../../../../properties/worlds/disk/survivors.ts"
+import { afterKill, afterPowerLoss, everyPowerLoss } from "../../../../properties/worlds/disk/survivors.ts"
 import {
   beginSync,
   changeNames,
@@ -87,6 +87,28 @@ describe("after a power loss, a disk", () => {
     for (const name of "abcdefghijkl") create(many.data, name)
     expect(images(many.root, 0).size).toBeGreaterThan(30)
     expect(images(many.root, 50).size).toBeGreaterThan(images(many.root, 0).size)
+  })
+})
+
+describe("the enumeration of power losses", () => {
+  const all = (root: Folder): readonly string[] => Array.from(everyPowerLoss(copyOf(root)), ({ image }) => textOf(image))
+
+  it("has each subset of the names once, except for that of a kill", () => {
+    const { root, data } = emptyDisk()
+    for (const name of "abcdefg") create(data, name)
+    const texts = all(root)
+    expect([texts.length, new Set(texts).size, texts[0]]).toEqual([127, 127, ""])
+  })
+
+  it.each([
+    ["log.1", ["", "a", "ab"]],
+    ["snapshot-1.tmp", [""]],
+  ])("leaves these contents of %s after three writes to one sector: %j", (name, contents) => {
+    const { root, data } = emptyDisk()
+    const file = create(data, name)
+    beginSync(data)()
+    for (const [at, letter] of ["a", "b", "c"].entries()) write(file, at, Buffer.from(letter), 0)
+    expect(all(root)).toEqual(contents.map((content) => `${name}=${content}`))
   })
 })
 

@@ -1,0 +1,110 @@
+/** `npm run explore -- disk`: runs the storage code through short sequences of tasks and all their crashes, and checks each recovery. */
+import { counted } from "../../../src/base/plural.ts"
+import { reportLines, styleOf, testedBy } from "../../../src/cli/report/layout.ts"
+import { diskMutantNames } from "../../campaigns/disk/mutants.ts"
+import { reportOf } from "../../campaigns/disk/report.ts"
+import { simulator } from "../../campaigns/disk/tests.ts"
+import {
+  integer,
+  known,
+  mutantOption,
+  oneOf,
+  optionLines,
+  readOptions,
+  runWithHelp,
+  someOf,
+  text,
+  UsageError,
+  verboseFlag,
+} from "../../engine/options.ts"
+import { count } from "../../engine/report/table.ts"
+import { bounds, type Choice, quickBounds, sequenceOf, taskNames } from "../../worlds/disk/bounds.ts"
+import { type Finding, searchBound, type Thread } from "../../worlds/disk/search.ts"
+
+const options = {
+  bound: oneOf("the set of sequences (default: the quick ones)", Object.keys(bounds)),
+  opening: text("NAME", "runs one sequence of the bound, which begins with this opening"),
+  tasks: someOf("the tasks of that sequence", taskNames),
+  seed: integer("the timing of that sequence (default: the first seed of the bound)", 0, undefined),
+  mutant: mutantOption("injects a bug", diskMutantNames),
+  verbose: verboseFlag,
+}
+
+const help = `npm run explore -- disk [options]
+
+Runs the storage code through all short sequences of disk tasks. The server crashes between any two file operations, and loses unsynced
+data in each possible way. The invariants of module RecoveryProperties check what the next start finds.
+
+${optionLines(options)}
+Exit code 0: all properties hold; 1: a property is violated; 2: the result is not decided, or the usage is invalid.
+`
+
+export type DiskSearch = {
+  /** The names of the bounds. */
+  readonly names?: readonly string[] | undefined
+  /** Replaces the sequences of the bounds. */
+  readonly only?: Choice | undefined
+  readonly mutant?: string | undefined
+  readonly verbose?: boolean
+}
+
+const report = async (thread: Thread, name: string, finding: Finding, search: DiskSearch): Promise<readonly string[]> => {
+  const { choice, index, property, sentence, lines } = finding
+  const { opening, tasks, seed } = choice
+  const { mutant } = search
+  const { script } = sequenceOf(bounds[name]!, choice)
+  const description = await thread.call("describeCase", index)
+  const probe = { ...description.start, script, seed }
+  const original = mutant === undefined ? undefined : simulator(undefined)
+  const correct = await original?.call("behaviour", probe).finally(original.close)
+  const behaviours = { own: await thread.call("behaviour", probe), correct }
+  const { values, diagram } = reportOf(script, { property, damage: description.events }, description, behaviours)
+  const about = `The database of one server: the opening ${opening}${tasks.length === 0 ? "" : `, then ${tasks.join(", ")}`}.`
+  const command = [
+    `npm run explore -- disk --bound ${name} --opening ${opening}`,
+    ...(tasks.length === 0 ? [] : [`--tasks ${tasks.join(",")}`]),
+    `--seed ${seed}`,
+    ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
+  ].join(" ")
+  return reportLines(
+    { property, by: testedBy({ mutant }), sentence, values: [...lines, ...values], about: [about], diagram, command },
+    styleOf(search),
+  )
+}
+
+/** Returns the exit code. */
+export const exploreDisk = async (search: DiskSearch = {}, print: (line: string) => void = console.log): Promise<number> => {
+  const { names = Object.keys(quickBounds), only, mutant } = search
+  const thread = simulator(mutant)
+  let [allPoints, allImages, incomplete] = [0, 0, 0]
+  try {
+    for (const name of names) {
+      const begunMs = performance.now()
+      const { finding, sequences, images, ...found } = await searchBound(thread, bounds[name]!, only && [only])
+      if (finding !== undefined) return (print((await report(thread, name, finding, search)).join("\n")), 1)
+      allImages += images
+      allPoints += found.points
+      incomplete += found.incomplete
+      const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
+      print(
+        `${`disk --bound ${name}`.padEnd(38)}${count(images).padStart(9)} disks${seconds.padStart(7)} s  ${counted(sequences, "sequence")}`,
+      )
+    }
+  } finally {
+    await thread.close()
+  }
+  print(`\nAll properties hold for the ${count(allImages)} disks of ${count(allPoints)} crash points.`)
+  if (incomplete > 0) print(`UNDECIDED: at ${counted(incomplete, "crash point")}, too much data is unsynced to try each way to lose it.`)
+  return incomplete === 0 ? 0 : 2
+}
+
+export const diskCommand = (args: readonly string[]): Promise<number> =>
+  runWithHelp(args, help, () => {
+    const { bound, opening, tasks, seed, ...search } = readOptions(args, options)
+    if ([opening, tasks, seed].every((value) => value === undefined))
+      return exploreDisk({ ...search, names: bound === undefined ? undefined : [bound] })
+    if (bound === undefined || opening === undefined) throw new UsageError("a single sequence needs --bound and --opening")
+    const { openings, seeds } = bounds[bound]!
+    const only = { opening: known("--opening", opening, Object.keys(openings)), tasks: tasks ?? [], seed: seed ?? seeds[0]! }
+    return exploreDisk({ ...search, names: [bound], only })
+  })
