@@ -1,4 +1,6 @@
 /** `npm run explore -- failover`: runs the servers from every situation of a bound, and reports the first one from which they do not serve. */
+import { createHash } from "node:crypto"
+import type { Passed } from "./changes.ts"
 import { counted } from "../../../src/base/plural.ts"
 import { startLog, timeOf } from "../../campaigns/invariants/timed/report.ts"
 import { exclude, mutantOption, oneOf, optionLines, readOptions, runWithHelp, shellWord, text } from "../../engine/options.ts"
@@ -86,21 +88,25 @@ export const exploreFailover = async (
   names: readonly string[] = Object.keys(quickBounds),
   mutant?: string,
   print: Print = console.log,
+  passed = ({ bound, states, seconds }: Passed): void =>
+    print(`${bound.padEnd(38)}${count(states).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`),
 ): Promise<number> => {
   const judge = { oracle: await loadOracle(), mutant }
   const waits = new Map<Outage, number>()
   let served = 0
   for (const name of names) {
     const begunMs = performance.now()
+    const hash = createHash("sha1")
     let situations = 0
     for (const verdict of verdictsOf(judge, name)) {
       situations += 1
+      hash.update(`${verdict._tag} ${verdict.recovery?.servedMs} ${verdict.recovery?.moments.map(({ action }) => action).join()}\n`)
       if (verdict._tag === "Violated") return (print(reportOf(verdict, judge)), 1)
       if (verdict._tag === "Serves") served += 1
       else waits.set(verdict.outage, (waits.get(verdict.outage) ?? 0) + 1)
     }
-    const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
-    print(`${`failover --bound ${name}`.padEnd(38)}${count(situations).padStart(9)} situations${seconds.padStart(7)} s`)
+    const seconds = (performance.now() - begunMs) / 1000
+    passed({ bound: `failover --bound ${name}`, states: situations, fingerprint: hash.digest("base64"), seconds })
   }
   print(
     `\nThe ensemble serves from ${counted(served, "situation")}.${waits.size === 0 ? "" : " In the others, it may wait (docs/limits.md):"}`,

@@ -65,7 +65,9 @@ Leases, Confirmation and EarlyReads.`,
     "ClientsMoveInTime",
   ],
   goal: { actions: ["ExtendLease"], missing: "no server has got a lease" },
-  explore: async ({ bound, mutant, properties }, limits, callbacks) => {
+  explore: async ({ bound, more, mutant, properties }, limits, callbacks) => {
+    if (more !== undefined)
+      throw new UsageError(`--more: the bounds of the service are scripts without budgets; try --bound holds-failover`)
     const { explore, loadChecks, replay } = await load(mutant)
     const [{ scenarios }, checks] = [bounds[bound], await loadChecks(properties)]
     replayLast = (path) => replay(scenarios, checks, path)

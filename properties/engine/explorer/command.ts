@@ -87,9 +87,10 @@ const verdict = ({ outcome }: Found, { maxStates, timeoutSeconds }: Limits, { mi
 
 type Options = ExplorationOptions<string, string>
 
-const commandOf = (name: string, { task: { bound, mutant, subject: file, properties }, threads }: Options): string =>
+const commandOf = (name: string, { task: { bound, more, mutant, subject: file, properties }, threads }: Options): string =>
   [
     `npm run explore -- ${name} --bound ${bound}`,
+    ...(more === undefined ? [] : [`--more ${more.join()}`]),
     ...(mutant === undefined ? [] : [`--mutant ${mutant}`]),
     ...(file === undefined ? [] : [`--subject ${shellWord(file)}`]),
     ...(properties ?? []).map((property) => `--property ${property}`),
@@ -164,6 +165,7 @@ const asJson = ({ task, threads }: Options, found: Found, run: Explained | undef
   const { outcome, distinct, generated, diameter, seconds, levels, actions } = found
   return `${JSON.stringify({
     bound: task.bound,
+    ...(task.more && { more: task.more }),
     mutant: task.mutant ?? null,
     ...(task.subject === undefined ? {} : { subject: task.subject }),
     threads,

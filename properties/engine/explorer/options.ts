@@ -47,6 +47,8 @@ export type ExplorationTask<B, M> = {
   readonly mutant: M | undefined
   /** The file with another implementation; undefined for the protocol and its mutants. */
   readonly subject?: string | undefined
+  /** The budgets of the bound that are raised by one. */
+  readonly more?: readonly string[] | undefined
   /** The names of the checked properties; undefined for all. */
   readonly properties: readonly string[] | undefined
 }
@@ -77,6 +79,10 @@ const optionsOf = ({ bounds, defaultBound, aboutBounds, mutants, properties, thr
       `limits the size of the ensemble, the length of the runs and the faults; ${aboutBounds} (default: ${defaultBound}, or the bound of the mutant)`,
       bounds,
     ),
+    more: {
+      ...text("NAMES", "raises these budgets of the bound by one each, separated by commas, such as crash, leave, txns or rounds"),
+      read: listIn,
+    },
     mutant: mutantOption("injects a bug", mutants),
     property: {
       ...withFormerNames(property),
@@ -128,6 +134,7 @@ export const readExplorationOptions = <B extends string, M extends string>(
   return {
     task: {
       bound: names.bounds.find((name) => name === values.bound) ?? ownBound,
+      ...(values.more.length > 0 && { more: values.more }),
       mutant,
       properties: values.property,
       ...(values.subject === undefined ? {} : { subject: values.subject }),

@@ -32,6 +32,8 @@ export type Found = {
   readonly generated: number
   /** The number of levels of the state graph. After a violation or a limit, only the levels whose expansion has begun are counted. */
   readonly diameter: number
+  /** The sum of the fingerprints of all states. */
+  readonly fingerprint: number
   readonly seconds: number
   /** The number of states in each level. */
   readonly levels: readonly number[]
@@ -60,6 +62,7 @@ export const search = async (team: Team, limits: Limits, { nowMs, pause, report,
     distinct,
     generated,
     diameter: levels.length,
+    fingerprint: team.fingerprint(),
     seconds: seconds(),
     levels,
     actions: await team.actions(),

@@ -27,6 +27,8 @@ export type Team = {
   readonly turn: () => Promise<Level>
   /** The number of steps by action. */
   readonly actions: () => Promise<ReadonlyMap<string, number>>
+  /** The sum of the fingerprints of the visited states. */
+  readonly fingerprint: () => number
   readonly end: () => Promise<void>
 }
 
@@ -94,6 +96,7 @@ const teamOf = (threads: readonly Threads<Thread>[]): Team => {
         if (count > 0) sums.set(action, (sums.get(action) ?? 0) + count)
       return sums
     },
+    fingerprint: () => visited.reduce((total, half) => (total + half) | 0, 0),
     end: async () => void (await all((thread) => thread.close())),
   }
 }

@@ -1,5 +1,6 @@
 /** Explores complete servers, and replays the path to a violation. */
 import { assert } from "../../../src/base/assert.ts"
+import { withMore } from "../../engine/explorer/budgets.ts"
 import { Cached } from "../../engine/explorer/cached.ts"
 import { apply, type Draft, type Move, stepsIn } from "../../engine/explorer/drafts.ts"
 import { Counters, type Prepared, type RowChecks, type StateSpace } from "../../engine/explorer/state-space.ts"
@@ -37,15 +38,16 @@ import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 /** The task of an exploration. */
 export type Task = ExplorationTask<BoundName | DefaultBoundName, string>
 
-const constantsOf = ({ bound }: Task): Bound & Partial<DefaultBound> =>
-  isDefaultBoundName(bound) ? defaultBounds[bound] : boundNamed(bound)
+const constantsOf = ({ bound, more }: Task): DefaultBound =>
+  withMore(isDefaultBoundName(bound) ? defaultBounds[bound] : boundNamed(bound), more)
 
 /** The states of a bound's opening. The exploration begins in the last one. Without a `judge`, the decisions of default servers are not checked. */
-const openingOf = ({ bound, mutant, subject }: Task, judge: Default.Judge = () => undefined): readonly World[] => {
+const openingOf = (task: Task, judge: Default.Judge = () => undefined): readonly World[] => {
+  const { bound, mutant, subject } = task
+  const constants = constantsOf(task)
   if (!isDefaultBoundName(bound))
-    return [beginningIn(subject === undefined ? boundNamed(bound) : serverIn(subject).supported(boundNamed(bound)), mutant, subject)]
+    return [beginningIn(subject === undefined ? constants : serverIn(subject).supported(constants), mutant, subject)]
   if (subject !== undefined) throw new UsageError(`--subject: the bound ${bound} needs zoocheck's extensions`)
-  const constants: DefaultBound = defaultBounds[bound]
   const { opening = [], paused } = constants
   const rules = mutant === undefined ? protocol : decorated(protocol, mutant)
   // The opening takes the first possible event each time, so it could neglect a slow link for ever.

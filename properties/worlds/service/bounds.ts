@@ -6,11 +6,9 @@ import { reads } from "./scenarios/reads.ts"
 import { syncs } from "./scenarios/syncs.ts"
 import { atOnce, elect, oneOf, prompt, rejoin, type Scenario } from "./script.ts"
 
-export type Feature = "early commit" | "leases" | "holds"
+export type Bound = { readonly scenarios: readonly Scenario[]; readonly isQuick: boolean }
 
-export type Bound = { readonly scenarios: readonly Scenario[]; readonly isQuick: boolean; readonly features: readonly Feature[] }
-
-const quick = (scenarios: readonly Scenario[], ...features: readonly Feature[]): Bound => ({ scenarios, isQuick: true, features })
+const quick = (scenarios: readonly Scenario[]): Bound => ({ scenarios, isQuick: true })
 
 /** The links are prompt afterwards, or the probes of the new roles would multiply the orders. */
 const failover = atOnce(oneOf(rejoin(2), atOnce(elect(2, 3), rejoin(1))), prompt("1>2", "2>1", "1>3", "3>1", "3>2"))
@@ -25,15 +23,14 @@ const withFailover = (scenarios: readonly Scenario[]): Bound => ({
     expired: [],
   })),
   isQuick: false,
-  features: ["early commit", "leases", "holds"],
 })
 
 export const bounds = {
-  reads: quick(reads, "early commit", "holds"),
-  syncs: quick(syncs, "early commit", "leases", "holds"),
-  leases: quick(leases, "leases", "holds"),
-  holds: quick(holds, "early commit", "leases", "holds"),
-  moves: quick(moves, "early commit", "leases", "holds"),
+  reads: quick(reads),
+  syncs: quick(syncs),
+  leases: quick(leases),
+  holds: quick(holds),
+  moves: quick(moves),
   "reads-failover": withFailover(reads),
   "syncs-failover": withFailover(syncs),
   "leases-failover": withFailover(leases),
@@ -45,9 +42,24 @@ export type BoundName = keyof typeof bounds
 
 export const boundNames = Object.keys(bounds) as readonly BoundName[]
 
-/** The counted actions that the quick bounds of each feature must take together. Each of them needs a decision of the real service. */
-export const requiredActions: Readonly<Record<Feature, readonly string[]>> = {
-  "early commit": ["SendNotice", "CommitEarly", "DelayRead", "StopWaiting", "AnswerDue", "DelayConnection"],
-  leases: ["ConfirmLead", "ExtendLease", "WithholdOutput", "SendPoll", "ProposeEnd"],
-  holds: ["BeginHold", "WithholdInHold", "AwaitBarrier", "RepeatWrite", "EndHold", "GiveUpHold", "RecordMove"],
-}
+/** The counted actions that the quick bounds must take together. Each of them needs a decision of the real service. */
+export const requiredActions: readonly string[] = [
+  "SendNotice",
+  "CommitEarly",
+  "DelayRead",
+  "StopWaiting",
+  "AnswerDue",
+  "DelayConnection",
+  "ConfirmLead",
+  "ExtendLease",
+  "WithholdOutput",
+  "SendPoll",
+  "ProposeEnd",
+  "BeginHold",
+  "WithholdInHold",
+  "AwaitBarrier",
+  "RepeatWrite",
+  "EndHold",
+  "GiveUpHold",
+  "RecordMove",
+]

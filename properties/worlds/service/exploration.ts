@@ -54,7 +54,7 @@ export const explore = async (
   const actions = new Map<string, number>()
   const count = (action: string): void => void actions.set(action, (actions.get(action) ?? 0) + 1)
   const levels: number[] = []
-  let [distinct, generated] = [0, 0]
+  let [distinct, generated, fingerprint] = [0, 0, 0]
   let violated: Extract<Outcome, { _tag: "Violated" }> | undefined
   let limit: Extract<Outcome, { _tag: "Limit" }>["limit"] | undefined
 
@@ -78,6 +78,7 @@ export const explore = async (
       const depth = depths.get(key)
       if (depth !== undefined && depth <= path.length) continue
       depths.set(key, path.length)
+      if (depth === undefined) fingerprint = (fingerprint + low + high) | 0
       if (depth !== undefined) levels[depth - 1]! -= 1
       else if (++distinct > limits.maxStates) limit = "states"
       levels[path.length - 1] = (levels[path.length - 1] ?? 0) + 1
@@ -89,7 +90,7 @@ export const explore = async (
   }
   const outcome: Outcome = violated ?? (limit === undefined ? { _tag: "Holds" } : { _tag: "Limit", limit })
   const filled = levels.filter((states) => states > 0)
-  return { outcome, distinct, generated, diameter: filled.length, seconds: seconds(), levels: filled, actions }
+  return { outcome, distinct, generated, diameter: filled.length, fingerprint, seconds: seconds(), levels: filled, actions }
 }
 
 export type Step = ReturnType<typeof describe> & { readonly notes: readonly string[]; readonly world: World }

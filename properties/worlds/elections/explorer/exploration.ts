@@ -16,6 +16,7 @@ import type { MutantName } from "../../mutants/registry.ts"
 import { checksOf } from "./judging.ts"
 import { known } from "../../../engine/options.ts"
 import type { ExplorationTask } from "../../../engine/explorer/options.ts"
+import { withMore } from "../../../engine/explorer/budgets.ts"
 import { Packing } from "./packing.ts"
 import { settles, Settling, withSettling } from "./settling.ts"
 
@@ -27,7 +28,7 @@ export type Task = { readonly name: TaskName; readonly first: World; readonly pa
 
 /** Creates a task from its definition. */
 export const taskOf = (name: TaskName): Task => {
-  const first = firstWorld(boundNamed(name.bound), rulesOf(name.mutant, name.subject))
+  const first = firstWorld(withMore(boundNamed(name.bound), name.more), rulesOf(name.mutant, name.subject))
   return { name, first, packing: new Packing(first.stage) }
 }
 

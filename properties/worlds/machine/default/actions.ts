@@ -46,7 +46,7 @@ const elects =
 const givesUp: Shows = ({ before, outputs }) =>
   before?.zab.phase !== "BROADCAST" && outputs.some((output) => output._tag === "RoleEnds" && output.reason === "Leaderless")
 
-export const actions = {
+const actions = {
   election: {
     LeadByChoice: elects("LEADING", false),
     FollowChoice: elects("FOLLOWING", false),
@@ -110,17 +110,9 @@ export const actions = {
   },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Shows>>>>
 
-/** The names of the actions of each feature. */
-export const actionNames = {
-  ...(Object.fromEntries(Object.entries(actions).map(([feature, own]) => [feature, Object.keys(own)])) as Record<
-    keyof typeof actions,
-    string[]
-  >),
-  "timing commands": ["endRole", "newRound", "nominate", "appoint", "nameSuccessor"],
-} as const
-
-export type Feature = keyof typeof actionNames
-
 const all = Object.values(actions).flatMap((own) => Object.entries<Shows>(own))
+
+/** The actions above, and the commands of the timing extensions. */
+export const actionNames = [...all.map(([name]) => name), "endRole", "newRound", "nominate", "appoint", "nameSuccessor"]
 
 export const actionsIn = (step: Step): readonly string[] => all.flatMap(([name, shows]) => (shows(step) ? [name] : []))

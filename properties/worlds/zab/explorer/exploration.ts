@@ -16,6 +16,7 @@ import type { Server, World } from "../world/world.ts"
 import { type Bound, type BoundName, boundNamed, firstWorld } from "./bounds.ts"
 import { withCore, withDamage } from "./core.ts"
 import { Packing, stepOf } from "./packing.ts"
+import { withMore } from "../../../engine/explorer/budgets.ts"
 import { checksOf } from "./judging.ts"
 
 export type Task = ExplorationTask<BoundName, ZabMutantName>
@@ -23,7 +24,7 @@ export type Task = ExplorationTask<BoundName, ZabMutantName>
 /** The initial state. An implementation must be open in this thread. @throws UsageError if it does not support the bound */
 export const worldOf = (task: Task): World => {
   const rules = rulesFor(task)
-  const bound: Bound = boundNamed(task.bound)
+  const bound: Bound = withMore(boundNamed(task.bound), task.more)
   if (rules.subject?.playsAllRoles !== true) return firstWorld(bound, rules)
   const { file, declared } = rules.subject
   const refuse = (what: string): never => {

@@ -94,6 +94,7 @@ describe("a counterexample", () => {
       expand: async () => ({ found: 0, generated: 0, left: 0 }),
       turn: async () => ({ found: 0, generated: 0, breach: undefined, log: [] }),
       actions: async () => new Map(),
+      fingerprint: () => 0,
       end: async () => undefined,
     }
     const { outcome, distinct } = await search(nobody, { maxStates: 10, timeoutSeconds: 10 }, silence)

@@ -1,0 +1,143 @@
+/** `npm run explore -- --changed`: tells whether the quick bounds have exercised the uncommitted edits of `src`. */
+import { execFile, execFileSync } from "node:child_process"
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { promisify } from "node:util"
+import { counted } from "../../../src/base/plural.ts"
+import { UsageError } from "../../engine/options.ts"
+import { codeOf, type Executed, type Gap, gapsIn, gapText, sourceOf } from "./coverage.ts"
+
+const root = fileURLToPath(new URL("../../../", import.meta.url))
+
+/** A bound in which all properties hold. Equal state graphs have equal fingerprints. */
+export type Passed = { readonly bound: string; readonly states: number; readonly fingerprint: string; readonly seconds: number }
+
+/** The numbers of the changed lines of each file. A deletion counts for the line after it. */
+export type Edits = ReadonlyMap<string, readonly number[]>
+
+const git = (args: readonly string[], more: NodeJS.ProcessEnv = {}): string => {
+  try {
+    return execFileSync("git", args, { cwd: root, env: { ...process.env, ...more }, encoding: "utf8", maxBuffer: 2 ** 26, stdio: "pipe" })
+  } catch (error) {
+    throw new UsageError(`--changed needs a clone with a commit: ${String(error).split("\n").at(1) ?? String(error)}`, { cause: error })
+  }
+}
+
+/** The changed lines in the output of `git diff --unified=0` for one file. */
+export const linesIn = (diff: string): readonly number[] =>
+  [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, first, count = "1"]) =>
+    count === "0" ? [Number(first) + 1] : Array.from({ length: Number(count) }, (_, at) => Number(first) + at),
+  )
+
+/** @throws UsageError outside a clone */
+export const uncommittedEdits = (): Edits => {
+  const files = (...args: readonly string[]): readonly string[] =>
+    git([...args, "-z", "--", "src/*.ts"])
+      .split("\0")
+      .filter(Boolean)
+  return new Map([
+    ...files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", "HEAD").map(
+      (file) => [file, linesIn(git(["diff", "--no-color", "--no-ext-diff", "--unified=0", "HEAD", "--", file]))] as const,
+    ),
+    ...files("ls-files", "--others", "--exclude-standard").map(
+      (file) => [file, [...sourceOf(file).split("\n").keys()].map((at) => at + 1)] as const,
+    ),
+  ])
+}
+
+/** The results of the last commit, from another process; undefined if it has none. They are kept for the next edit. */
+export const committedResults = async (signal: AbortSignal): Promise<readonly Passed[] | undefined> => {
+  const kept = join(root, ".cache", "explore.json")
+  const tree = git(["rev-parse", "HEAD^{tree}"]).trim()
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-explore-"))
+  try {
+    const known = existsSync(kept) ? (JSON.parse(readFileSync(kept, "utf8")) as { tree: string; bounds: readonly Passed[] }) : undefined
+    if (known?.tree === tree) return known.bounds
+    for (const args of [
+      ["read-tree", "HEAD"],
+      ["checkout-index", "--all", `--prefix=${folder}/`],
+    ])
+      git(args, { GIT_INDEX_FILE: join(folder, "index") })
+    symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "junction")
+    const args = [join(folder, "properties/commands/explore/main.ts"), "--json"]
+    // A commit can fail for its coverage, and still have all results.
+    const { stdout } = await promisify(execFile)(process.execPath, args, { signal }).catch((error: { readonly stdout: string }) => error)
+    const { bounds } = JSON.parse(stdout) as { readonly bounds: readonly Passed[] }
+    mkdirSync(join(root, ".cache"), { recursive: true })
+    writeFileSync(kept, JSON.stringify({ tree, bounds }))
+    return bounds
+  } catch {
+    return undefined
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** True if some code on a changed line has run. */
+export const touches = (edits: Edits, executed: Executed): boolean =>
+  [...edits].some(([file, lines]) => {
+    const ran = executed.get(file)
+    let [line, offset] = [0, 0]
+    return (
+      ran !== undefined &&
+      codeOf(sourceOf(file))
+        .split("\n")
+        .some((text) => {
+          const from = offset
+          offset += text.length + 1
+          return lines.includes(++line) && [...text.matchAll(/\w+/g)].some(({ index }) => ran[from + index] === 1)
+        })
+    )
+  })
+
+export type Effect = {
+  /** The changed code that no bound has run. */
+  readonly notRun: readonly Gap[]
+  /** The changed files that no bound has loaded. */
+  readonly notLoaded: readonly string[]
+  /** The bounds whose state graphs differ from those of the last commit; null if these are unknown. */
+  readonly changedBounds: readonly string[] | null
+  /** The command that goes further; null if the bounds show the whole edit. */
+  readonly next: string | null
+}
+
+/** `near` are the bounds that have run changed lines. */
+export const effectOf = (
+  edits: Edits,
+  executed: Executed,
+  now: readonly Passed[],
+  before: readonly Passed[] | undefined,
+  near: readonly Passed[],
+): Effect => {
+  const notLoaded = [...edits.keys()].filter((file) => !executed.has(file))
+  const notRun = [...edits].flatMap(([file, lines]) =>
+    executed.has(file)
+      ? gapsIn(file, executed.get(file)!).filter((gap) => lines.some((line) => gap.line <= line && line <= gap.lastLine))
+      : [],
+  )
+  const isSame = ({ bound, fingerprint }: Passed): boolean =>
+    before?.some((one) => one.bound === bound && one.fingerprint === fingerprint) === true
+  const changedBounds = before === undefined ? null : now.filter((one) => !isSame(one)).map(({ bound }) => bound)
+  const [smallest] = near.filter(({ bound }) => bound.startsWith("machine")).toSorted((one, other) => one.states - other.states)
+  const further = smallest === undefined ? "npm run campaign -- server" : `npm run explore -- ${smallest.bound} --more leave,rounds`
+  const isWhole = notRun.length + notLoaded.length === 0 && changedBounds !== null && changedBounds.length > 0
+  return { notRun, notLoaded, changedBounds, next: isWhole ? null : further }
+}
+
+const comparison = (changed: Effect["changedBounds"]): string => {
+  if (changed === null) return "The state graphs were not compared, because the bounds do not pass in the last commit."
+  if (changed.length === 0)
+    return "NO EFFECT: all state graphs are the same as in the last commit. The edit is a refactoring, or the bounds are too small."
+  return `The edit changes the state graphs of ${counted(changed.length, "bound")}, such as ${changed[0]}.`
+}
+
+export const effectLines = ({ notRun, notLoaded, changedBounds, next }: Effect): readonly string[] => {
+  const missed = [...notRun.map(gapText), ...notLoaded.map((file) => `${file}: no bound loads this file`)]
+  return [
+    ...(missed.length === 0 ? [] : ["NOT EXERCISED: no bound has run this part of the edit:", ...missed.map((line) => `  ${line}`)]),
+    comparison(changedBounds),
+    ...(next === null ? [] : [`Go further with: ${next}`]),
+  ]
+}

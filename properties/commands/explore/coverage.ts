@@ -1,0 +1,103 @@
+/** Measures which code of `src` this thread runs. V8 counts only in modules that are loaded later, so this file imports none of them. */
+import { readFileSync } from "node:fs"
+import { type Profiler, Session } from "node:inspector"
+import { fileURLToPath } from "node:url"
+
+const root = new URL("../../../", import.meta.url)
+
+/** For each loaded file, by its path from the root: 1 for each character that has run. */
+export type Executed = ReadonlyMap<string, Uint8Array>
+
+/** Code that has not run. `text` is its beginning, and `within` the top-level declaration around it. */
+export type Gap = {
+  readonly file: string
+  readonly line: number
+  readonly lastLine: number
+  readonly within: string
+  readonly text: string
+}
+
+export const sourceOf = (file: string): string => readFileSync(fileURLToPath(new URL(file, root)), "utf8")
+
+const painted = ({ functions }: Profiler.ScriptCoverage, length: number): Uint8Array => {
+  const ran = new Uint8Array(length)
+  // An inner range overrides those around it.
+  const ranges = functions.flatMap((one) => one.ranges).toSorted((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset)
+  for (const { startOffset, endOffset, count } of ranges) ran.fill(Number(count > 0), startOffset, endOffset)
+  return ran
+}
+
+export class Coverage {
+  readonly #session = new Session()
+  readonly #total = new Map<string, Uint8Array>()
+
+  constructor() {
+    this.#session.connect()
+    this.#session.post("Profiler.enable")
+    this.#session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true })
+  }
+
+  /** Adds counts, also those of another thread, and returns the code that they have run. */
+  add(scripts: readonly Profiler.ScriptCoverage[]): Executed {
+    const executed = new Map<string, Uint8Array>()
+    for (const script of scripts) {
+      if (!script.url.startsWith(`${root.href}src/`)) continue
+      const file = script.url.slice(root.href.length)
+      const total = this.#total.get(file) ?? new Uint8Array(sourceOf(file).length)
+      const ran = painted(script, total.length)
+      for (let at = 0; at < ran.length; at++) total[at]! |= ran[at]!
+      this.#total.set(file, total)
+      executed.set(file, ran)
+    }
+    return executed
+  }
+
+  /** The code that has run since the last call. V8 answers a session of the same thread at once. */
+  take(): Executed {
+    let scripts: readonly Profiler.ScriptCoverage[] = []
+    this.#session.post("Profiler.takePreciseCoverage", (error, taken) => {
+      if (error !== null) throw error
+      scripts = taken.result
+    })
+    return this.add(scripts)
+  }
+
+  /** The code that has run so far. */
+  total(): Executed {
+    this.take()
+    return this.#total
+  }
+}
+
+const comments = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/gm
+
+/** The same text, with spaces in place of its comments. */
+export const codeOf = (source: string): string => source.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, " "))
+
+const lineAt = (code: string, offset: number): number => code.slice(0, offset).split("\n").length
+
+/** The code of a file that has not run. V8 also counts the space after a `return` or a loop, which is no code. */
+export const gapsIn = (file: string, ran: Uint8Array): readonly Gap[] => {
+  const code = codeOf(sourceOf(file))
+  const gaps: Gap[] = []
+  for (let from = ran.indexOf(0); from >= 0;) {
+    const next = ran.indexOf(1, from)
+    const piece = code.slice(from, next < 0 ? undefined : next)
+    const [first, last] = [from + piece.search(/[^\s})]/), from + piece.trimEnd().length]
+    if (/\w/.test(piece)) {
+      const [, within = ""] = [...code.slice(0, first).matchAll(/^(?:export )?(?:const|class|function\*?) (\w+)/gm)].at(-1) ?? []
+      const text = code.slice(first, last).replaceAll(/\s+/g, " ")
+      gaps.push({
+        file,
+        line: lineAt(code, first),
+        lastLine: lineAt(code, last),
+        within,
+        text: text.length > 80 ? `${text.slice(0, 79)}…` : text,
+      })
+    }
+    from = next < 0 ? -1 : ran.indexOf(0, next)
+  }
+  return gaps
+}
+
+export const gapText = ({ file, line, text }: Gap): string => `${file}:${line}: ${text}`

@@ -1,0 +1,70 @@
+import { expect, it } from "vitest"
+import { effectLines, effectOf, linesIn, type Passed, touches } from "../../../../properties/commands/explore/changes.ts"
+import { sourceOf } from "../../../../properties/commands/explore/coverage.ts"
+import { withMore } from "../../../../properties/engine/explorer/budgets.ts"
+
+const file = "src/protocol/extensions/heartbeats/times.ts"
+const source = sourceOf(file)
+const lineOf = (text: string): number => source.slice(0, source.indexOf(text)).split("\n").length
+
+/** All of the file has run, except one declaration. */
+const skipped = "export const beatMs"
+const executed = new Map([
+  [file, new Uint8Array(source.length).fill(1).fill(0, source.indexOf(skipped), source.indexOf("\n", source.indexOf(skipped)))],
+])
+const editOf = (text: string) => new Map([[file, [lineOf(text)]]])
+const bound = (name: string, states: number, fingerprint = "same"): Passed => ({
+  bound: `machine --bound ${name}`,
+  states,
+  fingerprint,
+  seconds: 0,
+})
+const before = [bound("large", 9), bound("small", 1)]
+
+it("reads the changed lines of a diff", () => {
+  expect(linesIn("@@ -1 +1 @@ a\n-x\n+@@ -7 +7 @@\n@@ -5,0 +6,2 @@\n@@ -9,2 +10,0 @@\n")).toEqual([1, 6, 7, 11])
+})
+
+it("only code that has run touches an edit, and no comment does", () => {
+  expect(["export const slowBeats", skipped, "The time between two beats"].map((text) => touches(editOf(text), executed))).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
+it("names changed code that has not run, and files that no bound loads", () => {
+  expect(effectLines(effectOf(new Map([...editOf(skipped), ["src/other.ts", [1]]]), executed, before, before, []))).toEqual([
+    "NOT EXERCISED: no bound has run this part of the edit:",
+    `  ${file}:${lineOf(skipped)}: export const beatMs = 200`,
+    "  src/other.ts: no bound loads this file",
+    expect.stringMatching(/^NO EFFECT: /),
+    "Go further with: npm run campaign -- server",
+  ])
+})
+
+it("suggests the smallest bound that runs an edit without effect", () => {
+  expect(effectOf(editOf("export const slowBeats"), executed, before, before, before)).toEqual({
+    notRun: [],
+    notLoaded: [],
+    changedBounds: [],
+    next: "npm run explore -- machine --bound small --more leave,rounds",
+  })
+})
+
+it("suggests nothing if the whole edit has run and has an effect, but claims no effect without a comparison", () => {
+  const linesWith = (last: readonly Passed[] | undefined) =>
+    effectLines(effectOf(editOf("export const slowBeats"), executed, [before[0]!, bound("small", 1, "other")], last, before))
+  expect(linesWith(before)).toEqual(["The edit changes the state graphs of 1 bound, such as machine --bound small."])
+  expect(linesWith(undefined)).toEqual([expect.stringMatching(/^The state graphs were not compared/), expect.stringMatching(/^Go further/)])
+})
+
+it("--more raises each named budget, and lists them for an unknown name", () => {
+  const limited = { budget: { crash: 0, txns: 1 }, allowance: { Replace: 1 }, maxRound: 2 }
+  expect(withMore(limited, ["crash", "crash", "files", "rounds"])).toEqual({
+    budget: { crash: 2, txns: 1 },
+    allowance: { Replace: 2 },
+    maxRound: 3,
+  })
+  expect(() => withMore(limited, ["epochs"])).toThrow('--more: this bound has no budget "epochs"; choose from crash, txns, rounds, files')
+})
