@@ -146,11 +146,21 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   const violatesAgain = async (finding: Found): Promise<boolean> =>
     finding.property !== notNext && (await (await attemptFor(beginningOf(finding), finding.property))(finding.events)) !== undefined
 
-  /** Repeats a stored run. Returns undefined if it no longer violates its property. */
+  /** The first violation of any property in a stored run. Another implementation may have violations that its user accepts. */
+  const anyViolation = async (finding: Found): Promise<Found | undefined> => {
+    if (finding.subject !== undefined) return undefined
+    const first = beginningOf(finding)
+    const judge = (await walk.judges(first, undefined))()
+    let property: string | undefined
+    const { events } = played(take, first, finding.events, (_, world) => (property = judge(world)) !== undefined)
+    return property === undefined ? undefined : { ...finding, property, events }
+  }
+
+  /** Repeats a stored run. Returns undefined if it no longer violates its property, nor another one. */
   const repeated = async (finding: Found, timekeeper?: Timekeeper): Promise<Found | undefined> => {
-    if (finding.property !== notNext) return (await violatesAgain(finding)) ? finding : undefined
+    if (finding.property !== notNext) return (await violatesAgain(finding)) ? finding : anyViolation(finding)
     const rejection = await shortenedRejection(finding, timekeeper)
-    return rejection && { ...finding, ...rejection }
+    return rejection === undefined ? anyViolation(finding) : { ...finding, ...rejection }
   }
 
   /** The actions, faults and situations of a run, as the report counts them. */

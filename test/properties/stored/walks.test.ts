@@ -63,3 +63,9 @@ it("a run of complete servers in the form of earlier versions is repeated", asyn
 it.each(repairMutantNames)("the corpus has a run in which the mutant %s loses a committed transaction", (name) => {
   expect(machine.readCorpus().map(({ finding }) => [finding.mutant, finding.property])).toContainEqual([name, "LeaderIsComplete"])
 })
+
+it("a replay judges all properties, and not only the one that its file names", async () => {
+  const { finding } = zab.readCorpus().find((one) => one.finding.mutant === "HeaderAdvances")!
+  const misnamed = { ...finding, property: "TypeOK" }
+  expect([await zab.violatesAgain(misnamed), (await zab.repeated(misnamed))?.property]).toEqual([false, expect.any(String)])
+})
