@@ -4,7 +4,13 @@ import { UsageError } from "../options.ts"
 type Numbers = Readonly<Record<string, number | undefined>>
 
 /** The limits that bounds have in common. `allowance` limits further events, by their tags. */
-type Limited = { readonly budget: Numbers; readonly allowance?: Numbers; readonly maxRound?: number; readonly maxEpoch?: number }
+type Limited = {
+  readonly maxFaults?: number
+  readonly budget: Numbers
+  readonly allowance?: Numbers
+  readonly maxRound?: number
+  readonly maxEpoch?: number
+}
 
 /** The names of the budgets of further events. */
 const tags: Readonly<Record<string, string>> = { files: "Replace", confirm: "Confirm", reconfig: "Reconfigure", beats: "Beat" }
@@ -13,11 +19,12 @@ const plus = (numbers: Numbers, name: string): Numbers => ({ ...numbers, [name]:
 
 const raised = <B extends Limited>(bound: B, name: string): B | undefined => {
   const { budget, allowance = {}, maxRound, maxEpoch } = bound
-  if (Object.hasOwn(budget, name)) return { ...bound, budget: plus(budget, name) }
+  const total = bound.maxFaults === undefined || name === "txns" ? {} : { maxFaults: bound.maxFaults + 1 }
+  if (Object.hasOwn(budget, name)) return { ...bound, ...total, budget: plus(budget, name) }
   if (name === "rounds" && maxRound !== undefined) return { ...bound, maxRound: maxRound + 1 }
   if (name === "epochs" && maxEpoch !== undefined) return { ...bound, maxEpoch: maxEpoch + 1 }
   const tag = Object.hasOwn(tags, name) ? tags[name]! : ""
-  return tag in allowance ? { ...bound, allowance: plus(allowance, tag) } : undefined
+  return tag in allowance ? { ...bound, ...(name === "files" && total), allowance: plus(allowance, tag) } : undefined
 }
 
 /** A bound with one more of each named budget. @throws UsageError if it lacks one */

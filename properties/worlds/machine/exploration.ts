@@ -14,8 +14,9 @@ import { stateNames as invariants } from "../zab/checks/invariants.ts"
 import { specificationOf } from "../zab/checks/specification.ts"
 import { withCore, withDamage } from "../zab/explorer/core.ts"
 import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
-import { type DefaultBound, type DefaultBoundName, defaultBounds, isDefaultBoundName } from "./default/bounds.ts"
+import { type DefaultBoundName, defaultBounds, isDefaultBoundName } from "./default/bounds.ts"
 import { decisionProperties, loadJudge } from "./default/judge.ts"
+import type { DefaultBound } from "./default/openings.ts"
 import * as Default from "./default/world.ts"
 import { codeOf, type Event, eventOf, isFault, type Listing } from "./events.ts"
 import { serverIn } from "./hosting.ts"
@@ -53,7 +54,7 @@ const openingOf = (task: Task, judge: Default.Judge = () => undefined): readonly
   // The opening takes the first possible event each time, so it could neglect a slow link for ever.
   const worlds = begin(constants, Default.first({ ...constants, slowLinks: [] }, rules, judge)).slice(-1)
   for (const event of opening)
-    worlds.push(...(event === "rest" ? begin(constants, settled(worlds.at(-1)!)) : [after(worlds.at(-1)!, event).world]))
+    worlds.push(...(event._tag === "Rest" ? resting(settled(worlds.at(-1)!), event.paused) : [after(worlds.at(-1)!, event).world]))
   const stage = { ...worlds[0]!.stage, constants }
   return [...worlds, ...begin(constants, settled(worlds.at(-1)!), paused)].map(({ parts }) => ({ stage, parts }))
 }
@@ -68,8 +69,10 @@ export const beginningIn = (constants: Bound, mutant: string | undefined, subjec
   return begin(constants, first(stageOf(settingOf(constants, subject !== undefined), rules))).at(-1)!
 }
 
-const begin = (constants: Bound, world: World, paused?: readonly number[]): World[] => {
-  if (!constants.begun) return [constants.delays ? world : settled(world)]
+const begin = (constants: Bound, world: World, paused?: readonly number[]): World[] =>
+  constants.begun ? resting(world, paused) : [constants.delays ? world : settled(world)]
+
+const resting = (world: World, paused?: readonly number[]): World[] => {
   const packing = new Packing(world.stage)
   // Notifications take no time here, even if the bound delays them later. Delays could use up election rounds before the exploration
   // begins, and the number of rounds is limited.

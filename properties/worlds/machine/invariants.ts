@@ -101,10 +101,11 @@ export const servesAtRest = (reader: Reader, stage: Stage, isExpected = (_at: Po
 
 const isForeign = ({ identity }: Server): boolean => identity?.id === foreignId
 
-const restoredEpochOf = ({ loss, disk }: Server): number => (loss === undefined ? 0 : lastZxidOf(disk.log).epoch)
+const restoredEpochOf = ({ loss, disk, peer }: Server): number =>
+  loss === undefined && peer?.repair === undefined ? 0 : lastZxidOf(disk.log).epoch
 const epochWithNodesOf = ({ tree, disk }: Server): number => (tree.length > 0 ? disk.accepted : Number.POSITIVE_INFINITY)
 
-/** True for a backup from a later epoch than that of the others' nodes. It belongs to another ensemble, so no leader resigns for it. */
+/** True for a backup or a copy from a later epoch than that of the others' nodes. It belongs to another ensemble, so no leader resigns for it. */
 const isAhead = (reader: Reader, stage: Stage, at: Position): boolean => {
   const epoch = reader.read(stage.layout.server(at), restoredEpochOf)
   return epoch > 0 && positionsOf(stage).every((other) => other === at || reader.read(stage.layout.server(other), epochWithNodesOf) < epoch)
@@ -144,7 +145,9 @@ export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly
   )
   // A state can be at rest only because the bound forbids the next round or epoch. A livelock would look the same, so the run goes on.
   // ZooKeeper's own peer has one, with a server that has promised a later epoch, so other implementations may have it, too.
-  const unlimited: Stage = stage.isPlain || stage.hasShortCuts ? stage : { ...stage, maxRound: anyRound, maxEpoch: anyRound }
+  // The fixed order of prompt servers is not fair.
+  const fair = isDefault(stage) && { constants: { ...stage.constants, prompt: undefined } }
+  const unlimited: Stage = stage.isPlain || stage.hasShortCuts ? stage : { ...stage, ...fair, maxRound: anyRound, maxEpoch: anyRound }
   const rest = new Cached(store, (reader) => {
     if (servesAsItShould(reader, unlimited)) return none
     const parts = Array.from({ length: layout.width }, (_, place) => reader.read(place, whole))

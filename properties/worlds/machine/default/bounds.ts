@@ -1,50 +1,11 @@
 /** The bounds of the exploration of the default server. Each has all extensions, and the events that some of them need. */
-import { counterLimit } from "../../elections/abstraction/state.ts"
-import { type Faults, noFaults } from "../../zab/world/world.ts"
-import type { Event } from "../events.ts"
-import { type Constants, files } from "./world.ts"
-
-export type DefaultBound = Constants & {
-  /** The only properties that apply; undefined for all. */
-  readonly properties?: readonly string[]
-}
-
-const [first1, second1] = [counterLimit + 1, counterLimit + 2]
-
-const faults = (some: Partial<Faults>): Faults => ({ ...noFaults, ...some })
-
-/** Three voters are down, each with one transaction and the id of the ensemble. */
-const stopped = {
-  voters: 3,
-  observers: 0,
-  history: [first1],
-  windowSize: 5,
-  maxEpoch: 9,
-  maxRound: 2,
-  budget: noFaults,
-  splitFlush: false,
-  begun: false,
-  delays: false,
-  identities: true,
-  notices: 255,
-  losses: "any",
-} as const
+import { combinedBounds } from "./combined.ts"
+import { cuts, type DefaultBound, faults, first1, heals, loses, reconfigures, rest, second1, stopped, writes } from "./openings.ts"
 
 /** Server 2 leads the others; with more servers, server 3 does. */
 const serving = { ...stopped, begun: true } as const
 
 const all = [1, 2, 3]
-
-const cuts = (some: readonly number[], others: readonly number[]): readonly Event[] =>
-  some.flatMap((one) => others.map((other): Event => ({ _tag: "Cut", server: Math.min(one, other) - 1, other: Math.max(one, other) - 1 })))
-
-const loses = (id: number, kind: keyof typeof files = "gone"): Event => ({ _tag: "Replace", server: id - 1, other: files[kind] })
-
-const writes = (id: number): Event => ({ _tag: "Propose", server: id - 1, other: 0 })
-
-const heals = (one: number, other: number): Event => ({ _tag: "Heal", server: one - 1, other: other - 1 })
-
-const reconfigures = (id: number, change: number): Event => ({ _tag: "Reconfigure", server: id - 1, other: change })
 
 /** The servers send no heartbeats, so they use ZooKeeper's election. */
 const byVotes = { keepConnections: false } as const
@@ -89,6 +50,7 @@ const outcomes = [
 
 /** The bounds that `npm run explore` runs without arguments. */
 export const quickBounds = {
+  ...combinedBounds,
   "notices-return": { ...serving, budget: faults({ leave: 1, txns: 2 }), victims: [1], fastDisks: [3] },
   "notices-power": {
     ...serving,
@@ -243,14 +205,14 @@ export const quickBounds = {
     },
     opening: [
       ...cuts([1], [2, 3, 4]),
-      "rest",
+      rest(),
       reconfigures(2, 0),
-      "rest",
+      rest(),
       reconfigures(2, 1),
-      "rest",
+      rest(),
       ...cuts([2], [3, 4]),
       ...cuts([3], [4]),
-      "rest",
+      rest(),
       loses(4, "copy"),
       heals(1, 4),
     ],

@@ -28,11 +28,18 @@ const mayStart = (reader: Reader, stage: Stage, at: Position): boolean =>
 
 const requests: ReadonlySet<Tag> = new Set(["Propose", "Confirm", "Reconfigure"])
 
+const faultsIn = ({ faults: { crash, power, cut, leave }, spent }: Rest): number => crash + power + cut + leave + (spent?.Replace ?? 0)
+
+const hasHadFaults = (reader: Reader, { constants: { maxFaults }, layout }: Stage): boolean =>
+  maxFaults !== undefined && reader.read(layout.rest, faultsIn) >= maxFaults
+
 const isAllowed = (reader: Reader, stage: Stage, event: Event): boolean => {
   const { _tag, server, other } = event
   if (_tag === "Start") return mayStart(reader, stage, server)
   if (_tag === "LoseDisk" || (_tag === "Heal" && stage.constants.staysCut === true)) return false
-  return !isFault(event) || requests.has(_tag) || isVictim(stage, server) || (_tag === "Cut" && isVictim(stage, other))
+  if (!isFault(event)) return true
+  if (hasHadFaults(reader, stage)) return false
+  return requests.has(_tag) || isVictim(stage, server) || (_tag === "Cut" && isVictim(stage, other))
 }
 
 const furtherEvents = (reader: Reader, stage: Stage, server: Position): readonly Event[] => {
@@ -58,16 +65,30 @@ const furtherEvents = (reader: Reader, stage: Stage, server: Position): readonly
 
 const hasTask = ({ todo }: Server): boolean => todo.length > 0
 
+/** Each of these events changes the state, and only a limited number of them can follow each other. */
+const promptTags: ReadonlySet<Tag> = new Set(["Deliver", "Connect", "LoseLearner", "Disk", "Flush"])
+
+/** Merges the lists into one, in which the first event of a prompt server excludes all others but faults. */
+const withPrompt = (stage: Stage, lists: readonly Listing[], prompt: readonly number[]): readonly Listing[] => [
+  (reader) => {
+    const events = lists.flatMap((list) => list(reader))
+    const areAll = hasHadFaults(reader, stage)
+    const first = events.find(({ _tag, server }) => promptTags.has(_tag) && (areAll || prompt.includes(server + 1)))
+    return first === undefined ? events : [first, ...events.filter(isFault)]
+  },
+]
+
 /** Functions that together list all possible events, except notifications. */
 export const listings = (stage: Stage): readonly Listing[] => {
-  const { fastDisks = [] } = stage.constants
+  const { fastDisks = [], prompt } = stage.constants
   const firstBusy = (reader: Reader): Position => (fastDisks.find((id) => reader.read(serverAt(stage, id - 1), hasTask)) ?? 0) - 1
   const further = positionsOf(stage).map((server) => (reader: Reader) => furtherEvents(reader, stage, server))
   const ofPort = hasHeartbeats(stage) ? portListings(stage, true) : []
-  return [...usualListings(stage), ...withinBound(stage, [...ofPort, ...further])].map((list) => (reader) => {
+  const lists = [...usualListings(stage), ...withinBound(stage, [...ofPort, ...further])].map((list) => (reader: Reader) => {
     const busy = firstBusy(reader)
     return list(reader).filter((event) =>
       busy < 0 ? isAllowed(reader, stage, event) : (event._tag === "Disk" || event._tag === "Flush") && event.server === busy,
     )
   })
+  return prompt === undefined ? lists : withPrompt(stage, lists, prompt)
 }

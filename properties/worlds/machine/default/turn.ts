@@ -1,11 +1,12 @@
 /** The host of a default server during one event. It lets the modules of the extensions judge the decisions that it sees. */
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
+import * as Zxid from "../../../../src/base/zxid.ts"
 import { noMessages } from "../../../../src/protocol/extensions/heartbeats/pacing.ts"
 import { extensionOf, type Heartbeat, heartbeatVersion, noId } from "../../../../src/protocol/extensions/messages.ts"
 import { peerOf } from "../../../../src/protocol/extensions/peers.ts"
 import { proposalOf } from "../../../../src/protocol/server/server.ts"
-import type { Input, Settings, State, StepResult } from "../../../../src/protocol/server/state.ts"
+import type { Input, Output, Settings, State, StepResult } from "../../../../src/protocol/server/state.ts"
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import {
@@ -181,6 +182,14 @@ export class DefaultTurn extends Turn {
     const isEstablishing = this.before?.zab.phase === "SYNCHRONIZATION" && peer?.zab.phase === "BROADCAST"
     if (packet._tag === "PROPOSAL" ? packet.isRepeated === true : packet._tag === "COMMIT" && isEstablishing) return
     super.send(id, "acceptedEpoch" in packet && this.isApache(this.at) ? { ...packet, protocolVersion } : packet)
+  }
+
+  override readLog(output: Extract<Output, { _tag: "ReadLog" }>): void {
+    const { log } = this.server.disk
+    const { learner, packet } = output
+    const from = log.findLastIndex(({ zxid }) => Zxid.compare(zxid, packet.lastZxid) <= 0)
+    if (from < 0 || this.stage.constants.readsLogs !== true) return super.readLog(output)
+    this.inputs.unshift({ _tag: "LogRead", learner, packet, txns: log.slice(from) })
   }
 
   // Leases

@@ -70,6 +70,16 @@ export type Constants = Bound & {
   readonly victims?: readonly ServerId[]
   /** The servers whose disks finish each task before any other event. */
   readonly fastDisks?: readonly ServerId[]
+  /** The servers that read each packet and finish each disk task in a fixed order, before any other event but a fault. After `maxFaults`, all do. */
+  readonly prompt?: readonly ServerId[] | undefined
+  /** The most faults of all kinds together, including those of the opening. Writes do not count, but end with the last fault. */
+  readonly maxFaults?: number
+  /** True if a leader sends from its log files what it lacks in memory. Otherwise it sends a snapshot. */
+  readonly readsLogs?: boolean
+  /** The servers whose whole history is in a snapshot at the start. */
+  readonly snapshots?: readonly ServerId[]
+  /** The voters in the records at the start, as before a membership change by restarts; undefined for those of the configuration. */
+  readonly recordedVoters?: readonly ServerId[]
   /** The servers that have the id of the ensemble at the start; undefined for all. Without any, they have no records, as after an upgrade. */
   readonly withId?: readonly ServerId[]
   /** The server that begins in standalone mode, with two transactions. */
@@ -78,8 +88,8 @@ export type Constants = Bound & {
   readonly late?: ServerId
   /** Only with `reconfigEnabled`: the number of voters that are no members at the start, and the voters after each possible change. */
   readonly changes?: { readonly spares: number; readonly voters: readonly (readonly ServerId[])[] }
-  /** Faults and writes before the exploration. The servers come to rest after them, and at each `rest`. They count for the budget and the allowance. */
-  readonly opening?: readonly (Event | "rest")[]
+  /** Faults and writes before the exploration. The servers come to rest after them, and at each `Rest`. They count for the budget and the allowance. */
+  readonly opening?: readonly (Event | { readonly _tag: "Rest"; readonly paused: readonly ServerId[] })[]
   /** The servers that do not notice the opening until the exploration begins. */
   readonly paused?: readonly ServerId[]
   /** True if no cut heals. */
@@ -153,6 +163,8 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
     layout: { ...layout, width: layout.width + (constants.keepConnections === false ? 0 : usual.count ** 2) },
     zab: {
       ...usual.zab,
+      // The transactions from the log files extend the leader's window.
+      ...(constants.readsLogs === true && { windowSize: 99 }),
       ...(changes && { membersAfter: configurations.membersAfter }),
       ...(constants.standalone !== undefined && { initialHistory: alone.disk.log }),
     },
@@ -164,11 +176,14 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
     judge,
   }
   const parts = [...Machine.first(stage).parts]
-  const voters = configurations.first.members.map(({ id }) => id)
+  const voters = constants.recordedVoters ?? configurations.first.members.map(({ id }) => id)
   for (const [at, id] of ids.entries()) {
     const hasRecords = isNew !== true && id !== constants.late && withId?.length !== 0 && voters.includes(id)
+    const usualServer = parts[layout.server(at)] as Server
+    const { disk } = usualServer
     const server: Server = {
-      ...(id === constants.standalone ? { ...Machine.down(alone), isStandalone: true } : (parts[layout.server(at)] as Server)),
+      ...(id === constants.standalone ? { ...Machine.down(alone), isStandalone: true } : usualServer),
+      ...(constants.snapshots?.includes(id) === true && { disk: { ...disk, snap: disk.log, log: [], flushed: 0 } }),
       ...(hasRecords && { identity: { id: (withId ?? voters).includes(id) ? ensembleId : noId, voters } }),
       inFiles: configurations.inFirstFiles(id),
     }
