@@ -4,7 +4,8 @@ import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../
 import { coreRules, repairRules } from "../../worlds/zab/checks/core.ts"
 import { stateNames as invariants, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { boundNames } from "../../worlds/machine/bounds.ts"
-import { boundsOfMutants, defaultBoundNames } from "../../worlds/machine/default/bounds.ts"
+import { boundsOfMutants, defaultBoundNames, defaultBounds } from "../../worlds/machine/default/bounds.ts"
+import type { DefaultBound } from "../../worlds/machine/default/openings.ts"
 import { decisionProperties } from "../../worlds/machine/default/judge.ts"
 import { explore, objectionAfter, replay, type Task } from "../../worlds/machine/exploration.ts"
 import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
@@ -12,13 +13,20 @@ import { serverProperties } from "../../worlds/machine/invariants.ts"
 import { runOf } from "../../worlds/machine/words.ts"
 import { membersText } from "../../engine/report/members.ts"
 
+const featureLines = [...new Set(Object.values<DefaultBound>(defaultBounds).flatMap(({ features }) => features))].map(
+  (feature) =>
+    `  ${feature}: ${defaultBoundNames.filter((name) => (defaultBounds[name] as DefaultBound).features.includes(feature)).join(", ")}`,
+)
+
 export const machineExploration: Exploration<Task["bound"], string> = {
   name: "machine",
   section: "Server state machines",
   caveat: twinsCaveat,
   about: `Runs the server state machine (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
-step with the proved cores. The bounds from notices-return on have all safety extensions.`,
+step with the proved cores. The bounds from join-diff-empty on have all safety extensions. Their subjects are:
+
+${featureLines.join("\n")}`,
   aboutBounds: "their names describe the events, and with `delays` notifications can be late",
   bounds: [...boundNames, ...defaultBoundNames],
   defaultBound: "write-crash",

@@ -6,7 +6,7 @@ import { Coverage } from "./coverage.ts"
 
 const args = process.argv.slice(2)
 const isQuick = args.every((arg) => arg === "--changed" || arg === "--json")
-// The measurement must begin before the server's modules are loaded.
-const coverage = isQuick && import.meta.url.endsWith(".ts") ? new Coverage() : undefined
+// The measurement more than doubles the time, and must begin before the server's modules are loaded.
+const coverage = isQuick && args.includes("--changed") && import.meta.url.endsWith(".ts") ? new Coverage() : undefined
 
 void import("./command.ts").then(async ({ run }) => (process.exitCode = await run(args, isQuick ? { coverage } : undefined)))

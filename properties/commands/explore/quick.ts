@@ -52,7 +52,7 @@ const partsOf = (isJson: boolean): readonly Part[] => [
 
 const options = { changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"), json: jsonFlag }
 
-/** `coverage` is undefined in a package, which has no sources. Returns the exit code. @throws UsageError */
+/** `coverage` is undefined without `--changed`, and in a package, which has no sources. Returns the exit code. @throws UsageError */
 export const quickCommand = async (args: readonly string[], coverage: Coverage | undefined, parts = partsOf): Promise<number> => {
   const { changed, json } = readOptions(args, options)
   if (changed && coverage === undefined) throw new UsageError("--changed needs the sources; run npm run explore in a clone")

@@ -39,7 +39,7 @@ import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 /** The task of an exploration. */
 export type Task = ExplorationTask<BoundName | DefaultBoundName, string>
 
-const constantsOf = ({ bound, more }: Task): DefaultBound =>
+const constantsOf = ({ bound, more }: Task): Omit<DefaultBound, "features"> =>
   withMore(isDefaultBoundName(bound) ? defaultBounds[bound] : boundNamed(bound), more)
 
 /** The states of a bound's opening. The exploration begins in the last one. Without a `judge`, the decisions of default servers are not checked. */

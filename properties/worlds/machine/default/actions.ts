@@ -110,6 +110,8 @@ const actions = {
   },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Shows>>>>
 
+export type Feature = keyof typeof actions | "timing commands"
+
 const all = Object.values(actions).flatMap((own) => Object.entries<Shows>(own))
 
 /** The actions above, and the commands of the timing extensions. */

@@ -51,21 +51,23 @@ const outcomes = [
 /** The bounds that `npm run explore` runs without arguments. */
 export const quickBounds = {
   ...combinedBounds,
-  "notices-return": { ...serving, budget: faults({ leave: 1, txns: 2 }), victims: [1], fastDisks: [3] },
+  "notices-return": { ...serving, features: ["early commit"], budget: faults({ leave: 1, txns: 2 }), victims: [1], fastDisks: [3] },
   "notices-power": {
     ...serving,
     ...byVotes,
+    features: ["early commit"],
     budget: faults({ power: 1, txns: 1 }),
     splitFlush: true,
     victims: [2],
     fastDisks: all,
   },
-  "notices-four": { ...serving, voters: 4, budget: faults({ txns: 2 }), fastDisks: [1, 2] },
-  "notices-observer": { ...serving, observers: 1, budget: faults({ txns: 2 }), fastDisks: all },
-  loss: { ...serving, ...replacesOne, files: ["gone", "noEpochs", "noLogs"] },
+  "notices-four": { ...serving, features: ["early commit"], voters: 4, budget: faults({ txns: 2 }), fastDisks: [1, 2] },
+  "notices-observer": { ...serving, features: ["early commit"], observers: 1, budget: faults({ txns: 2 }), fastDisks: all },
+  loss: { ...serving, ...replacesOne, features: ["repair", "identity", "early commit"], files: ["gone", "noEpochs", "noLogs"] },
   "loss-writes": {
     ...serving,
     ...replacesOne,
+    features: ["repair", "early commit"],
     files: ["gone", "noEpochs"],
     budget: faults({ txns: 1 }),
     victims: [1],
@@ -74,6 +76,7 @@ export const quickBounds = {
   "loss-return": {
     ...serving,
     ...replacesOne,
+    features: ["repair", "early commit"],
     files: ["gone"],
     budget: faults({ leave: 1, txns: 1 }),
     victims: [1],
@@ -82,6 +85,7 @@ export const quickBounds = {
   "loss-crash": {
     ...serving,
     ...replacesOne,
+    features: ["repair"],
     files: ["older", "noLogs"],
     budget: faults({ crash: 1 }),
     victims: [1],
@@ -89,12 +93,14 @@ export const quickBounds = {
   },
   "loss-start": {
     ...replacedAtStart,
+    features: ["repair"],
     files: ["gone", "older", "noEpochs", "damaged", "noLogs"],
     history: [first1, second1],
     logs: { 1: [first1] },
   },
   "loss-observer": {
     ...serving,
+    features: ["repair"],
     voters: 2,
     observers: 1,
     opening: [loses(3)],
@@ -104,40 +110,44 @@ export const quickBounds = {
   "loss-deposed": {
     ...deposed,
     ...replacesOne,
+    features: ["repair", "leases"],
     files: ["gone"],
     allowance: { Replace: 1, Confirm: 1 },
     victims: [1],
   },
-  "two-losses": { ...twoLosses },
-  "two-losses-votes": { ...twoLosses, ...byVotes },
-  "filler-pair": { ...fillerPair },
-  "filler-votes": { ...fillerPair, ...byVotes },
+  "two-losses": { ...twoLosses, features: ["election", "repair"] },
+  "two-losses-votes": { ...twoLosses, ...byVotes, features: ["ZooKeeper's election", "repair"] },
+  "filler-pair": { ...fillerPair, features: ["election", "repair", "early commit"] },
+  "filler-votes": { ...fillerPair, ...byVotes, features: ["ZooKeeper's election", "repair"] },
   "filler-crash": {
     ...serving,
     ...replacesOne,
+    features: ["repair"],
     voters: 2,
     files: ["older"],
     budget: faults({ crash: 1 }),
   },
   "filler-four": {
     ...serving,
+    features: ["repair"],
     voters: 4,
     opening: [loses(1), loses(2)],
     paused: [1, 2],
     maxRound: 3,
     fastDisks: [1, 2, 3, 4],
   },
-  "new-ensemble": { ...stopped, isNew: true },
-  upgrade: { ...stopped, withId: [] },
-  "one-id": { ...stopped, withId: [1] },
-  "foreign-files": { ...replacedAtStart, files: ["foreign", "copy", "sameZxids"] },
-  "foreign-beside-empty": { ...replacedAtStart, files: ["foreign", "copy", "backup"], logs: { 1: [] } },
-  "start-anew": { ...replacedAtStart, files: ["foreign"], history: [] },
-  standalone: { ...growing, budget: faults({ txns: 2 }), fastDisks: all },
-  "standalone-votes": { ...growing, ...byVotes, fastDisks: all },
-  "standalone-apache": { ...growing, late: 2, properties: outcomes },
+  "new-ensemble": { ...stopped, features: ["election", "identity", "repair", "bootstrap"], isNew: true },
+  upgrade: { ...stopped, features: ["identity"], withId: [] },
+  "one-id": { ...stopped, features: ["identity"], withId: [1] },
+  "foreign-files": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign", "copy", "sameZxids"] },
+  "foreign-beside-empty": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign", "copy", "backup"], logs: { 1: [] } },
+  "start-anew": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign"], history: [] },
+  standalone: { ...growing, features: ["bootstrap", "identity", "early commit"], budget: faults({ txns: 2 }), fastDisks: all },
+  "standalone-votes": { ...growing, ...byVotes, features: ["ZooKeeper's election", "bootstrap"], fastDisks: all },
+  "standalone-apache": { ...growing, features: ["ZooKeeper's election", "bootstrap", "late learners"], late: 2, properties: outcomes },
   "late-pair": {
     ...stopped,
+    features: ["ZooKeeper's election", "late learners"],
     voters: 2,
     late: 1,
     logs: { 2: [first1, second1] },
@@ -145,16 +155,18 @@ export const quickBounds = {
   },
   confirmations: {
     ...serving,
+    features: ["leases"],
     opening: cuts([1], [2]),
     allowance: { Confirm: 2 },
     budget: faults({ leave: 1 }),
     victims: [3],
     maxRound: 3,
   },
-  "deposed-leader": { ...deposed, allowance: { Confirm: 1 }, budget: faults({ txns: 2 }) },
+  "deposed-leader": { ...deposed, features: ["leases", "early commit"], allowance: { Confirm: 1 }, budget: faults({ txns: 2 }) },
   "deposed-five": {
     ...deposed,
     ...byVotes,
+    features: ["leases"],
     voters: 5,
     opening: cuts([1, 3], [2, 4, 5]),
     paused: [1, 3],
@@ -165,18 +177,21 @@ export const quickBounds = {
   },
   "deposed-returns": {
     ...serving,
+    features: ["holds", "early commit"],
     opening: [...cuts([2], [1, 3]), writes(2)],
     budget: faults({ txns: 3 }),
     maxRound: 3,
   },
   "member-leaves": {
     ...serving,
+    features: ["membership change", "early commit"],
     changes: shrinking,
     allowance: { Reconfigure: 1 },
     budget: faults({ txns: 1 }),
   },
   "member-joins": {
     ...serving,
+    features: ["membership change", "early commit", "leases"],
     changes: { spares: 1, voters: [all] },
     allowance: { Reconfigure: 1, Confirm: 1 },
     budget: faults({ txns: 1 }),
@@ -185,6 +200,7 @@ export const quickBounds = {
   // The leader fails during its own removal, so the servers elect with different configurations.
   "member-crash": {
     ...serving,
+    features: ["election", "membership change"],
     changes: { spares: 0, voters: [[1, 3]] },
     allowance: { Reconfigure: 1 },
     budget: faults({ crash: 1 }),
@@ -195,6 +211,7 @@ export const quickBounds = {
   // On a fast link, server 4 would learn that before it gets a follower.
   "member-copy": {
     ...serving,
+    features: ["election", "membership change", "identity"],
     voters: 4,
     changes: {
       spares: 1,
@@ -228,6 +245,7 @@ export const quickBounds = {
   "statuses-late": {
     ...serving,
     ...replacesOne,
+    features: ["election", "repair"],
     slowLinks: [[2, 3]],
     files: ["gone"],
     victims: [2],
@@ -236,6 +254,7 @@ export const quickBounds = {
   "statuses-pair": {
     ...stopped,
     ...replacesOne,
+    features: ["election", "repair"],
     voters: 2,
     slowLinks: [
       [1, 2],
@@ -248,6 +267,7 @@ export const quickBounds = {
   // Four beats without an answer break a link.
   "silent-leader": {
     ...deposed,
+    features: ["election"],
     paused: all,
     staysCut: true,
     allowance: { Beat: 4 },
@@ -255,12 +275,14 @@ export const quickBounds = {
   },
   commands: {
     ...serving,
+    features: ["timing commands", "early commit"],
     allowance: { Command: 1 },
     budget: faults({ txns: 1 }),
     fastDisks: all,
   },
   "commands-start": {
     ...stopped,
+    features: ["timing commands"],
     allowance: { Command: 1 },
     history: [first1, second1],
     logs: { 3: [first1] },
@@ -270,21 +292,23 @@ export const quickBounds = {
   },
   "commands-loss": {
     ...stopped,
+    features: ["timing commands", "repair"],
     allowance: { Command: 1 },
     opening: [loses(1)],
     victims: [1],
     maxRound: 3,
     fastDisks: all,
   },
-  "commands-standalone": { ...growing, allowance: { Command: 1 }, maxRound: 1, fastDisks: all },
+  "commands-standalone": { ...growing, features: ["timing commands", "bootstrap"], allowance: { Command: 1 }, maxRound: 1, fastDisks: all },
 } as const satisfies Readonly<Record<string, DefaultBound>>
 
 /** The nightly tests run these. */
 export const largeBounds = {
   "loss-two-writes": { ...quickBounds["loss-writes"], files: ["gone"], budget: faults({ txns: 2 }) },
-  "backup-start": { ...replacedAtStart, files: ["backup"], history: [] },
+  "backup-start": { ...replacedAtStart, features: ["identity", "repair"], files: ["backup"], history: [] },
   "late-crash": {
     ...stopped,
+    features: ["late learners"],
     late: 1,
     history: [first1, second1],
     logs: { 1: [first1] },
@@ -295,6 +319,7 @@ export const largeBounds = {
   },
   together: {
     ...serving,
+    features: ["repair", "identity", "early commit", "leases", "membership change", "timing commands"],
     opening: [loses(1)],
     paused: [1],
     changes: { spares: 0, voters: [[2, 3]] },

@@ -36,15 +36,17 @@ const synchronizations = {
   "diff-founding": founding,
   "diff-log": { free: 1, opening: missing(2), windowSize: 1, readsLogs: true },
   trunc: ahead,
-  "trunc-diff": { free: 2, opening: [rest(), writes(2), rest(), ...deposed(1)] },
+  "trunc-deposed": { free: 2, opening: [rest(), ...deposed(0)] },
   "trunc-epochs": { free: 2, opening: [rest(), ...deposed(1)] },
   "trunc-refused": { ...ahead, snapshots: [1] },
   "trunc-left-out": { ...ahead, promised: { 2: 1001, 3: 1001 }, maxEpoch: 1010 },
   snap: { free: 1, opening: missing(2), windowSize: 1, txns: 1 },
   "snap-founding": { ...founding, history: [], logs: { 2: [first1, second1] }, windowSize: 1 },
   observer: { free: 3, voters: 2, observers: 1, opening: [rest(3), writes(2), rest(3)], txns: 1 },
+  "observer-alone": { free: 2, voters: 1, observers: 1, opening: [], txns: 1 },
   late: { free: 1, voters: 2, late: 1, logs: { 2: [first1, second1] }, opening: [] },
   filler: { free: 1, voters: 2, opening: [rest(), loses(1)] },
+  "filler-empty": { free: 1, voters: 2, history: [], opening: [rest(), loses(1)] },
   "filler-former": { free: 1, voters: 2, recordedVoters: [2], opening: [loses(1)] },
 } as const satisfies Readonly<Record<string, Way>>
 
@@ -74,15 +76,17 @@ const changes = {
   "remove-follower": changeTo(4, 0, [1, 2, 3]),
   // With four voters, the handover has too many states.
   "remove-leader": { free: 3, changes: { spares: 0, voters: [[1, 3]] }, opening: [rest(), reconfigures(2, 0)] },
+  observer: { free: 4, observers: 1, changes: { spares: 0, voters: [[1, 2, 4]] }, opening: [rest(), reconfigures(2, 0)] },
   restarts: { free: 3, recordedVoters: [1, 2], opening: [rest(3)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 
-const withFault = ({ free, txns = 0, ...way }: Way): DefaultBound => {
+const withFault = ({ free, txns = 0, ...way }: Way, features: DefaultBound["features"]): DefaultBound => {
   const { voters, observers } = { ...stopped, ...way }
   const spent = (tag: Tag): number => way.opening.filter(({ _tag }) => _tag === tag).length
   const budget: Faults = { crash: spent("Crash") + 1, power: 1, cut: spent("Cut") + 1, leave: 1, txns: spent("Propose") + txns }
   return {
     ...stopped,
+    features,
     budget,
     // The servers give up data if the intact ones are no quorum, and the invariants do not hold then.
     allowance: { Replace: voters - (way.changes === undefined ? 0 : 1) > 2 ? 1 : 0 },
@@ -95,10 +99,18 @@ const withFault = ({ free, txns = 0, ...way }: Way): DefaultBound => {
   }
 }
 
-const named = <Prefix extends string, Name extends string>(prefix: Prefix, ways: Readonly<Record<Name, Way>>) =>
-  Object.fromEntries(Object.entries<Way>(ways).map(([name, way]) => [`${prefix}-${name}`, withFault(way)])) as Record<
+const named = <Prefix extends string, Name extends string>(
+  prefix: Prefix,
+  ways: Readonly<Record<Name, Way>>,
+  ...features: DefaultBound["features"]
+) =>
+  Object.fromEntries(Object.entries<Way>(ways).map(([name, way]) => [`${prefix}-${name}`, withFault(way, features)])) as Record<
     `${Prefix}-${Name}`,
     DefaultBound
   >
 
-export const combinedBounds = { ...named("join", synchronizations), ...named("files", starts), ...named("change", changes) }
+export const combinedBounds = {
+  ...named("join", synchronizations, "election", "holds", "early commit"),
+  ...named("files", starts, "repair", "identity"),
+  ...named("change", changes, "membership change"),
+}

@@ -2,9 +2,12 @@
 import { counterLimit } from "../../elections/abstraction/state.ts"
 import { type Faults, noFaults } from "../../zab/world/world.ts"
 import type { Event } from "../events.ts"
+import type { Feature } from "./actions.ts"
 import { type Constants, files } from "./world.ts"
 
 export type DefaultBound = Constants & {
+  /** The features that its events exercise. */
+  readonly features: readonly Feature[]
   /** The only properties that apply; undefined for all. */
   readonly properties?: readonly string[]
 }
