@@ -88,8 +88,8 @@ export const exploreFailover = async (
   names: readonly string[] = Object.keys(quickBounds),
   mutant?: string,
   print: Print = console.log,
-  passed = ({ bound, states, seconds }: Passed): void =>
-    print(`${bound.padEnd(38)}${count(states).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`),
+  passed = ({ bound, states: all, seconds }: Passed): void =>
+    print(`${bound.padEnd(38)}${count(all).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`),
 ): Promise<number> => {
   const judge = { oracle: await loadOracle(), mutant }
   const waits = new Map<Outage, number>()

@@ -43,10 +43,18 @@ it("names changed code that has not run, and files that no bound loads", () => {
   ])
 })
 
+it("claims nothing about an edit of the storage", () => {
+  expect(effectLines(effectOf(new Map([["src/store/storage/log.ts", [1]]]), executed, before, before, []))).toEqual([
+    expect.stringMatching(/^NOT MEASURED: .* src\/store\/storage\/log.ts/),
+    "Go further with: npm run campaign -- disk",
+  ])
+})
+
 it("suggests the smallest bound that runs an edit without effect", () => {
   expect(effectOf(editOf("export const slowBeats"), executed, before, before, before)).toEqual({
     notRun: [],
     notLoaded: [],
+    notMeasured: [],
     changedBounds: [],
     next: "npm run explore -- machine --bound small --more leave,rounds",
   })
