@@ -37,6 +37,7 @@ import { benchStorage } from "./storage/bench.ts"
 import { measureMutants } from "./tla-mutants.ts"
 import { benchTla, parts } from "../packages/tla/bench/bench.ts"
 import { benchModels, largeModels } from "../packages/tla/bench/models.ts"
+import { withFormerNames } from "../properties/engine/former-names.ts"
 import { benchWire } from "./wire/bench.ts"
 import { benchZab } from "./zab/bench.ts"
 import { benchCampaigns } from "./zab/campaign.ts"
@@ -125,7 +126,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   live: benchmark("checks of the histories of zoocheck audit live", { rounds }, benchLive),
   zab: benchmark("exploration of Zab", { rounds }, benchZab),
   campaigns: benchmark(
-    "simulated fail-overs of Zab per hour and thread",
+    "simulated failovers of Zab per hour and thread",
     { runs: integer("runs of each campaign", 1, 1500) },
     benchCampaigns,
   ),
@@ -133,7 +134,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
     "comparison of the server and the campaigns with the last two releases",
     {
       release: someOf("releases", versions, "all"),
-      part: someOf("parts", releaseParts, "all"),
+      part: withFormerNames(someOf("parts", releaseParts, "all")),
       rounds: roundsOf("starts of both versions, which then take short turns", 5),
       requests: integer("requests of each kind in the warm-up, and five times those of a turn", 1, 30_000),
       write: flag(noTable),
@@ -147,7 +148,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
   service: benchmark(
     `comparison of zoocheck with Apache ZooKeeper. Some parts have large loads, and stop at their time limit:\n${limitsText()}`,
     {
-      part: someOf("parts", serviceParts, standardParts.join(",")),
+      part: withFormerNames(someOf("parts", serviceParts, standardParts.join(","))),
       rounds: roundsOf("alternating measurements of both servers", 3),
       requests: integer("requests of each kind in each measurement, but 4 N with reads", 1, 50_000),
       percent: integer("size of the large loads in percent", 1, 100, 100),

@@ -1,7 +1,7 @@
 /**
- * The four promises of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/server, which
+ * The four guarantees of zoocheck, as properties for fast-check. Each one runs an ensemble of the state machines of src/protocol/server, which
  * real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights, servers that behave as Apache's) and the
- * schedule (writes, crashes, power losses, pauses, one-way cuts, stops, hand-overs, lost files, restores, changes of members).
+ * schedule (writes, crashes, power losses, pauses, one-way cuts, stops, handovers, lost files, restores, changes of members).
  *
  * A wrong decision rarely gets as far as two leaders. So `ensemble.run` also judges each step by the specification's supporting invariants, and
  * by the conditions of its actions. These fail at the cause.
@@ -16,7 +16,7 @@ import { diskPlans, operationsOf, type Storage } from "./campaigns/invariants/st
 
 /**
  * Formulas of spec/zab/SyncProperties.tla hold after every step of every run, apart from exemptions.ts. packages/tla evaluates them. A run costs
- * more than its checks, so all promises of the ensemble judge it, unless `--property` names one.
+ * more than its checks, so all guarantees of the ensemble judge it, unless `--property` names one.
  */
 const judgedRun = async (ensemble: Ensemble, scenario: AnyScenario, formulas: readonly string[] = []): Promise<EnsembleRun> => {
   const run = await ensemble.run(scenario)
@@ -45,7 +45,7 @@ const prefixAgreement = always("PrefixAgreement")
  *
  * The real storage code repeats all that one server of the run has done with its disk: appends, flushes, epochs, truncations and received snapshots.
  * It also writes its own snapshots, and purges old files. Between any two changes of its files, the server is killed or loses power, and another one
- * recovers from the rest. A server could keep the promise by recovering nothing, so `Restartable` and `AckedIsDurable` must hold as well.
+ * recovers from the rest. A server could keep the guarantee by recovering nothing, so `Restartable` and `AckedIsDurable` must hold as well.
  */
 const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
   fc.asyncProperty(scenarios.intact, diskPlans, async (scenario, plan) => {
@@ -58,7 +58,7 @@ const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
 /**
  * Progress: when the faults stop changing and a quorum can communicate, a leader is established and commits. When they end, all servers serve.
  *
- * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/fail-over.ts judges each moment at which the clock advances.
+ * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/failover.ts judges each moment at which the clock advances.
  */
 const progress = inAllRuns(scenarios.timedWithReturns, [])
 

@@ -1,6 +1,6 @@
 /** Measures the events of a long trace that are validated per second, including parsing and the compilation of the specification. */
-import { checkEmbedded } from "../../properties/worlds/traces/embedded.ts"
-import { openTrace } from "../../properties/worlds/traces/trace-file.ts"
+import { checkEmbedded } from "../../properties/traces/embedded.ts"
+import { openTrace } from "../../properties/traces/trace-file.ts"
 import { traceOf } from "../../properties/worlds/elections/checks/validation.ts"
 import { Random } from "../../src/base/random.ts"
 import { enabled } from "../../properties/worlds/elections/world/enabled.ts"

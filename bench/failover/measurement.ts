@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { openEnsemble, type ProcessEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
-import { type Member, noFaults, type OtherProgram, type ServerProcess } from "../../properties/worlds/rounds/ensemble.ts"
+import { type Member, noFaults, type OtherProgram, type ServerProcess } from "../../properties/rounds/ensemble.ts"
 import { statusOf } from "../../src/audit/live/clients/status.ts"
 import { type Client, connect, ensurePath, retry } from "../../src/client/index.ts"
 import { type ClientPlan, type Effects, type MeasuredClient, root, startClient } from "./clients.ts"

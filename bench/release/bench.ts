@@ -13,8 +13,8 @@ import { buildRelease, releases, root, type Version } from "./released.ts"
 /** A figure fails the benchmark if its ratio is below the first limit, or below the second in each of several rounds. */
 const slowest = { median: 2 / 3, always: 0.95, roundsMin: 5 }
 
-/** The alternating turns of a round. A fail-over is one short measurement that varies by half. Other parts need new processes for a turn. */
-const turnsOf: Readonly<Partial<Record<ReleasePart, number>>> = { standalone: 10, ensemble: 10, single: 25, "fail-over": 5 }
+/** The alternating turns of a round. A failover is one short measurement that varies by half. Other parts need new processes for a turn. */
+const turnsOf: Readonly<Partial<Record<ReleasePart, number>>> = { standalone: 10, ensemble: 10, single: 25, failover: 5 }
 
 /** The commands that measure campaigns, by topic. They exist in both versions, with the same output. */
 const commands = {

@@ -1,4 +1,4 @@
-/** Sends loads of requests, and measures throughput, processor time, latency, fail-over, new sessions and watches. */
+/** Sends loads of requests, and measures throughput, processor time, latency, failover, new sessions and watches. */
 import { spawn } from "node:child_process"
 import type { Socket } from "node:net"
 import { createInterface } from "node:readline"

@@ -121,10 +121,10 @@ export const measurePart = async (
   { requests, percent }: Sizes,
 ): Promise<Measured> => {
   switch (part) {
-    case "fail-over":
+    case "failover":
       return whileRunning(startCluster(product, 3), async (cluster) => {
         await prepare(cluster)
-        cluster.during("fail-over")
+        cluster.during("failover")
         return new Map([["kill -9 of the leader to the next acknowledged write", await failOver(cluster)]])
       })
     case "large":

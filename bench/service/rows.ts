@@ -14,7 +14,7 @@ export type Row = {
 export const nameOf = ({ name, unit }: Row): string => `${name}, ${unit}`
 
 /** The parts that run if none is selected. */
-export const standardParts = ["standalone", "ensemble", "single", "fail-over", "large"] as const
+export const standardParts = ["standalone", "ensemble", "single", "failover", "large"] as const
 
 /** The limits of a part with a large load. A part fails if a measurement of one product takes longer. */
 export type Limits = {
@@ -167,7 +167,7 @@ export const rowsOf: Readonly<Record<ServicePart, readonly Row[]>> = {
   regions: distantRows("regions"),
   freshness: Object.values(freshnessNames).map((name) => row(name, "%")),
   "java-client": singleRows("Apache's Java client"),
-  "fail-over": [row("kill -9 of the leader to the next acknowledged write", "ms")],
+  failover: [row("kill -9 of the leader to the next acknowledged write", "ms")],
   large: [row("restart with 1,000,000 znodes", "ms"), row("resident memory with 1,000,000 znodes", "MiB")],
   tls: [
     ...loadRows("three servers with TLS"),

@@ -1,9 +1,9 @@
-/** Measures the fail-overs that a thread simulates in an hour of processor time, including all checks of a campaign. */
+/** Measures the failovers that a thread simulates in an hour of processor time, including all checks of a campaign. */
 import { runSeedOf } from "../../properties/engine/run-seed.ts"
 import { playRun } from "../../properties/engine/walk/play.ts"
 import { type Options, type Tally, zabWalk } from "../../properties/campaigns/zab/walk.ts"
 
-/** The target: a million fail-overs per hour on two processors. */
+/** The target: a million failovers per hour on two processors. */
 const target = 500_000
 
 const campaignSeed = 20240601
@@ -33,9 +33,9 @@ export const campaignRates = async (runs: number): Promise<readonly CampaignRate
       what: about,
       runs: tally.runs,
       steps: tally.steps,
-      failovers: tally.sometimes["fail-over"],
+      failovers: tally.points["failover"],
       stepsPerSecond: Math.round(tally.steps / seconds),
-      failoversPerHour: Math.round((3600 * tally.sometimes["fail-over"]) / seconds),
+      failoversPerHour: Math.round((3600 * tally.points["failover"]) / seconds),
       target,
     })
   }
@@ -61,7 +61,7 @@ export const benchCampaigns = async ({ runs, json }: { readonly runs: number; re
   else
     for (const { what, steps, failovers, stepsPerSecond, failoversPerHour } of rates)
       process.stdout.write(
-        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} fail-overs per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} fail-overs)\n`,
+        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} failovers per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} failovers)\n`,
       )
   return 0
 }

@@ -55,8 +55,8 @@ export type Formula = {
   readonly within?: readonly Passage[]
 }
 
-/** A violated property, with its promise, and the address of the documentation that gives this promise. */
-export type Violation = { readonly property: string; readonly promise?: string; readonly source?: string; readonly formula?: Formula }
+/** A violated property, with its guarantee, and the address of the documentation that gives this guarantee. */
+export type Violation = { readonly property: string; readonly guarantee?: string; readonly source?: string; readonly formula?: Formula }
 
 export type Run = {
   readonly title: string

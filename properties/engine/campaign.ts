@@ -4,7 +4,7 @@ import { explanationsOf, violationsOf } from "../../src/page/manual.ts"
 import type { Run } from "../../packages/viewer/run.ts"
 import { type Coverage, coverageLines, takeCoverage, validationIn, validationLines } from "./exemptions.ts"
 import { type Saturation, saturationLines } from "./features.ts"
-import { withFormerNames } from "./former-names.ts"
+import { withFormerNames, withReleasedNames } from "./former-names.ts"
 import { withSubject } from "./subject/subject.ts"
 import { count, rate, table } from "./report/table.ts"
 import type { Cause } from "../../packages/tla/src/index.ts"
@@ -31,7 +31,6 @@ import {
 import { findingLine } from "./report/log-line.ts"
 import { type Search, search, type SearchOptions } from "./search.ts"
 import { type Report, reportLines, type Style, styleOf, testedBy } from "../../src/cli/report/layout.ts"
-import { withPresentTerms } from "../../src/cli/report/words.ts"
 import { differenceValues } from "./report/difference.ts"
 
 /** The fields that all simulated campaigns print with `--json`. Most print others as well. */
@@ -179,7 +178,7 @@ export type Campaign<Options extends CampaignOptions, Tally extends Basics, Find
   readonly counters: Counters<Tally>
   /** Further numbers for the progress line. */
   readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
-  /** The expected actions, faults and situations that never occurred. */
+  /** The expected actions, faults and coverage points that never occurred. */
   readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
   /** The value of `neededSteps` for these options. */
   readonly neededStepsOf?: (options: Options) => number
@@ -206,9 +205,9 @@ const shortened = (lines: readonly string[]): readonly string[] =>
     ? lines
     : [...lines.slice(0, linesMax / 2), `… ${lines.length - linesMax} lines …`, ...lines.slice(-linesMax / 2)]
 
-/** The violated property, with its promise. `Next` is the name of all steps in the specification. */
+/** The violated property, with its guarantee. `Next` is the name of all steps in the specification. */
 const violatedIn = (property: string, section?: string): ReturnType<typeof violationsOf> =>
-  property === "Next" ? [{ property, promise: "The specification allows each step of a server" }] : violationsOf([property], section)
+  property === "Next" ? [{ property, guarantee: "The specification allows each step of a server" }] : violationsOf([property], section)
 
 export const violationText = (
   violator: Violator,
@@ -221,7 +220,7 @@ export const violationText = (
       ...report,
       property: violator.property,
       by: testedBy(violator),
-      sentence: report.sentence ?? violatedIn(violator.property, section)[0]?.promise,
+      sentence: report.sentence ?? violatedIn(violator.property, section)[0]?.guarantee,
       values: [...violators, ...(difference === undefined ? report.values : differenceValues(difference, style))],
       remarks,
       command: again,
@@ -231,12 +230,7 @@ export const violationText = (
 
 type Missing = string | { readonly kind: string; readonly name: string }
 
-// Scripts compare the values of `--json`, so only the texts for people have the present terms.
-const forPeople = (line: string): string =>
-  withPresentTerms(line.replace("situations", "coverage points").replace("without the fault", "without the mutant"))
-
-const nameOfMissing = (one: Missing): string =>
-  withPresentTerms(typeof one === "string" ? one : `${one.kind === "sometimes" ? "coverage point" : one.kind} ${one.name}`)
+const nameOfMissing = (one: Missing): string => (typeof one === "string" ? one : `${one.kind} ${one.name}`)
 
 const missingText = (missing: readonly Missing[]): readonly string[] =>
   missing.length === 0 ? [] : ["", "never happened:", ...missing.map((one) => `  ${nameOfMissing(one)}`)]
@@ -278,13 +272,13 @@ const page = (
     })),
   ]
   if (first === undefined) {
-    const run = { summary: [forPeople(sentence), ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
+    const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
     return pageOf({ title, ...run, ...passing, tables }, pageParts())
   }
   const { property, violation } = first
   const picture = violation.picture()
   const run = {
-    summary: [...violation.about, ...[...(violation.violators ?? []), ...violation.explanation].map((line) => forPeople(line.trim()))],
+    summary: [...violation.about, ...[...(violation.violators ?? []), ...violation.explanation].map((line) => line.trim())],
     violations: violatedIn(property, violation.section).map((one) => withCause(one, violation.cause)),
     command: violation.again,
   }
@@ -349,7 +343,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
       files,
       file: kept[0],
     } satisfies CampaignResult
-    return console.log(JSON.stringify(result, undefined, 2))
+    return console.log(JSON.stringify(withReleasedNames(result), undefined, 2))
   }
   if (options.html) {
     const [first] = violations
@@ -359,12 +353,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
     return
   }
-  const tables = Object.entries(summary.tables).flatMap(([title, rows]) =>
-    table(
-      title,
-      rows.map(([name, ...rest]) => [withPresentTerms(name), ...rest] as const),
-    ),
-  )
+  const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
   const statistics = repeated === undefined ? ["", ...summary.lines, ...tables, ...missingText(missing)] : []
   const differing = differences.flatMap(differingText)
   const [first] = violations
@@ -383,7 +372,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   }
   const { passed = sentence } = campaign
   const verdict = passed !== sentence && exitCode !== 0 ? `${passed}, but ${sentence}` : passed
-  console.log([...statistics, ...differing, "", `${forPeople(verdict)} (seed ${options.seed})`, ...files].join("\n"))
+  console.log([...statistics, ...differing, "", `${verdict} (seed ${options.seed})`, ...files].join("\n"))
 }
 
 const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(

@@ -5,6 +5,7 @@ import { basename, dirname, extname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { isObject } from "effect/Predicate"
 import { textOf } from "../../src/platform/small-files.ts"
+import { presentSpellingOf } from "./former-names.ts"
 import { UsageError } from "./options.ts"
 
 const usual = { project: fileURLToPath(new URL("../..", import.meta.url)), workingFolder: process.cwd() }
@@ -46,7 +47,7 @@ export class OtherRun extends UsageError {}
 
 const jsonIn = (file: string): unknown => {
   try {
-    return JSON.parse(textOf(readFileSync(file)))
+    return JSON.parse(presentSpellingOf(textOf(readFileSync(file))))
   } catch (error) {
     throw new UsageError(`--replay: ${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`, { cause: error })
   }

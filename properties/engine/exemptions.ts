@@ -87,7 +87,7 @@ export const exemptions = {
     limit: ["mixed-ensembles", "Wrong volumes are not detected"],
     run: "timed/exempt-NoIdBesideApache.json",
   },
-  // Complete servers
+  // Full servers
   OperatorContinues: {
     reason: "after `zkServer.sh continue` at the end of a run, a leader may lack committed transactions",
     limit: ["acknowledged-writes-can-be-lost", "without the server that has the newest data"],
@@ -112,7 +112,7 @@ export const exemptions = {
 
 export type ExemptionName = keyof typeof exemptions
 
-/** The limits of single checks, each with the thing that the report counts. The server keeps its promises there, and all other checks go on. */
+/** The limits of single checks, each with the thing that the report counts. The server keeps its guarantees there, and all other checks go on. */
 export type Omission =
   /** Packets after the first change of members. The wire rules know only fixed quorums, so CommittedIsDurable and ReconfigurationCore judge them. */
   | "WireQuorumsAfterChange"
@@ -144,7 +144,7 @@ export type Skip =
 
 const tables = ["judged", "exempt", "omitted", "traced"] as const
 
-/** The number of steps that each promise has judged, the uses of each exemption and omission, and the validated and skipped steps. */
+/** The number of steps that each guarantee has judged, the uses of each exemption and omission, and the validated and skipped steps. */
 export type Coverage = Readonly<Record<(typeof tables)[number], Record<string, number>>>
 
 export const noCoverage = (): Coverage => ({ judged: {}, exempt: {}, omitted: {}, traced: {} })
@@ -155,7 +155,7 @@ let withdrawn: string | undefined
 
 const add = (table: Record<string, number>, name: string, steps: number): void => void (table[name] = (table[name] ?? 0) + steps)
 
-export const countJudged = (promise: string, steps = 1): void => add(counted.judged, promise, steps)
+export const countJudged = (guarantee: string, steps = 1): void => add(counted.judged, guarantee, steps)
 
 export const countOmitted = (name: Omission, times = 1): void => {
   if (times > 0) add(counted.omitted, name, times)
@@ -202,9 +202,9 @@ const listOf = (table: Record<string, number>): string =>
 
 /** The line of a report; none for a campaign that counts nothing. */
 export const coverageLines = ({ judged, exempt, omitted }: Coverage): readonly string[] => {
-  const [promises, exempted, omissions] = [listOf(judged), listOf(exempt), listOf(omitted)]
-  if (promises === "") return exempted === "" ? [] : [`exempt steps: ${exempted}`]
-  return [`judged steps: ${promises}; exempt: ${exempted === "" ? "none" : exempted}${omissions === "" ? "" : `; omitted: ${omissions}`}`]
+  const [guarantees, exempted, omissions] = [listOf(judged), listOf(exempt), listOf(omitted)]
+  if (guarantees === "") return exempted === "" ? [] : [`exempt steps: ${exempted}`]
+  return [`judged steps: ${guarantees}; exempt: ${exempted === "" ? "none" : exempted}${omissions === "" ? "" : `; omitted: ${omissions}`}`]
 }
 
 /** The share of the steps that lie in validated traces, and the reasons for the others. Undefined for a campaign without traces. */

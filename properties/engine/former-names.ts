@@ -1,4 +1,5 @@
-/** Names that properties had in earlier versions. Command lines and stored runs can still contain them. */
+/** Names of earlier versions. Command lines and regression cases can still contain them, and `--json` keeps writing them for scripts. */
+import { isObject } from "effect/Predicate"
 import { listIn, type Option } from "./options.ts"
 
 const presentNames: ReadonlyMap<string, string> = new Map([
@@ -12,9 +13,12 @@ const presentNames: ReadonlyMap<string, string> = new Map([
   ["RefusalIsLoggedOnce", "RefusalsAreLogged"],
 ])
 
-export const presentNameOf = (property: string): string => presentNames.get(property) ?? property
+/** Gives the name of a fault or a coverage point its present spelling. */
+export const presentSpellingOf = (name: string): string => name.replaceAll("fail-over", "failover").replaceAll("hand-over", "handover")
 
-/** Lets an option with names of properties accept the former names. */
+export const presentNameOf = (property: string): string => presentNames.get(property) ?? presentSpellingOf(property)
+
+/** Lets an option with a list of names accept the former names. */
 export const withFormerNames = <T>(option: Option<T>): Option<T> => ({
   ...option,
   read: (values, name) =>
@@ -23,3 +27,38 @@ export const withFormerNames = <T>(option: Option<T>): Option<T> => ({
       name,
     ),
 })
+
+/** The faults and coverage points that were released with a hyphen. */
+const hyphenated = /^failover(?:$|: )|^(?:an? |stop or )?handover\b|part in a handover$|answered after a failover$/
+
+const releasedSpellingOf = (name: string): string =>
+  hyphenated.test(name) ? name.replaceAll("failover", "fail-over").replaceAll("handover", "hand-over") : name
+
+const releasedKinds: Readonly<Record<string, string>> = { "coverage point": "sometimes", guarantee: "promise" }
+
+const withReleasedKind = <One extends object>(one: One): One =>
+  "kind" in one && typeof one.kind === "string" ? { ...one, kind: releasedKinds[one.kind] ?? one.kind } : one
+
+type Result = {
+  readonly campaign: string
+  readonly verdict: string
+  readonly violations: readonly object[]
+  readonly missing: readonly (string | object)[]
+}
+
+/** A campaign's result with the keys and values that scripts compare. */
+export const withReleasedNames = (result: Result): object => {
+  const pointsKey = result.campaign === "log" ? "situations" : "sometimes"
+  const fields = Object.entries(result).map(([key, value]: [string, unknown]) => [
+    key === "points" ? pointsKey : key,
+    ["points", "reached", "counts"].includes(key) && isObject(value)
+      ? Object.fromEntries(Object.entries(value).map(([name, times]) => [releasedSpellingOf(name), times]))
+      : value,
+  ])
+  return {
+    ...Object.fromEntries(fields),
+    violations: result.violations.map(withReleasedKind),
+    missing: result.missing.map((one) => (typeof one === "string" ? releasedSpellingOf(one) : withReleasedKind(one))),
+    verdict: result.verdict.replace("coverage points", "situations"),
+  }
+}

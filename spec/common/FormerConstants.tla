@@ -1,6 +1,6 @@
 -------------------------- MODULE FormerConstants --------------------------
 (***************************************************************************)
-(* Configurations for earlier versions select seeded faults with the       *)
+(* Configurations for earlier versions select mutants with the       *)
 (* constant Mutants. A checker ignores the value of an unknown name, so    *)
 (* such a model would pass without its fault. This module refuses it.      *)
 (***************************************************************************)

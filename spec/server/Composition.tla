@@ -1,6 +1,6 @@
 ---------------------------- MODULE Composition -----------------------------
 (***************************************************************************)
-(* Complete servers: leader election and Zab in one specification, as      *)
+(* Server state machines: leader election and Zab in one specification, as      *)
 (* src/protocol/zookeeper/peer/steps.ts combines them. Module Synchronization assumes that  *)
 (* elections succeed; here the servers exchange the votes.                 *)
 (*                                                                         *)

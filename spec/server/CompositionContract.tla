@@ -1,6 +1,6 @@
 ------------------------ MODULE CompositionContract -------------------------
 (***************************************************************************)
-(* Complete servers keep the contract of the election, although their      *)
+(* Server state machines keep the contract of the election, although their      *)
 (* disks change between two elections, and while the votes are on their    *)
 (* way.                                                                    *)
 (***************************************************************************)

@@ -1,6 +1,6 @@
 -------------------------- MODULE CompositionRounds -------------------------
 (***************************************************************************)
-(* Complete servers: module Peer with the quick elections of module        *)
+(* Server state machines: module Peer with the quick elections of module        *)
 (* CompositionPeers.                                                       *)
 (*                                                                         *)
 (* One input of src/protocol/server/server.ts causes one action, and then  *)

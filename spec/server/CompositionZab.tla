@@ -1,6 +1,6 @@
 --------------------------- MODULE CompositionZab ---------------------------
 (***************************************************************************)
-(* Complete servers implement Zab, with leaders that the servers elect.    *)
+(* Server state machines implement Zab, with leaders that the servers elect.    *)
 (* Steps of the election are no steps of Zab, except that a leader takes   *)
 (* office.                                                                 *)
 (***************************************************************************)

@@ -225,7 +225,7 @@ Return(s) ==
     /\ UNCHANGED vars
 
 (***************************************************************************)
-(* Failure detection and hand-over, in an open trace. An event has the     *)
+(* Failure detection and handover, in an open trace. An event has the     *)
 (* server's links and the heartbeats on them. Role, epoch, history and     *)
 (* votes come from the variables.                                          *)
 (***************************************************************************)

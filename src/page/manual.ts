@@ -13,10 +13,10 @@ const plain = (cell: string): string =>
 const cellsOf = (line: string): readonly string[] => line.split(/(?<!\\)\|/).slice(1, -1)
 
 /**
- * The promises in spec/properties.md, by the names of the properties. If a name occurs more than once, the text in the section counts, and otherwise the
+ * The guarantees in spec/properties.md, by the names of the properties. If a name occurs more than once, the text in the section counts, and otherwise the
  * first one. `section` is a part of the title of a section.
  */
-const promisesIn = (section = ""): ReadonlyMap<string, string> => {
+const guaranteesIn = (section = ""): ReadonlyMap<string, string> => {
   const texts = new Map<string, string>()
   const ownTexts = new Map<string, string>()
   let column = -1
@@ -24,7 +24,7 @@ const promisesIn = (section = ""): ReadonlyMap<string, string> => {
   for (const line of readFileSync(new URL("../../spec/properties.md", import.meta.url), "utf8").split("\n")) {
     if (line.startsWith("## ")) isOwn = section !== "" && line.toLowerCase().includes(section.toLowerCase())
     if (!line.startsWith("|")) column = -1
-    else if (column < 0) column = cellsOf(line).findIndex((cell) => cell.trim() === "promise")
+    else if (column < 0) column = cellsOf(line).findIndex((cell) => cell.trim() === "guarantee")
     else {
       const [names = "", ...others] = cellsOf(line)
       const text = plain(others[column - 1] ?? "")
@@ -37,10 +37,10 @@ const promisesIn = (section = ""): ReadonlyMap<string, string> => {
 
 /** Describes violated properties. `section` is a part of the title of the section that has the properties, because some names occur twice. */
 export const violationsOf = (properties: readonly string[], section?: string): readonly Violation[] => {
-  const promises = promisesIn(section)
+  const guarantees = guaranteesIn(section)
   return properties.map((property) => {
-    const promise = promises.get(property)
-    return promise === undefined ? { property } : { property, promise }
+    const guarantee = guarantees.get(property)
+    return guarantee === undefined ? { property } : { property, guarantee }
   })
 }
 

@@ -6,7 +6,7 @@
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
 import type { RoleSettings as ProcessRoleSettings } from "./extensions/border.ts"
-import { drains, type HandOver, handsOver } from "./extensions/hand-over/state.ts"
+import { drains, type HandOver, handsOver } from "./extensions/handover/state.ts"
 import { leaderLost } from "./extensions/heartbeats/heartbeats.ts"
 import type { Heartbeats } from "./extensions/heartbeats/state.ts"
 import { isUnderRepair, type PossiblyNew, type UnderRepair } from "./extensions/repair/state.ts"
@@ -205,7 +205,7 @@ type Unchecked<Name extends string> = { readonly [name in Name]?: any }
 
 type Follow = Extract<ZabInput, { _tag: "Follow" }>
 
-/** The same as `StrictZabInput`, but `ensembleId` can be read without a check. Only complete servers set it. */
+/** The same as `StrictZabInput`, but `ensembleId` can be read without a check. Only server state machines set it. */
 export type ExportedZabInput =
   | Exclude<ZabInput, Follow>
   | (Omit<Follow, "info"> & {

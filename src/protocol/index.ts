@@ -106,7 +106,7 @@ export type {
 
 /**
  * Returns the server, with this `reader` in its settings.
- * @deprecated `createServer` alone creates a complete server. Put `reader` into its settings.
+ * @deprecated `createServer` alone creates a server state machine. Put `reader` into its settings.
  */
 export const createMember = (server: Server, reader?: ConfigurationReader): Server =>
   reader === undefined

@@ -52,14 +52,14 @@ export interface Part<Settings, Disk, State, Input, Output> {
 export type VisibleElection = Pick<ElectionState, "state" | "clock" | "vote"> &
   Partial<Pick<ElectionState, "waiting" | "received" | "outside">>
 
-/** The visible fields of a complete server. Only those of its election are required. */
+/** The visible fields of a server state machine. Only those of its election are required. */
 export type VisibleServer = {
   readonly election: VisibleElection
   readonly zab?: Partial<Omit<ZabState, "settings">>
 } & Partial<Omit<ServerState, "election" | "zab">>
 
 /**
- * The outputs of a complete server. With `Continue`, another implementation asks for an input as
+ * The outputs of a server state machine. With `Continue`, another implementation asks for an input as
  * its next one; zoocheck's servers never do.
  */
 export type ServerOutput = OwnOutput | { readonly _tag: "Continue"; readonly input: ServerInput }

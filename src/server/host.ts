@@ -66,7 +66,7 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     handOverRefused: parts.handOverRefused,
     trySuccessor: (successor) =>
       zabHost.connections.tryLeader(successor, (why) => {
-        if (why !== undefined) warn(`could not follow server ${successor} after a hand-over: ${why}`)
+        if (why !== undefined) warn(`could not follow server ${successor} after a handover: ${why}`)
         inbox.feed({ _tag: "SuccessorTried", successor, why })
       }),
     leadConfirmed: service.leadConfirmed,

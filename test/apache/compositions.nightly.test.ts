@@ -8,7 +8,7 @@ import { type WriteHistory, writeHistoryOf } from "./writes.ts"
 /**
  * The kinds of the servers 1, 2 and 3, and the servers that lead after server 3. mixed.slow.test.ts has the compositions of zoocheck and one release.
  *
- * After a hand-over, the former leader follows the next one. The next leader needs its acknowledgement of NEWLEADER. Under a leader of Apache ZooKeeper, this
+ * After a handover, the former leader follows the next one. The next leader needs its acknowledgement of NEWLEADER. Under a leader of Apache ZooKeeper, this
  * follower must not be of version 3.8.0, because it can acknowledge a transaction first. The leader then waits in vain until initLimit
  * (ZOOKEEPER-4685).
  */

@@ -28,7 +28,7 @@ it.for([
       await firstFinding(8, { subject, minServers: 3, courses: 2, validate: 1, equalSteps: true, shrinkSeconds: 0 }, tally),
     ).toBeUndefined()
     expect(tally.validatedSteps).toBe(tally.steps)
-    for (const situation of ["observer finds its place", "rejoins by hearing", "second election"] as const)
-      expect(tally.sometimes[situation], situation).toBeGreaterThan(0)
+    for (const point of ["observer finds its place", "rejoins by hearing", "second election"] as const)
+      expect(tally.points[point], point).toBeGreaterThan(0)
   },
 )

@@ -1,4 +1,4 @@
-/** The audit reports no problem for healthy directories, also after crashes, upgrades, fail-overs and purges. */
+/** The audit reports no problem for healthy directories, also after crashes, upgrades, failovers and purges. */
 import { describe, expect, it } from "vitest"
 import { contentOf, type Log, logs, logWith, withFiles } from "../../properties/worlds/disk/files.ts"
 import { treeReplica } from "../../src/store/storage/replica.ts"

@@ -21,9 +21,9 @@ it("a terminal gets the same lines with and without a page", () => {
   expect(logOf(failing).map(({ line }) => line)).toEqual(plain)
 })
 
-it("shows the log of a campaign, and the promise that is broken", () => {
+it("shows the log of a campaign, and the guarantee that is broken", () => {
   const { violations, summary, tables } = logPage("disk", logOf(failing), 1)
-  expect(violations).toEqual([{ property: "Restartable", promise: "A server starts after every crash" }])
+  expect(violations).toEqual([{ property: "Restartable", guarantee: "A server starts after every crash" }])
   expect(summary).toEqual(["VIOLATED: Restartable in epochs, one crash, seed 1"])
   expect(tables?.[0]?.rows).toEqual([
     ["time", "event"],

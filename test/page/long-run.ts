@@ -4,7 +4,7 @@ import type { Run } from "../../packages/viewer/run.ts"
 export const longRun = (steps: number, name = "server"): Run => ({
   title: `A run of ${name}`,
   summary: [`${steps} steps`],
-  violations: [{ property: "Agreement", promise: "Both servers have the same number" }],
+  violations: [{ property: "Agreement", guarantee: "Both servers have the same number" }],
   lanes: [{ name: `${name} 1` }, { name: `${name} 2` }],
   initial: [
     [0, "", "starts"],

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
-import { zabMutantNamed } from "../../properties/worlds/mutants/zab.ts"
-import { counterLimit } from "../../properties/worlds/traces/counters.ts"
+import { zabMutantNamed } from "../../properties/worlds/zab/mutants/zab.ts"
+import { counterLimit } from "../../properties/traces/counters.ts"
 
 const library = readFileSync(new URL("../../docs/protocol.md", import.meta.url), "utf8")
 const page = readFileSync(new URL("../../docs/implementations.md", import.meta.url), "utf8")

@@ -1,10 +1,10 @@
 // Real servers record their steps of Zab while servers are killed, and the leader is removed. The specification and the proved modules must allow all steps.
 import { readFileSync } from "node:fs"
 import { afterAll, expect, it } from "vitest"
-import { checkEmbedded } from "../../properties/worlds/traces/embedded.ts"
-import { diagnose } from "../../properties/worlds/traces/diagnosis.ts"
-import { wrongStepIn } from "../../properties/worlds/traces/zab/core.ts"
-import { openServerTrace } from "../../properties/worlds/traces/zab/server-trace.ts"
+import { checkEmbedded } from "../../properties/traces/embedded.ts"
+import { diagnose } from "../../properties/traces/diagnosis.ts"
+import { wrongStepIn } from "../../properties/worlds/zab/checks/recorded-core.ts"
+import { openServerTrace } from "../../properties/traces/zab/server-trace.ts"
 import { type Growing, growing } from "./growing.ts"
 
 const within = 60_000

@@ -3,7 +3,6 @@ import { expect, it } from "vitest"
 import { disabledOf, missedGoalOf } from "../../packages/tla/report/evidence.ts"
 import { loadWith } from "../../properties/worlds/elections/checks/specification.ts"
 import { conditionText } from "../../src/cli/check-model/standstill.ts"
-import { withPresentTerms } from "../../src/cli/report/words.ts"
 
 const text = String.raw`---- MODULE Stall ----
 EXTENDS Naturals
@@ -37,10 +36,4 @@ it("finds the first false conjunct of each disabled action, and begins with the 
 
 it("finds the false conclusion of a temporal property", () => {
   expect(conditionText(missedGoalOf(spec, "Elects", state), String)).toBe("`epoch > 0` is false, with epoch = 0")
-})
-
-it("writes released names in the present terms, but no path and no command", () => {
-  expect(withPresentTerms("LeaveOffice after two hand-overs; zoocheck server hand-over; extensions/hand-over/hand-over.ts")).toBe(
-    "StopLeading after two handovers; zoocheck server hand-over; extensions/hand-over/hand-over.ts",
-  )
 })

@@ -26,6 +26,8 @@ const files: Graph = new Map(["src", "properties", "bench", "packages"].flatMap(
 const toRows = (table: Readonly<Record<string, readonly string[]>>) =>
   Object.entries(table).map(([folder, imports]) => ({ folder, allowed: [folder, ...imports] }))
 
+const belowWorlds = ["properties/engine", "properties/traces", "properties/rounds"]
+
 /** The permitted imports of each folder, besides its own files. A file obeys the rows of all its ancestors. "libraries" are npm and Node.js modules. */
 const rows = toRows({
   "src/base": [],
@@ -91,16 +93,16 @@ const rows = toRows({
   "src/request/prepare": ["src/base", "src/wire", "src/store/tree", "src/request"],
   "src/client/protocol": ["src/base", "src/wire", "src/request"],
   "properties/engine": ["src", "packages", "libraries"],
-  "properties/worlds": ["properties/engine", "src", "packages", "libraries"],
-  "properties/campaigns": ["properties/engine", "properties/worlds", "properties/invariants.ts", "src", "packages", "libraries"],
+  "properties/traces": ["properties/engine", "src", "packages", "libraries"],
+  "properties/worlds": [...belowWorlds, "src", "packages", "libraries"],
+  "properties/campaigns": [...belowWorlds, "properties/worlds", "properties/invariants.ts", "src", "packages", "libraries"],
   "properties/commands": ["properties", "src", "packages", "libraries"],
   "properties/worlds/elections/world": ["properties", "src/base", "src/protocol"],
   "properties/worlds/elections/abstraction": ["properties", "src/base", "src/protocol", "packages/tla/src/index.ts"],
   "properties/worlds/zab": ["properties", "src/base", "src/protocol", "src/cli/spec", "packages", "libraries"],
-  "properties/worlds/machine": ["properties", "src/base", "src/protocol", "src/cli/spec", "packages", "libraries"],
-  "properties/worlds/mutants": ["properties", "src/base", "src/protocol", "src/wire", "src/store"],
-  "properties/worlds/rounds": [
-    "properties",
+  "properties/worlds/machine": ["properties", "src/base", "src/protocol", "src/server/tracing", "src/cli/spec", "packages", "libraries"],
+  "properties/rounds": [
+    "properties/engine",
     "src/base",
     "src/wire",
     "src/store",
@@ -165,14 +167,25 @@ it("each folder of src has a row", () => {
 
 it("each file of properties is in a layer", () => {
   const layers = rows.map(({ folder }) => folder).filter((folder) => /^properties\/\w+$/.test(folder))
-  expect(layers).toHaveLength(4)
+  expect(layers).toHaveLength(6)
   const outside = filesIn("properties").filter((file) => !layers.some((layer) => isIn(file, layer)))
-  expect(outside).toEqual(["properties/invariants.ts", "properties/traces/main.ts"])
+  expect(outside).toEqual(["properties/invariants.ts"])
+})
+
+it("the map of the checks has a row for each world, and no world imports from a later row", () => {
+  const worlds = Array.from(read("docs/evidence.md").matchAll(/^\| \[`(\w+)`\]\(\.\.\/properties\/worlds\/\1\)/gm), ([, name]) => name)
+  expect(worlds.toSorted()).toEqual(readdirSync("properties/worlds").toSorted())
+  const rowOf = (file: string): number => worlds.findIndex((world) => isIn(file, `properties/worlds/${world}`))
+  const upward = filesIn("properties/worlds").flatMap((file) =>
+    importsOf(file).flatMap((target) => (rowOf(target) > rowOf(file) ? `${file} imports ${target}` : [])),
+  )
+  expect(upward).toEqual([])
 })
 
 it("each folder imports only what its row allows", () => {
   expect(files.get("src/server/server.ts")).toContain("src/protocol/server/server.ts")
-  expect(forbiddenIn(files)).toEqual([])
+  // Scripts start this released path directly.
+  expect(forbiddenIn(files)).toEqual(["properties/traces/main.ts imports properties/commands/check-trace/main.ts"])
 })
 
 it("no cycle of imports crosses a folder", () => {

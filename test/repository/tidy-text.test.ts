@@ -126,3 +126,23 @@ describe("docs/campaigns.md", () => {
     }
   })
 })
+
+describe("the vocabulary", () => {
+  const former = /fail-over|hand-over|\bcomplete.?server|seeded.?fault|StopLeading|expected situation|\b(?:four|broken) promise/i
+  // The command and its files keep their released name.
+  const command = /(?:\.sh |server |`|[|"] ?|it\(")hand-over/g
+  // The first two quote the names of earlier versions, and the others are copies.
+  const exempt = /former-names|tidy-text|node_modules|^spec\/(?:models\/|\w+\.tla)/
+
+  it("has no former term in a file or its name", () => {
+    const files = ["src", "properties", "bench", "tools", "test", "spec", "docs", "packages/viewer"]
+      .flatMap((folder) => [".ts", ".md", ".tla", ".cfg", ".json", ".txt"].flatMap((ending) => filesIn([folder], ending)))
+      .filter((file) => !exempt.test(file))
+    expect(files.length).toBeGreaterThan(2000)
+    const found = [...files, "README.md"].flatMap((file) => {
+      const [word] = former.exec(`${file}\n${read(file).replaceAll(command, "")}`) ?? []
+      return word === undefined ? [] : `${file}: ${word}`
+    })
+    expect(found).toEqual([])
+  })
+})

@@ -1,4 +1,4 @@
-/** A server whose state machine contradicts itself. The seeded fault counts a finished disk task at each input. */
+/** A server whose state machine contradicts itself. The mutant counts a finished disk task at each input. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"

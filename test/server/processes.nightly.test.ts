@@ -1,8 +1,8 @@
 /** Rounds with real processes and power losses: correct servers keep their writes, and the campaign detects a loss. */
 import { rmSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { playRound } from "../../properties/worlds/rounds/round.ts"
-import { faultsOf } from "../../properties/worlds/rounds/faults.ts"
+import { playRound } from "../../properties/rounds/round.ts"
+import { faultsOf } from "../../properties/rounds/faults.ts"
 import { expectCorrect, short } from "./short-rounds.ts"
 import { textOf } from "../../properties/engine/violation.ts"
 

@@ -1,8 +1,8 @@
 /** Settings and checks for short rounds of the campaign with real processes. */
 import { expect } from "vitest"
 import { openEnsemble } from "../../properties/campaigns/processes/real/ensemble.ts"
-import type { Round } from "../../properties/worlds/rounds/round.ts"
-import { faultKinds } from "../../properties/worlds/rounds/faults.ts"
+import type { Round } from "../../properties/rounds/round.ts"
+import { faultKinds } from "../../properties/rounds/faults.ts"
 
 const clients = 10
 export const short = { open: openEnsemble, clients, seconds: 0, faultMaxMs: 2500, report: () => undefined }

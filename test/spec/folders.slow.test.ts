@@ -50,7 +50,7 @@ describe("the modules", () => {
     expect(uses.filter(([from = "", to = ""]) => !checking.test(from) && checking.test(to))).toEqual([])
   })
 
-  it("use no extension, except in complete servers and traces", () => {
+  it("use no extension, except in server state machines and traces", () => {
     expect(uses.filter(([from = "", to = ""]) => !/^(?:extensions|traces)\//.test(from) && to.startsWith("extensions/"))).toEqual([
       ["server/CompositionRounds.tla", "extensions/quick-election/CompositionPeers.tla"],
     ])

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { loadGrammar, loadSource, moduleFinder, type PlainData, type Spec } from "../../packages/tla/src/index.ts"
-import type { History, MutantWithRun, Run, Step } from "../../properties/worlds/mutants/core-runs.ts"
+import type { History, MutantWithRun, Run, Step } from "../properties/worlds/zab/mutants/core-runs.ts"
 import { type Edit, edited } from "../../properties/engine/mutants/loader.ts"
 import { moduleFile, specFolder, specSearchPath } from "../../src/cli/spec/files.ts"
 

@@ -1,10 +1,10 @@
 /** Changes of the voters and losses of disks are proved to be safe, and each proof fails without any one of its rules. */
 import { basename } from "node:path"
 import { describe, expect, it } from "vitest"
-import type { MutantWithRun } from "../../properties/worlds/mutants/core-runs.ts"
+import type { MutantWithRun } from "../properties/worlds/zab/mutants/core-runs.ts"
 import { edited } from "../../properties/engine/mutants/loader.ts"
-import { changingMutants } from "../../properties/worlds/mutants/reconfiguration-core.ts"
-import { repairMutants } from "../../properties/worlds/mutants/repair-core.ts"
+import { changingMutants } from "../properties/worlds/zab/mutants/reconfiguration-core.ts"
+import { repairMutants } from "../properties/worlds/zab/mutants/repair-core.ts"
 import { counterexampleTo } from "../../packages/tla/src/prove/counterexample.ts"
 import { prove } from "../../packages/tla/src/prove/prove.ts"
 import { modulesOf, solverForTests, textOfModule, theoryOf } from "../../packages/tla/test/prove/proving.ts"

@@ -1,6 +1,6 @@
 /** Finds the gap in the proof of ZabCore that a mutant opens, and a run through it. */
 import { expect } from "vitest"
-import { coreMutants, type CoreMutant } from "../../properties/worlds/mutants/core.ts"
+import { coreMutants, type CoreMutant } from "../properties/worlds/zab/mutants/core.ts"
 import { edited } from "../../properties/engine/mutants/loader.ts"
 import { counterexampleTo } from "../../packages/tla/src/prove/counterexample.ts"
 import type { Theory } from "../../packages/tla/src/prove/obligations.ts"

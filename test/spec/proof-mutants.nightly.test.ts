@@ -4,7 +4,7 @@ import { openObligations } from "../../packages/tla/src/prove/prove.ts"
 import { expectBroken, faults, mutated, named, solver } from "./proof-mutant-check.ts"
 
 it.each(faults.filter(([name, { run }]) => name !== "AdoptWithoutQuorum" && run !== null))(
-  "%s breaks the invariant, and then a promise",
+  "%s breaks the invariant, and then a guarantee",
   expectBroken,
 )
 

@@ -1,8 +1,8 @@
 /** Runs module ReconfigurationCore in the TLA+ engine. */
 import { expect, it } from "vitest"
-import { adopts, commits, establishes, type History, type Servers, type Step } from "../../properties/worlds/mutants/core-runs.ts"
+import { adopts, commits, establishes, type History, type Servers, type Step } from "../properties/worlds/zab/mutants/core-runs.ts"
 import type { Edit } from "../../properties/engine/mutants/loader.ts"
-import { changes, changingMutants, type ChangingRun } from "../../properties/worlds/mutants/reconfiguration-core.ts"
+import { changes, changingMutants, type ChangingRun } from "../properties/worlds/zab/mutants/reconfiguration-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn, setOf, upTo } from "./playing.ts"
 
 const config = `SPECIFICATION ChangingSpec

@@ -1,8 +1,8 @@
 /** Runs module RepairCore in the TLA+ engine. */
 import { expect, it } from "vitest"
-import { commits, commitsEarly, establishes, type Run, type Step } from "../../properties/worlds/mutants/core-runs.ts"
+import { commits, commitsEarly, establishes, type Run, type Step } from "../properties/worlds/zab/mutants/core-runs.ts"
 import type { Edit } from "../../properties/engine/mutants/loader.ts"
-import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../../properties/worlds/mutants/repair-core.ts"
+import { fillsQuorum, repairMutants, returnsInEarlierEpoch, transactions } from "../properties/worlds/zab/mutants/repair-core.ts"
 import { actionsOf, describeMutants, type Model, oracleFor, playIn } from "./playing.ts"
 
 const model: Model = { module: "RealRepairs", config: "SPECIFICATION RepairSpec CONSTANTS Quorum <- Majorities Group <- AllGroups" }

@@ -136,7 +136,7 @@ describe("the published package", () => {
     expect(output).toContain("Error: zoocheck needs Node.js 20 from 20.19, or 22.3 or later")
   })
 
-  it("finds seeded faults of the server without its source files", () => {
+  it("finds mutants of the server without its source files", () => {
     const command = join(packageFolder, "bin", "zoocheck")
     const options = ["--replay", join(packageFolder, "properties/corpus/server/mutant-VersionSkipped.json")]
     const { status, output } = run(command, ["campaign", "service", ...options])

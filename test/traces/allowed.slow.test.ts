@@ -1,8 +1,8 @@
 // Correct traces are allowed: a hand-written one, random runs of simulated servers, and the same runs with fewer recorded events.
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { headerOfRun } from "../../properties/worlds/traces/recording.ts"
-import { mutants } from "../../properties/worlds/mutants/registry.ts"
+import { headerOfRun } from "../../properties/worlds/elections/checks/recording.ts"
+import { mutants } from "../../properties/worlds/elections/mutants/election.ts"
 import { protocol } from "../../properties/worlds/elections/world/world.ts"
 import { ensembleOf, majority } from "../../src/base/ensemble.ts"
 import type { ServerStep } from "../../src/protocol/trace/event.ts"

@@ -1,8 +1,8 @@
 /** Changes the traces of correct runs. The checks try one of `everySo` changes. */
 import * as fc from "fast-check"
 import { expect } from "vitest"
-import { TraceError } from "../../properties/worlds/traces/lines.ts"
-import { eventOfRun } from "../../properties/worlds/traces/recording.ts"
+import { TraceError } from "../../properties/traces/lines.ts"
+import { eventOfRun } from "../../properties/worlds/elections/checks/recording.ts"
 import { enabled, variantsOf } from "../../properties/worlds/elections/world/enabled.ts"
 import { type Event, applyEvent } from "../../properties/worlds/elections/world/step.ts"
 import { dark, protocol, type Stage } from "../../properties/worlds/elections/world/world.ts"

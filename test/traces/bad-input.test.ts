@@ -1,7 +1,7 @@
 // An unreadable trace leads to a single error message with the file, the line and the expected content.
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { TraceError } from "../../properties/worlds/traces/lines.ts"
+import { TraceError } from "../../properties/traces/lines.ts"
 import { opened, type Loose, newcomer, textOf } from "./traces.ts"
 
 const refusal = (text: string): string => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { recordedRun } from "../../properties/commands/check-trace/page.ts"
-import { verdictOf } from "../../properties/worlds/traces/verdict.ts"
+import { verdictOf } from "../../properties/traces/verdict.ts"
 
 const lines = [
   { trace: "zoocheck/1", protocol: "election", members: [{ id: 1 }, { id: 2 }] },

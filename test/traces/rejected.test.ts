@@ -1,8 +1,8 @@
 // A wrong trace is rejected at its first impossible event, and the report contains the events that the specification allows there.
 import { describe, expect, it } from "vitest"
-import { diagnose } from "../../properties/worlds/traces/diagnosis.ts"
-import { checkEmbedded } from "../../properties/worlds/traces/embedded.ts"
-import { verdictOf, verdictText } from "../../properties/worlds/traces/verdict.ts"
+import { diagnose } from "../../properties/traces/diagnosis.ts"
+import { checkEmbedded } from "../../properties/traces/embedded.ts"
+import { verdictOf, verdictText } from "../../properties/traces/verdict.ts"
 import { check, type Loose, newcomer, opened, textOf } from "./traces.ts"
 
 /** The hand-written trace with event `n` changed. The first event has the number 1. */

@@ -1,9 +1,9 @@
 /** Both traces of server 2 of three, which loses its files. Server 1 leads epoch 3. */
 import { describe, expect, it } from "vitest"
-import { checkEmbedded } from "../../properties/worlds/traces/embedded.ts"
-import { Recording, tracedProcess } from "../../properties/worlds/traces/recorder.ts"
-import { wrongStepIn } from "../../properties/worlds/traces/zab/core.ts"
-import { openServerTrace } from "../../properties/worlds/traces/zab/server-trace.ts"
+import { checkEmbedded } from "../../properties/traces/embedded.ts"
+import { Recording, tracedProcess } from "../../properties/worlds/machine/recorder.ts"
+import { wrongStepIn } from "../../properties/worlds/zab/checks/recorded-core.ts"
+import { openServerTrace } from "../../properties/traces/zab/server-trace.ts"
 import { uninitialized, zero, type Zxid } from "../../src/base/zxid.ts"
 import { type RepairRules, repairRules } from "../../src/protocol/extensions/repair/state.ts"
 import { rules } from "../../src/protocol/server/rules.ts"

@@ -1,15 +1,15 @@
 /**
  * Builds the archive of the simulation: all of its modules, and a variant of each module that a mutant changes. An installed package has no
- * source files in which it could plant the seeded faults. properties/worlds/server/loading/archive.ts loads the modules.
+ * source files in which it could plant the mutants. properties/worlds/server/loading/archive.ts loads the modules.
  */
 import { readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { brotliCompressSync, constants } from "node:zlib"
 import type { Plugin, RolldownOptions } from "rolldown"
 import { planted } from "../../properties/engine/mutants/loader.ts"
-import { sourceMutants } from "../../properties/worlds/mutants/sources.ts"
+import { sourceMutants } from "../../properties/worlds/server/mutants/sources.ts"
 
-/** The modules that the simulation loads first: the complete server, the world of a thread, and the programs of threads that run mutants. */
+/** The modules that the simulation loads first: the full server, the world of a thread, and the programs of threads that run mutants. */
 const entries = [
   "campaigns/leases/run",
   "worlds/server/runs",

@@ -16,7 +16,7 @@ export type TlaBenchOptions = {
   readonly rounds: number
   readonly seed: number
   readonly json: boolean
-  /** Measures the time until the engine finds seeded faults. */
+  /** Measures the time until the engine finds mutants. */
   readonly measureMutants: () => Promise<Report["mutants"]>
 }
 

@@ -33,8 +33,8 @@ const signs: readonly (readonly [sign: string, meaning: string])[] = [
   ["violet", "steps that the search has found"],
 ]
 
-const violated = ({ property, promise, source }: Violation): VNode => {
-  const text = ` is violated${promise === undefined ? "" : `: ${promise}`}.`
+const violated = ({ property, guarantee, source }: Violation): VNode => {
+  const text = ` is violated${guarantee === undefined ? "" : `: ${guarantee}`}.`
   const link = source === undefined ? null : html` <a href=${source}>Documentation</a>`
   return html`<p class="violation"><strong>${property}</strong>${text}${link}</p>`
 }

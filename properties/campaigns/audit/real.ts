@@ -11,10 +11,10 @@ import { apacheServers, openEnsemble, type ProcessEnsemble } from "../processes/
 import { exitOnSignals } from "../processes/signals.ts"
 import { say } from "../../engine/options.ts"
 import { eventLine } from "../../engine/report/log-line.ts"
-import type { Ensemble, EnsembleOptions, OtherProgram } from "../../worlds/rounds/ensemble.ts"
-import { faultsOf } from "../../worlds/rounds/faults.ts"
-import { requestChange } from "../../worlds/rounds/members.ts"
-import { playRound } from "../../worlds/rounds/round.ts"
+import type { Ensemble, EnsembleOptions, OtherProgram } from "../../rounds/ensemble.ts"
+import { faultsOf } from "../../rounds/faults.ts"
+import { requestChange } from "../../rounds/members.ts"
+import { playRound } from "../../rounds/round.ts"
 import { textOf, violation } from "../../engine/violation.ts"
 
 /**

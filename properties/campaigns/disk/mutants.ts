@@ -1,8 +1,8 @@
 /** The mutants that the campaign `disk` finds, with the first test that finds each. */
-import type { SourceMutant, SourceMutants } from "../../worlds/mutants/edit.ts"
+import type { SourceMutant, SourceMutants } from "../../worlds/server/mutants/edit.ts"
 import { readResults, runMutants } from "../../engine/mutants/results.ts"
-import { runtimeMutants } from "../../worlds/mutants/runtime.ts"
-import { storageMutants } from "../../worlds/mutants/storage.ts"
+import { runtimeMutants } from "../../worlds/server/mutants/runtime.ts"
+import { storageMutants } from "../../worlds/server/mutants/storage.ts"
 import { issuesText } from "../../engine/report/listing.ts"
 import type { Listing } from "../../engine/report/listing.ts"
 import type { Failure } from "../../worlds/disk/crashes.ts"

@@ -3,7 +3,7 @@ import { validateOption } from "../../engine/conformance.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { serversMax } from "../../engine/walk/scenarios.ts"
 import { helpOf, integer, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
-import { missingIn } from "./situations.ts"
+import { missingIn } from "./coverage-points.ts"
 import { electionFormat } from "./stored.ts"
 import { electionWalk } from "./walk.ts"
 

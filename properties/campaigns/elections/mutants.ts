@@ -1,7 +1,7 @@
 /** `npm run campaign -- mutants elections`: runs every mutant of the election until it violates its property. */
 import { type MutantRecords, walkMutants } from "../../engine/walk/mutants.ts"
 import { readResults } from "../../engine/mutants/results.ts"
-import { type MutantName, mutantNamed, mutantNames } from "../../worlds/mutants/registry.ts"
+import { type MutantName, mutantNamed, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { electionWalk } from "./walk.ts"
 
 const results = "campaigns.json"

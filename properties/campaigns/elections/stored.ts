@@ -4,7 +4,7 @@ import { expecting, integer, integerIn, natural, schemaOf, tagged } from "../../
 import { members, type RunFormat } from "../../engine/walk/stored.ts"
 import { checks, historyChecks } from "../../worlds/elections/checks/specification.ts"
 import type { Event } from "../../worlds/elections/world/step.ts"
-import { mutantNames } from "../../worlds/mutants/registry.ts"
+import { mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { type Constants, liveness } from "./walk.ts"
 
 const disk = Schema.Struct({ currentEpoch: natural, acceptedEpoch: natural, lastZxid: Schema.Struct({ epoch: natural, counter: natural }) })

@@ -29,7 +29,7 @@ import type { Disk } from "../../worlds/elections/world/quorum-peer.ts"
 import { applyEvent, type Event } from "../../worlds/elections/world/step.ts"
 import { lostLeader, lostQuorum } from "../../worlds/elections/world/terms.ts"
 import { dark, stageOf, unbounded, type Server, type World } from "../../worlds/elections/world/world.ts"
-import { actions, sometimes, sometimesNames, tags } from "./situations.ts"
+import { actions, points, pointNames, tags } from "./coverage-points.ts"
 import { compare, traceOf } from "../../worlds/elections/checks/validation.ts"
 
 /** The ensemble of a run. With `history`, final votes are recorded and checked. */
@@ -187,7 +187,7 @@ const settled: Readonly<Record<string, (world: World) => boolean>> = {
 
 export const liveness = Object.keys(settled)
 
-const counters = walkCounters({ events: tags, actions, sometimes: sometimesNames })
+const counters = walkCounters({ events: tags, actions, points: pointNames })
 
 export type Tally = ReturnType<typeof counters.empty>
 
@@ -265,7 +265,7 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   count: (tally, step) => {
     tally.events[step.event._tag] += 1
     if (step.action !== "Ignore") tally.actions[step.action as keyof typeof tally.actions] += 1
-    for (const name of sometimesNames) if (sometimes[name][2](step)) tally.sometimes[name] += 1
+    for (const name of pointNames) if (points[name][2](step)) tally.points[name] += 1
   },
   lines,
   report: {
@@ -279,12 +279,12 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
     }),
     picture: (first, steps) => electionRun(first, steps, true),
     trace: ({ stage }, events, about) => traceOf(stage, events, about),
-    summary: ({ events, actions: taken, sometimes: seen }, { subject, only }) => ({
+    summary: ({ events, actions: taken, points: seen }, { subject, only }) => ({
       lines: subject === undefined ? [] : checkedText(electionIn(subject), only === undefined || only === anySafety ? undefined : [only]),
       tables: {
         events: Object.entries(events),
         "actions of the specification": Object.entries(taken),
-        "coverage points": sometimesNames.map((name) => [name, seen[name], sometimes[name][1]]),
+        "coverage points": pointNames.map((name) => [name, seen[name], points[name][1]]),
       },
     }),
   },

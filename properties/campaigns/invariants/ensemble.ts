@@ -23,7 +23,7 @@ import {
   singleScenarios,
   timedScenarios,
 } from "./timed/scenarios.ts"
-import { isGivenUp } from "../../worlds/timed/situation.ts"
+import { isGivenUp } from "../../worlds/timed/predicates.ts"
 import { timedWalk, walkWithoutProbes } from "./timed/walk.ts"
 import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
 import { type Constants, type Moment, type World as TimedWorld } from "../../worlds/timed/world.ts"

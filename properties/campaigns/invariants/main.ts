@@ -12,7 +12,7 @@ import type { World } from "../../worlds/machine/world.ts"
 import { machineWalk } from "../machine/walk.ts"
 import { causeOfFormula, hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
-import { counters, type Finding, hasSiblings, openInvariants, situationsOf, type Tally, withPresentReason } from "./search.ts"
+import { counters, type Finding, hasSiblings, openInvariants, pointsOf, type Tally, withPresentReason } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { withShortZxids } from "../../../src/cli/report/words.ts"
 
@@ -73,10 +73,10 @@ step by step. Without --seconds and --minutes, the search continues after a minu
   counters,
   progressOf: () => [],
   missingIn: (tally, given) => [
-    ...situationsOf(given.names).filter((name) => tally.sometimes[name] === 0),
+    ...pointsOf(given.names).filter((name) => tally.points[name] === 0),
     ...siblingNames.flatMap((name) => (hasSiblings(given) && tally.siblings[name] === 0 ? `runs of the campaign ${name}` : [])),
   ],
-  // These runs are long, so the usual time has too few of them for the rarest situations.
+  // These runs are long, so the usual time has too few of them for the rarest coverage points.
   neededSeconds: 180,
   neededStepsOf: (given) => (hasSiblings(given) ? 1_500_000 : 0),
   replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
@@ -97,7 +97,7 @@ step by step. Without --seconds and --minutes, the search continues after a minu
       "runs of each property": names.map((name) => [name, tally.properties[name]]),
       ...(hasSiblings(tested) && { "short runs of other campaigns": Object.entries(tally.siblings) }),
       ...(tally.judged.elections > 0 && { "checked against the guarantees": Object.entries(tally.judged) }),
-      "coverage points": situationsOf(names).map((name) => [name, tally.sometimes[name]!]),
+      "coverage points": pointsOf(names).map((name) => [name, tally.points[name]!]),
     },
     json: tally,
   }),

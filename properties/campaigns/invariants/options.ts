@@ -2,7 +2,7 @@
 import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../../engine/campaign.ts"
 import { isRunFile, storedIn } from "../../engine/corpus.ts"
 import type { InvariantName } from "../../invariants.ts"
-import { machineMutantNames } from "../../worlds/mutants/machine.ts"
+import { machineMutantNames } from "../../worlds/machine/mutants/all.ts"
 import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from "../../engine/options.ts"
 import { diskMutantNames } from "../disk/mutants.ts"
 import { type Finding, invariantNames } from "./search.ts"

@@ -1,4 +1,4 @@
-/** Counts the events of a run in which a promise is at stake. The number of steps says little, because idle heartbeats are steps, too. */
+/** Counts the events of a run in which a guarantee is at stake. The number of steps says little, because idle heartbeats are steps, too. */
 import { partOf, type World } from "../../worlds/machine/world.ts"
 
 export const riskNames = ["elections", "truncations", "repairs"] as const

@@ -18,29 +18,29 @@ import { machineWalk } from "../machine/walk.ts"
 import type { World } from "../../worlds/machine/world.ts"
 import { loadContract } from "../../worlds/timed/contract.ts"
 import { momentJudge, propertyNames } from "./timed/judge.ts"
-import { isGivenUp } from "../../worlds/timed/situation.ts"
+import { isGivenUp } from "../../worlds/timed/predicates.ts"
 import { endingAtViolation, type MomentJudge, throughEvents, timedWalk } from "./timed/walk.ts"
 import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
 import type { Constants } from "../../worlds/timed/world.ts"
 import { type AnyRun, type AnyScenario, type EnsembleRun, ensembleWith, formulaIn, hasClock, momentsTo, type RunOf } from "./ensemble.ts"
 import { riskNames, risksIn } from "./risks.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
-import { ofEnsembles, ofLongRuns, ofStorage } from "./situations.ts"
+import { ofEnsembles, ofLongRuns, ofStorage } from "./coverage-points.ts"
 import { type DiskPlan, operationsOf, storageWith } from "./storage.ts"
 
 export const invariantNames = Object.keys(invariants) as readonly InvariantName[]
 
 const recovery = "RecoveryIsPrefix"
 
-/** The situations that the runs of these properties must reach. */
-export const situationsOf = (names: readonly InvariantName[]): readonly string[] =>
+/** The coverage points that the runs of these properties must reach. */
+export const pointsOf = (names: readonly InvariantName[]): readonly string[] =>
   Object.keys({ ...ofEnsembles, ...(names.some((name) => name !== recovery) && ofLongRuns), ...(names.includes(recovery) && ofStorage) })
 
 export const counters = countersOf(["runs", "steps", "actions", "validatedSteps", "images", "cpuMs"], [], {
   properties: invariantNames,
   siblings: siblingNames,
   judged: riskNames,
-  sometimes: situationsOf(invariantNames),
+  points: pointsOf(invariantNames),
 })
 
 export type Tally = ReturnType<typeof counters.empty>
@@ -90,7 +90,7 @@ const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun
   return holds ? endingAtViolation(finding, judgeOf()) : withPresentReason(finding)
 }
 
-/** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this promise. */
+/** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this guarantee. */
 export type Tested = { readonly mutant: string | undefined; readonly only: string | undefined }
 
 /** Prepares the properties. The mutant is one of the storage for recovery, and otherwise one of the state machine. */
@@ -110,7 +110,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     }
     tally.actions += run.actions
     tally.validatedSteps += validated
-    for (const [name, isIn] of Object.entries({ ...ofEnsembles, ...ofLongRuns })) if (isIn(run)) tally.sometimes[name]! += 1
+    for (const [name, isIn] of Object.entries({ ...ofEnsembles, ...ofLongRuns })) if (isIn(run)) tally.points[name]! += 1
   }
   let storageMs = 0
   const unseen = new Set(Object.values(ofStorage))
@@ -122,7 +122,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     tally.images += images
     countJudged(recovery, images)
     for (const { _tag } of operations) unseen.delete(_tag)
-    for (const [name, tag] of Object.entries(ofStorage)) if (operations.some(({ _tag }) => _tag === tag)) tally.sometimes[name]! += 1
+    for (const [name, tag] of Object.entries(ofStorage)) if (operations.some(({ _tag }) => _tag === tag)) tally.points[name]! += 1
   })
 
   /** Omits snapshots and events as long as a recovery violates the property. */
@@ -160,7 +160,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
         given.onViolation?.(property, seed)
       }
       const isRecovery = invariant === recovery
-      // A promise with a formula is judged by the formula alone.
+      // A guarantee with a formula is judged by the formula alone.
       const judged = (isRecovery && mutant !== undefined) || (only !== undefined && invariant !== "Progress") ? "none" : only
       const ensemble = ensembleWith({ mutant: isRecovery ? undefined : mutant, only: judged }, countRun)
       const property = invariants[invariant](ensemble, storage) as fc.IAsyncProperty<[AnyScenario]>

@@ -1,16 +1,16 @@
-/** The campaign `leases`: short runs of complete servers, whose leases, holds and syncs the specification judges. */
+/** The campaign `leases`: short runs of full servers, whose leases, holds and syncs the specification judges. */
 import { type Code, threadsOf } from "../../engine/scenarios/code.ts"
 import { defineCampaign } from "../../engine/scenarios/definition.ts"
 import { violation } from "../../engine/violation.ts"
-import { leasesMutants } from "../../worlds/mutants/leases.ts"
-import { serviceMutants } from "../../worlds/mutants/service.ts"
+import { leasesMutants } from "../../worlds/server/mutants/leases.ts"
+import { serviceMutants } from "../../worlds/server/mutants/service.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { openJudge, propertyNames } from "./judge.ts"
 import { explanationOf } from "./report.ts"
 import type { Runs } from "./run.ts"
 import { scenarios } from "./scenarios.ts"
-import { coverageOf, situations } from "./situations.ts"
+import { coverageOf, points } from "./coverage-points.ts"
 import { readScenario } from "./stored.ts"
 
 export const simulator = simulatorOf<Runs>(new URL("run.ts", import.meta.url))
@@ -27,7 +27,7 @@ files. The specification checks each step of leases and holds, and the replies t
   properties: propertyNames,
   mutants: Object.keys({ ...leasesMutants, ...serviceMutants }),
   limits: { threads: 1, neededSeconds: 120, attempts: 60 },
-  expected: Object.fromEntries(Object.keys(situations).map((name) => [name, ""])),
+  expected: Object.fromEntries(Object.keys(points).map((name) => [name, ""])),
   scenarios: () => scenarios,
   read: readScenario,
   play: async (scenario, { code, only }) => {
@@ -42,5 +42,5 @@ files. The specification checks each step of leases and holds, and the replies t
     }
   },
   reseeded: (scenario, seed) => ({ ...scenario, seed }),
-  json: ({ reached }) => ({ sometimes: Object.fromEntries(Object.keys(situations).map((name) => [name, reached[name] ?? 0])) }),
+  json: ({ reached }) => ({ points: Object.fromEntries(Object.keys(points).map((name) => [name, reached[name] ?? 0])) }),
 })

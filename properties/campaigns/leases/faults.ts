@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { handOverFile } from "../../../src/server/config/data-folders.ts"
-import { type LinkState, noFaults } from "../../worlds/rounds/ensemble.ts"
+import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
 import { hostOf } from "../../worlds/server/addresses.ts"
 import type { SimulatedEnsemble, Simulation } from "../../worlds/server/ensemble.ts"
 import type { Endpoint } from "../../worlds/server/system/network.ts"

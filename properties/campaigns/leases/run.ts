@@ -1,4 +1,4 @@
-/** Plays a scenario with complete servers in a simulation thread. It judges nothing: the result is a recording for judge.ts. */
+/** Plays a scenario with full servers in a simulation thread. It judges nothing: the result is a recording for judge.ts. */
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../../src/base/zxid.ts"

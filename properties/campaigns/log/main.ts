@@ -5,7 +5,7 @@ import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../..
 import { serversMax } from "../../engine/walk/scenarios.ts"
 import { helpOf, integer, readOptions } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
-import { promises } from "../../worlds/log/promises.ts"
+import { guarantees } from "../../worlds/log/guarantees.ts"
 import { logFormat } from "./stored.ts"
 import { type LogOptions, type LogTally, logWalk, usualProgressMs } from "./walk.ts"
 import type { Constants, Event, World } from "../../worlds/log/world.ts"
@@ -17,7 +17,7 @@ const neededRuns = 1000
 
 /** This campaign has no mutants, and compares no steps. */
 const options = {
-  ...commonOptions(2, [anySafety, ...promises]),
+  ...commonOptions(2, [anySafety, ...guarantees]),
   subject: { ...ofWalks.subject, help: "tests this module or program instead of zoocheck's peer (docs/replicated-logs.md)" },
   servers: integer("number of servers (default: three in most runs, and five in the others)", 1, undefined, serversMax),
   "progress-ms": integer("simulated time in which servers without faults must deliver a new value", 1, usualProgressMs),
@@ -42,9 +42,9 @@ continues until it has them.`,
   },
   neededRuns,
   program: new URL("worker.ts", import.meta.url),
-  missingIn: ({ situations }, { servers = 3 }) => {
+  missingIn: ({ points }, { servers = 3 }) => {
     // The peer reports no value before it has a leader, and a membership change leaves at least two voters.
     const impossible = servers < 3 ? ["Recoveries", "VoterChanges"] : ["Recoveries"]
-    return Object.entries(situations).flatMap(([name, times]) => (times === 0 && !impossible.includes(name) ? [name] : []))
+    return Object.entries(points).flatMap(([name, times]) => (times === 0 && !impossible.includes(name) ? [name] : []))
   },
 })

@@ -3,13 +3,13 @@ import * as Schema from "effect/Schema"
 import { duration, integer, integerIn, natural, schemaOf, tagged } from "../../engine/validation.ts"
 import { serversMax } from "../../engine/walk/scenarios.ts"
 import type { RunFormat } from "../../engine/walk/stored.ts"
-import { promises } from "../../worlds/log/promises.ts"
+import { guarantees } from "../../worlds/log/guarantees.ts"
 import type { Constants, Event } from "../../worlds/log/world.ts"
 
 export const logFormat: RunFormat<Event, Constants> = {
   kind: "a replicated log",
   mark: "progressMs",
-  properties: promises,
+  properties: guarantees,
   mutants: [],
   constants: Schema.Struct({ servers: integerIn(1, serversMax), variant: integer, progressMs: integerIn(1) }),
   eventOf: ({ servers }) => {

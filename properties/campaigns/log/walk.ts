@@ -11,7 +11,7 @@ import { count } from "../../engine/report/table.ts"
 import { log } from "../../worlds/log/peer.ts"
 import { unflushed } from "../../worlds/log/disk.ts"
 import { hasFailure, missedGoal, nextWork, settle } from "../../worlds/log/progress.ts"
-import { causeOf, judges } from "../../worlds/log/promises.ts"
+import { causeOf, judges } from "../../worlds/log/guarantees.ts"
 import { actorOf, lines, picture, repetitions, view } from "./report.ts"
 import { isCommand, story } from "./story.ts"
 import { addFailovers, countFailover, type Failovers, failoverLines } from "./coverage.ts"
@@ -26,7 +26,7 @@ export const usualProgressMs = 30_000
 
 const hasTimers = (world: World): boolean => runningIn(world).some(({ process }) => process!.timers.length > 0)
 
-const situations = {
+const points = {
   Leaders: "a server led a new epoch",
   Commits: "a value was delivered for the first time",
   Recoveries: "a server reported values at its start; 0 is normal if servers wait for a leader",
@@ -38,9 +38,9 @@ const situations = {
   FailedSyncs: "a sync failed",
 }
 
-const situationNames = Object.keys(situations) as readonly (keyof typeof situations)[]
+const pointNames = Object.keys(points) as readonly (keyof typeof points)[]
 
-const tables = walkCounters({ events: tags, situations: situationNames })
+const tables = walkCounters({ events: tags, points: pointNames })
 
 export type LogTally = ReturnType<typeof tables.empty> & { readonly failovers: Failovers }
 
@@ -52,7 +52,7 @@ const counters: Counters<LogTally> = {
   },
 }
 
-const countStep = ({ events, situations: seen, failovers }: LogTally, { before, event, after }: Step<World, Event>): void => {
+const countStep = ({ events, points: seen, failovers }: LogTally, { before, event, after }: Step<World, Event>): void => {
   countFailover(failovers, after, event)
   events[event._tag] += 1
   seen.Leaders += after.leaders.length - before.leaders.length
@@ -94,7 +94,7 @@ const ownPart = {
 
 export const partFor = (subject: string | undefined): CheckedPart => (subject === undefined ? ownPart : partOf(subject, "log"))
 
-const untestedLines = ({ events, situations: seen }: LogTally, { subject, only }: LogOptions): readonly string[] => {
+const untestedLines = ({ events, points: seen }: LogTally, { subject, only }: LogOptions): readonly string[] => {
   const uses = {
     ...(only !== undefined && { [only === anySafety ? "Progress" : `other guarantees than ${only}`]: 0 }),
     "replies to proposals": seen.ProposalReplies,
@@ -156,7 +156,7 @@ export const logWalk = defineWalk<World, Event, Constants, LogOptions, LogTally>
       lines: [...failoverLines(tally.failovers), ...untestedLines(tally, options)],
       tables: {
         events: tags.map((tag) => [tag, tally.events[tag]]),
-        "coverage points": situationNames.map((name) => [name, tally.situations[name], situations[name]]),
+        "coverage points": pointNames.map((name) => [name, tally.points[name], points[name]]),
       },
     }),
   },

@@ -1,4 +1,4 @@
-/** `npm run campaign -- machine`: random runs of the state machine of complete servers. */
+/** `npm run campaign -- machine`: random runs of the server state machine. */
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { helpOf, readOptions } from "../../engine/options.ts"
 import { type Tag, tags } from "../../worlds/machine/events.ts"

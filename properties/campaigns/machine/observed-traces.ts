@@ -9,10 +9,10 @@ import {
   type State as ZabState,
   type StepResult,
 } from "../../../src/protocol/zookeeper/zab/state.ts"
-import { Recording } from "../../worlds/traces/recorder.ts"
+import { Recording } from "../../worlds/machine/recorder.ts"
 import { observed } from "../../worlds/zab/hosting/observed.ts"
 import type { Event } from "../../worlds/machine/events.ts"
-import { asSpecified } from "../../worlds/machine/hand-over.ts"
+import { asSpecified } from "../../worlds/machine/handover.ts"
 import { roleInputOf, subjectInputOf, zabInputOf } from "../../worlds/machine/hosting.ts"
 import { after } from "../../worlds/machine/running.ts"
 import type { World } from "../../worlds/machine/world.ts"

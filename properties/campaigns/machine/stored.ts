@@ -5,7 +5,7 @@ import { expecting, integerIn, natural } from "../../engine/validation.ts"
 import type { RunFormat } from "../../engine/walk/stored.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
 import { type Event, tags } from "../../worlds/machine/events.ts"
-import { machineMutantNames } from "../../worlds/mutants/machine.ts"
+import { machineMutantNames } from "../../worlds/machine/mutants/all.ts"
 import { propertyNames } from "./walk.ts"
 
 const flag = Schema.optionalKey(Schema.Boolean)
@@ -48,7 +48,7 @@ export const fitsEnsemble = expecting(
 )
 
 export const machineFormat: RunFormat<Event, Bound> = {
-  kind: "complete servers",
+  kind: "server state machines",
   mark: "voters",
   properties: propertyNames,
   mutants: machineMutantNames,

@@ -4,7 +4,7 @@ import type { Tested } from "../../engine/replay.ts"
 import type { Event } from "../../worlds/machine/events.ts"
 import { after } from "../../worlds/machine/running.ts"
 import type { Rules, World } from "../../worlds/machine/world.ts"
-import { Recorder, rejectionIn, rulesOf } from "../../worlds/traces/recorder.ts"
+import { Recorder, rejectionIn, rulesOf } from "../../worlds/machine/recorder.ts"
 import { observedTracesOf } from "./observed-traces.ts"
 
 /** Repeats a run. Returns the traces of its servers, and the positions of the events whose server no longer traces its elections. */

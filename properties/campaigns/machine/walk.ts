@@ -1,4 +1,4 @@
-/** Random runs of complete servers in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
+/** Random runs of server state machines in the world of the exploration, without its bounds. fast-check draws the ensemble and the schedule. */
 import * as fc from "fast-check"
 import { ensembleOf, isQuorumOf } from "../../../src/base/ensemble.ts"
 import { needsElection } from "../../../src/protocol/extensions/quick-election/later-epoch.ts"
@@ -8,11 +8,12 @@ import { membersOf } from "../../engine/ensembles.ts"
 import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../engine/walk/scenarios.ts"
 import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import { isExempt } from "../../engine/exemptions.ts"
-import { earlyCommitMutants } from "../../worlds/mutants/early-commit.ts"
-import { isRepairMutant } from "../../worlds/mutants/machine.ts"
+import { earlyCommitMutants } from "../../worlds/machine/mutants/early-commit.ts"
+import { isRepairMutant } from "../../worlds/machine/mutants/all.ts"
 import { membersText } from "../../engine/report/members.ts"
 import { changeOf } from "../../worlds/zab/checks/change.ts"
-import { coreRules, CoreRun, isRule, repairRules } from "../../worlds/zab/checks/core.ts"
+import { repairRules } from "../../traces/zab/changes.ts"
+import { coreRules, CoreRun, isRule } from "../../worlds/zab/checks/core.ts"
 import { invariantNames, twins, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { unbounded, type World as ZabWorld } from "../../worlds/zab/world/world.ts"
@@ -299,7 +300,7 @@ const shown = (steps: readonly Step<World, Event>[]): ReturnType<typeof runOf> =
 export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeof counters.empty>> = {
   nameOf: () => "machine",
   folder: "machine",
-  promises: ["OneLeaderPerEpoch", "PrefixAgreement"],
+  guarantees: ["OneLeaderPerEpoch", "PrefixAgreement"],
   scenarios: scenariosFor,
   beginning: (constants, { mutant, subject }) => beginningIn(constants, mutant, subject),
   faultFree: ({ stage }) => {

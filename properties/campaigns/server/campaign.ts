@@ -6,10 +6,10 @@ import { type AnyCampaign, defineCampaign, type Explanation, type Totals } from 
 import { type CampaignName, conditionLines, readConditions } from "../../worlds/server/campaigns.ts"
 import { propertyNamed, propertyNamesOf, violationsOf } from "../../worlds/server/checks/properties.ts"
 import { simulatorOf } from "../../worlds/server/loading/threads.ts"
-import { mutantNamesOf } from "../../worlds/mutants/sources.ts"
+import { mutantNamesOf } from "../../worlds/server/mutants/sources.ts"
 import type { Observation, Outcome } from "../../worlds/server/outcome.ts"
 import type { Runs } from "../../worlds/server/runs.ts"
-import { sometimes, workloadPoints } from "../../worlds/server/service/sometimes.ts"
+import { points, workloadPoints } from "../../worlds/server/service/coverage-points.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { causesOf } from "./causes.ts"
 import { findingFieldOf, planOf, replayFieldsOf } from "./former-runs.ts"
@@ -78,7 +78,7 @@ ${about[name]}`,
     options: optionsOf(name),
     mutants: mutantNamesOf(name),
     limits: { neededSeconds: 400, attempts: 60 },
-    expected: name === "service" ? sometimes : {},
+    expected: name === "service" ? points : {},
     requiredWith: (options) => (name === "service" && options.with !== undefined ? workloadPoints : undefined),
     scenarios: (options) => scenariosOf(name, options.with, options["lying-disks"]),
     play: async (scenario, { code, only, without }, options) => {

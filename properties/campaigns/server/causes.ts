@@ -18,12 +18,12 @@ const around = 3
 
 const firstDifference = (faulty: readonly Moment[], correct: readonly Moment[]): readonly string[] => {
   const at = firstChangeIn(faulty, correct)
-  if (at === -1) return ["the run without the fault has the same packets, replies and logs"]
+  if (at === -1) return ["the run without the mutant has the same packets, replies and logs"]
   const part = (title: string, moments: readonly Moment[]): readonly string[] => [title, ...moments.map(lineOf)]
   return [
-    ...part("the run is the same as without the fault up to:", faulty.slice(Math.max(0, at - around), at)),
+    ...part("the run is the same as without the mutant up to:", faulty.slice(Math.max(0, at - around), at)),
     ...part("with the fault, it continues:", faulty.slice(at, at + around)),
-    ...part("without the fault:", correct.slice(at, at + around)),
+    ...part("without the mutant:", correct.slice(at, at + around)),
   ]
 }
 

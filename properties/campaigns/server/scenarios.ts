@@ -1,7 +1,7 @@
-/** Generates and shrinks the scenarios of complete servers. */
+/** Generates and shrinks the scenarios of full servers. */
 import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"
-import { drawCycle, groupsOf, type ScheduledFault } from "../../worlds/rounds/schedule.ts"
+import { drawCycle, groupsOf, type ScheduledFault } from "../../rounds/schedule.ts"
 import { type CampaignName, type Condition, drawConditions, runSecondsOf } from "../../worlds/server/campaigns.ts"
 import { catalogOf } from "../../worlds/server/catalog.ts"
 import { drawProcedure } from "../../worlds/server/operator/procedures.ts"

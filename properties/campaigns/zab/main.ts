@@ -1,11 +1,11 @@
 /** `npm run campaign -- zab`: random runs of Zab with faults, checked by the specification. */
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
-import { zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { flag, helpOf, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
 import type { Event } from "../../worlds/zab/world/step.ts"
 import type { World } from "../../worlds/zab/world/world.ts"
 import { pairs as runPairs } from "./pairs.ts"
-import { missingIn } from "./sometimes.ts"
+import { missingIn } from "./coverage-points.ts"
 import { zabFormat } from "./stored.ts"
 import { type Constants, type Options, propertyNames, type Tally, zabWalk } from "./walk.ts"
 

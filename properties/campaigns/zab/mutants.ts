@@ -2,7 +2,7 @@
 import { anySafety } from "../../engine/conformance.ts"
 import { type MutantRecords, walkMutants } from "../../engine/walk/mutants.ts"
 import { readResults } from "../../engine/mutants/results.ts"
-import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { zabWalk } from "./walk.ts"
 
 const results = "zab-campaigns.json"

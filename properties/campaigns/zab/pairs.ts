@@ -11,7 +11,7 @@
 import type { CampaignOptions } from "../../engine/campaign.ts"
 import { runSeedOf } from "../../engine/run-seed.ts"
 import { runSeed } from "../../engine/walk/walk.ts"
-import { zabMutantNamed, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNamed, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { type Options, zabWalk } from "./walk.ts"
 
 const runsAloneMax = 20_000

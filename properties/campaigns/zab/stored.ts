@@ -2,7 +2,7 @@
 import * as Schema from "effect/Schema"
 import { integerIn, natural, schemaOf, tagged } from "../../engine/validation.ts"
 import { members, type RunFormat } from "../../engine/walk/stored.ts"
-import { zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import type { Event } from "../../worlds/zab/world/step.ts"
 import { type Constants, disagreement, propertyNames, type TopicName, topics } from "./walk.ts"
 

@@ -17,8 +17,8 @@ import {
 } from "../../engine/walk/scenarios.ts"
 import { type RunOptions, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import { membersText } from "../../engine/report/members.ts"
-import { validateTrace } from "../../worlds/traces/embedded.ts"
-import { openRun, traceOfRun } from "../../worlds/traces/zab/recording.ts"
+import { validateTrace } from "../../traces/embedded.ts"
+import { openRun, traceOfRun } from "../../worlds/zab/checks/recording.ts"
 import { changeOf } from "../../worlds/zab/checks/change.ts"
 import { coreRules, coreRunFor } from "../../worlds/zab/checks/core.ts"
 import { equal } from "../../worlds/zab/checks/histories.ts"
@@ -44,8 +44,8 @@ import {
   unbounded,
   type World,
 } from "../../worlds/zab/world/world.ts"
-import { countStep, sometimes, tables } from "./sometimes.ts"
-import { explainRejection } from "../../worlds/traces/verdict.ts"
+import { countStep, points, tables } from "./coverage-points.ts"
+import { explainRejection } from "../../traces/verdict.ts"
 
 type Tag = Event["_tag"]
 
@@ -247,7 +247,7 @@ export const propertyNames: readonly string[] = [...invariantNames, ...coreRules
 export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
   nameOf: ({ about }) => (about === "soak" ? "zab-soak" : about),
   folder: "zab",
-  promises: ["OneLeaderPerEpoch", "PrefixAgreement"],
+  guarantees: ["OneLeaderPerEpoch", "PrefixAgreement"],
   scenarios: (options) => {
     const { phases = 1 }: Topic = topics[options.about === "zab" ? "elections" : options.about]
     return scenariosOf(constantsOf(options), fc.array(stretches, { minLength: phases, maxLength: phases }))
@@ -363,7 +363,7 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
       tables: {
         "actions of the specification": Object.entries(tally.actions),
         "disk tasks that a crash interrupted": Object.entries(tally.interrupted),
-        "coverage points": tables.sometimes.map((name) => [name, tally.sometimes[name], sometimes[name][0]]),
+        "coverage points": tables.points.map((name) => [name, tally.points[name], points[name][0]]),
       },
     }),
   },

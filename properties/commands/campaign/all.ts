@@ -26,7 +26,7 @@ const defaultSeconds = 15 * 60
 const errorLines = 12
 
 /** Scripts compare this value of `--json`, so it keeps the former term for a coverage point. */
-const incomplete = "an expected situation never occurred"
+const incomplete = "an expected coverage point never occurred"
 
 /** Runs a campaign as a process. On a terminal, its progress is visible. */
 const runOne = async (program: string, campaign: string, seed: number, options: readonly string[]): Promise<CampaignResult> => {

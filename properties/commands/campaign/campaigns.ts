@@ -1,5 +1,5 @@
 /** The table of all campaigns. The code of a campaign is loaded when it starts. */
-import { isZabMutantName } from "../../worlds/mutants/zab.ts"
+import { isZabMutantName } from "../../worlds/zab/mutants/zab.ts"
 import { known } from "../../engine/options.ts"
 import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
 import type { CampaignName } from "../../worlds/server/campaign-name.ts"
@@ -18,7 +18,7 @@ const serverMutants =
   async (args) =>
     (await import("../mutants/simulated.ts")).mutantsCommand(family, args)
 
-/** The campaigns that search for seeded faults, by the part of the code that has the faults. */
+/** The campaigns that search for mutants, by the part of the code that has the faults. */
 const mutantsOf = {
   elections: async (args) => (await import("../../campaigns/elections/mutants.ts")).mutantsCommand(args),
   zab: async (args) => (await import("../../campaigns/zab/mutants.ts")).zabMutantsCommand(args),

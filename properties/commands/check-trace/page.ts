@@ -5,8 +5,8 @@ import { explanationsOf } from "../../../src/page/manual.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { type RecordedEvent, RecordedRun } from "../../../src/page/recorded-run.ts"
 import type { Run, Step } from "../../../packages/viewer/run.ts"
-import type { Diagnosis } from "../../worlds/traces/diagnosis.ts"
-import { shown, type Verdict, verdictText } from "../../worlds/traces/verdict.ts"
+import type { Diagnosis } from "../../traces/diagnosis.ts"
+import { shown, type Verdict, verdictText } from "../../traces/verdict.ts"
 
 type Header = { readonly members?: readonly { readonly id: number }[] }
 
@@ -79,7 +79,7 @@ export const recordedRun = (verdict: Verdict): Run => {
   return {
     title: `Trace ${basename(file)}`,
     summary: verdictText(verdict).slice(0, 1),
-    violations: isRejected ? [{ property: "The specification", promise: `line ${line ?? "?"} is not allowed` }] : [],
+    violations: isRejected ? [{ property: "The specification", guarantee: `line ${line ?? "?"} is not allowed` }] : [],
     isUndecided: verdict.verdict === "not checked",
     ...run,
     explanations: explanationsOf(run.steps),

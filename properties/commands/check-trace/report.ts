@@ -7,7 +7,7 @@ import { violationsOf } from "../../../src/page/manual.ts"
 import { notNext } from "../../engine/conformance.ts"
 import { differenceValues } from "../../engine/report/difference.ts"
 import { withNobody } from "../../engine/report/nobody-text.ts"
-import { type Verdict, verdictText } from "../../worlds/traces/verdict.ts"
+import { type Verdict, verdictText } from "../../traces/verdict.ts"
 import { eventsOf, runOfEvents } from "./page.ts"
 
 const short = (text: string): string => plainText(withNobody(text))
@@ -39,7 +39,7 @@ export const rejectionLines = (verdict: Verdict, command: string, style: Style):
     {
       property: rule ?? notNext,
       by: verdict.file,
-      sentence: violationsOf([rule ?? ""])[0]?.promise ?? "The specification allows each recorded step",
+      sentence: violationsOf([rule ?? ""])[0]?.guarantee ?? "The specification allows each recorded step",
       values,
       about: [],
       remarks: [summary],

@@ -59,7 +59,7 @@ const isMissed = ({ functions }: ModuleCoverage): boolean =>
 export const unexplainedIn = (coverage: readonly ModuleCoverage[]): readonly string[] =>
   coverage.filter((one) => isMissed(one) && !Object.hasOwn(notSimulated, one.module)).map(({ module }) => module)
 
-/** The campaigns of complete servers in a round. Most runs belong to those with the most conditions. */
+/** The campaigns of server state machines in a round. Most runs belong to those with the most conditions. */
 const campaigns: readonly CampaignName[] = ["server", "service", "server", "members", "server", "service", "soak"]
 
 /** The number of runs in which a campaign has each of its conditions once. */

@@ -57,7 +57,7 @@ export const functionsOf = (enterWorld: EnterWorld) => {
       urls = new Set(modules)
       await Promise.all([load(), ...modules.map((url) => import(url))])
     },
-    /** Plays a run of complete servers, and returns its violations. */
+    /** Plays a run of server state machines, and returns its violations. */
     servers: async (run: Observation & { readonly scenario: Scenario }): Promise<readonly Violation[]> => {
       const [runs] = await load()
       begin("without faults")

@@ -1,7 +1,7 @@
 /** `npm run explore -- elections`: leader election. */
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
-import { mutantNamed, type MutantName, mutantNames } from "../../worlds/mutants/registry.ts"
+import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { type BoundName, boundNames } from "../../worlds/elections/bounds/bounds.ts"
 import { lines } from "../../worlds/elections/report/lines.ts"
 import { causeOf } from "../../worlds/elections/checks/specification.ts"

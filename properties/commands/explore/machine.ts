@@ -1,7 +1,8 @@
-/** `npm run explore -- machine`: complete servers, with elections, Zab and disks. */
+/** `npm run explore -- machine`: server state machines, with elections, Zab and disks. */
 import type { Exploration } from "../../engine/explorer/command.ts"
-import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../worlds/mutants/server.ts"
-import { coreRules, repairRules } from "../../worlds/zab/checks/core.ts"
+import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../worlds/machine/mutants/server.ts"
+import { repairRules } from "../../traces/zab/changes.ts"
+import { coreRules } from "../../worlds/zab/checks/core.ts"
 import { stateNames as invariants, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { boundNames } from "../../worlds/machine/bounds.ts"
 import { boundsOfMutants, defaultBoundNames, defaultBounds } from "../../worlds/machine/default/bounds.ts"

@@ -1,6 +1,6 @@
 /** `npm run explore -- zab`: Zab between two elections. */
 import type { Exploration } from "../../engine/explorer/command.ts"
-import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { type BoundName, boundNames } from "../../worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
 import { coreRules } from "../../worlds/zab/checks/core.ts"

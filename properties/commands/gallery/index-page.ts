@@ -10,16 +10,16 @@ const style = `
 body { background: light-dark(#fff, #12161c); color: light-dark(#1c2430, #e4e8ee); font: 16px/1.55 system-ui, sans-serif; margin: 2.5rem auto; max-width: 60rem; padding: 0 1.2rem }
 h1 { font-size: 1.7rem; margin-bottom: .3rem } h2 { font-size: 1.2rem; margin: 2.4rem 0 .6rem } a { color: var(--accent) }
 .first { border: 1px solid var(--line); border-radius: .6rem; display: block; margin: 1.4rem 0; padding: .9rem 1.2rem; text-decoration: none } .first b { font-size: 1.1rem } .first span { color: var(--soft); display: block }
-ol { list-style: none; margin: 0; padding: 0 } li { border-top: 1px solid var(--line); padding: .6rem 0 } li p { margin: .1rem 0 } .promise, small { color: var(--soft) }`
+ol { list-style: none; margin: 0; padding: 0 } li { border-top: 1px solid var(--line); padding: .6rem 0 } li p { margin: .1rem 0 } .guarantee, small { color: var(--soft) }`
 
 const entry = ({ name, file, section, description, issues, properties, picture }: Exhibit): string => {
   const [violation] = violationsOf(properties, section)
   const numbers = issues.map((issue) => `<a href="https://issues.apache.org/jira/browse/ZOOKEEPER-${issue}">ZOOKEEPER-${issue}</a>`)
-  const promise = violation?.promise === undefined ? "" : `<p class="promise">Broken promise: ${escaped(violation.promise)}.</p>`
+  const guarantee = violation?.guarantee === undefined ? "" : `<p class="guarantee">Broken guarantee: ${escaped(violation.guarantee)}.</p>`
   const consequence = consequenceOf(properties)
   const effect = consequence === undefined ? "" : `<p>${consequence}.</p>`
   return `<li><p><a href="${file}.html"><b>${name}</b></a> <small>${[counted(picture.steps.length, "step"), ...numbers].join(", ")}</small></p>
-<p>${escaped(description.charAt(0).toUpperCase() + description.slice(1))}.</p>${effect}${promise}</li>`
+<p>${escaped(description.charAt(0).toUpperCase() + description.slice(1))}.</p>${effect}${guarantee}</li>`
 }
 
 /** The page that links to the introduction and to all mutants, by chapter. */

@@ -1,4 +1,4 @@
-/** A run without mistakes that explains the protocol: an election, a write, a fail-over, and the return of the old leader. */
+/** A run without mistakes that explains the protocol: an election, a write, a failover, and the return of the old leader. */
 import type { Run } from "../../../packages/viewer/run.ts"
 import { bounds, settingOf } from "../../worlds/machine/bounds.ts"
 import { first, protocol, stageOf } from "../../worlds/machine/world.ts"
@@ -13,7 +13,7 @@ export const introduction = (): Run => {
   story.begin("Write")
   story.take({ _tag: "Propose", server: story.leader(), other: 0 })
   story.rest()
-  story.begin("Fail-over")
+  story.begin("Failover")
   const old = story.leader()
   story.take({ _tag: "Crash", server: old, other: 0 })
   story.rest(({ _tag }) => _tag !== "Start")

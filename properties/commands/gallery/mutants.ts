@@ -3,9 +3,9 @@ import { beside } from "../../../packages/viewer/beside.ts"
 import type { Run } from "../../../packages/viewer/run.ts"
 import { taskOf, type TaskName } from "../../worlds/elections/explorer/exploration.ts"
 import type { SearchCallbacks } from "../../engine/explorer/search.ts"
-import { mutantNamed, mutantNames } from "../../worlds/mutants/registry.ts"
-import { serverMutantNamed, serverMutantNames } from "../../worlds/mutants/server.ts"
-import { zabMutantNamed, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { mutantNamed, mutantNames } from "../../worlds/elections/mutants/election.ts"
+import { serverMutantNamed, serverMutantNames } from "../../worlds/machine/mutants/server.ts"
+import { zabMutantNamed, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { election } from "../mutants/election.ts"
 import { stored } from "../mutants/mutated-protocol.ts"
 import { zab } from "../mutants/zab.ts"
@@ -104,8 +104,8 @@ const takeServer = (world: ServerWorld, event: ServerEvent): ServerWorld | undef
 
 const limits = { maxStates: 5_000_000, timeoutSeconds: 60 }
 
-/** The runs of complete servers are not stored, because an exploration finds them in seconds. */
-const completeServers = async (callbacks: SearchCallbacks): Promise<readonly Exhibit[]> => {
+/** The runs of server state machines are not stored, because an exploration finds them in seconds. */
+const serverMachines = async (callbacks: SearchCallbacks): Promise<readonly Exhibit[]> => {
   const exhibits: Exhibit[] = []
   for (const name of serverMutantNames) {
     const { bound, description } = serverMutantNamed(name)
@@ -118,7 +118,7 @@ const completeServers = async (callbacks: SearchCallbacks): Promise<readonly Exh
     const run = serverRun(eventText)
     const picture = compared(run(steps[0]?.before ?? correct, steps, true), run(correct, correctly(correct, events, takeServer), false))
     const command = `npx zoocheck explore machine --mutant ${name}`
-    const place = { file: name, chapter: "Complete servers", section: "Complete servers" }
+    const place = { file: name, chapter: "Server state machines", section: "Server state machines" }
     exhibits.push({ name, ...place, description, issues: [], properties: outcome.properties, command, picture })
   }
   return exhibits
@@ -126,6 +126,6 @@ const completeServers = async (callbacks: SearchCallbacks): Promise<readonly Exh
 
 /** All mutants with a run. Within a chapter, the shortest runs come first, because they are the easiest to understand. */
 export const exhibitsOf = async (callbacks: SearchCallbacks): Promise<readonly Exhibit[]> =>
-  [elections(), synchronizations(), await completeServers(callbacks)].flatMap((chapter) =>
+  [elections(), synchronizations(), await serverMachines(callbacks)].flatMap((chapter) =>
     chapter.toSorted((a, b) => a.picture.steps.length - b.picture.steps.length),
   )

@@ -1,4 +1,4 @@
-/** A scripted run of complete servers, in chapters. The script names the writes and faults, and the servers do the rest. */
+/** A scripted run of server state machines, in chapters. The script names the writes and faults, and the servers do the rest. */
 import type { Run } from "../../../packages/viewer/run.ts"
 import { eventText } from "../../worlds/machine/words.ts"
 import { type Event, isFault } from "../../worlds/machine/events.ts"

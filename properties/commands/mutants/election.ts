@@ -1,6 +1,6 @@
 /** The mutants of the election. */
 import { explore, replay, taskOf, type TaskName, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
-import { mutantNamed, type MutantName, mutantNames } from "../../worlds/mutants/registry.ts"
+import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import type { Event } from "../../worlds/elections/world/step.ts"
 import { validate } from "../../worlds/elections/checks/validation.ts"
 import { type MutatedProtocol, resultIn } from "./mutated-protocol.ts"

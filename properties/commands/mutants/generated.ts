@@ -177,7 +177,7 @@ export const generatedCommand = (args: readonly string[]): Promise<number> =>
       const inside = present.filter((file) => file.startsWith(`${name}/`))
       return inside.length > 0 ? inside : [known("--files", name, present)]
     }
-    // Only complete servers run src/protocol/flow, so the campaign could find none of its mutants.
+    // Only full servers run src/protocol/flow, so the campaign could find none of its mutants.
     const names = files === undefined ? present.filter((name) => !name.startsWith("flow/")) : listIn([files]).flatMap(filesOf)
     const all = await mutantsOf(names.map((name) => `${folder}/${name}`))
     const numbered = sampleOf(all, seed, count).map((mutant, at) => ({ number: at + 1, mutant }))

@@ -1,4 +1,4 @@
-/** `npm run campaign -- faults`: lists all seeded faults, with the stored results of the checks that find them. */
+/** `npm run campaign -- faults`: lists all mutants, with the stored results of the checks that find them. */
 import { helpOf, known, readWords, runWithHelp, say } from "../../engine/options.ts"
 import { linesOf, type Listing } from "../../engine/report/listing.ts"
 import { familyNames, mutantTable as simulatedTable } from "../../campaigns/server/mutant-families.ts"
@@ -16,7 +16,7 @@ exceptions are controls, which violate no property. The option --mutant NAME of 
   notes: "Exit codes: 0 listed; 2 invalid usage.",
 })
 
-/** All seeded faults. */
+/** All mutants. */
 export const listings = (): readonly Listing[] => [
   mutantTable(election, stored(election)),
   mutantTable(zab, stored(zab)),

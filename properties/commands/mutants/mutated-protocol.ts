@@ -58,7 +58,7 @@ export type MutatedProtocol<Name extends string, Event = unknown> = {
   readonly modelsOf: (name: Name, models: readonly Model[]) => readonly Model[]
   /** Explores a mutant within its bound. @throws Undecided if a limit is reached */
   readonly resultOf: (name: Name, callbacks: SearchCallbacks) => Promise<MutantResult<Event>>
-  /** The files with the results of explorations and campaigns, in properties/worlds/mutants. */
+  /** The files with the results of explorations and campaigns, in properties/corpus/mutants. */
   readonly explorations: string
   readonly campaigns: string
   /** The changed part of the protocol, as the title of a list. */

@@ -1,9 +1,9 @@
-/** Lists the mutants of elections, of Zab and of complete servers with their stored results. */
+/** Lists the mutants of elections, of Zab and of server state machines with their stored results. */
 import { counted } from "../../../src/base/plural.ts"
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
-import { earlyCommitMutants } from "../../worlds/mutants/early-commit.ts"
-import { inputMutants, repairMutants } from "../../worlds/mutants/machine.ts"
-import { serverMutantNamed, serverMutantNames } from "../../worlds/mutants/server.ts"
+import { earlyCommitMutants } from "../../worlds/machine/mutants/early-commit.ts"
+import { inputMutants, repairMutants } from "../../worlds/machine/mutants/all.ts"
+import { serverMutantNamed, serverMutantNames } from "../../worlds/machine/mutants/server.ts"
 import type { Listing } from "../../engine/report/listing.ts"
 import { count } from "../../engine/report/table.ts"
 import { issuesText } from "../../engine/report/listing.ts"
@@ -54,9 +54,9 @@ export const mutantTable = <Name extends string>(
   }),
 })
 
-/** The mutants of complete servers. */
+/** The mutants of server state machines. */
 export const serverMutantTable = (): Listing => ({
-  about: "Complete servers",
+  about: "Server state machines",
   titles: ["exploration"],
   rows: serverMutantNames.map((name) => {
     const { description, breaks, bound, steps: length } = serverMutantNamed(name)

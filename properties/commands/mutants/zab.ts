@@ -1,5 +1,5 @@
 /** The mutants of Zab. */
-import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/mutants/zab.ts"
+import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { specificationOf } from "../../worlds/zab/checks/specification.ts"
 import { explore, replay } from "../../worlds/zab/explorer/exploration.ts"
 import type { Step } from "../../worlds/zab/report/lines.ts"

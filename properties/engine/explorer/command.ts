@@ -147,7 +147,7 @@ const asText = (
   const report = {
     property,
     by: testedBy(options.task),
-    sentence: violationsOf([property], section)[0]?.promise,
+    sentence: violationsOf([property], section)[0]?.guarantee,
     values: [...run.reasons, ...values],
     diagram,
     about: [run.about === undefined ? result : `${result} ${run.about}.`],

@@ -1,4 +1,4 @@
-/** The interface between the search and the state spaces of elections, Zab, and complete servers. States are rows of numbers. */
+/** The interface between the search and the state spaces of elections, Zab, and server state machines. States are rows of numbers. */
 
 import type { Store } from "./cached.ts"
 

@@ -1,4 +1,4 @@
-/** The loop of all commands that search for seeded faults, and the files with their results. */
+/** The loop of all commands that search for mutants, and the files with their results. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { say } from "../options.ts"
 

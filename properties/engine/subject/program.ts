@@ -110,7 +110,7 @@ class Program {
 
 /** Calls a part of a program. */
 const rawPart = (program: Program, part: PartName, keepsState: boolean): RawPart => {
-  // Only the inputs of a complete server contain maps, and a program's own states never do.
+  // Only the inputs of a server state machine contain maps, and a program's own states never do.
   const replacer = part === "server" ? withoutMaps : undefined
   const textOf = (value: unknown): string => JSON.stringify(value, replacer)
   let calls = 0

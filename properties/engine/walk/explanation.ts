@@ -1,4 +1,4 @@
-/** Explains the way to the violation of a random walk: the first effect of a seeded fault, and the state in which the run ends. */
+/** Explains the way to the violation of a random walk: the first effect of a mutant, and the state in which the run ends. */
 import { inspect } from "node:util"
 import { briefText, isComposite } from "../report/brief-text.ts"
 import { withNobody } from "../report/nobody-text.ts"
@@ -18,7 +18,7 @@ export type View = {
 export type ExplainedRun<World, Event> = {
   readonly steps: readonly Step<World, Event>[]
   readonly faultFree: readonly Step<World, Event>[]
-  /** The first state without the seeded fault; undefined if there is no such fault. */
+  /** The first state without the mutant; undefined if there is no such fault. */
   readonly correct: World | undefined
   /** The lines of the steps that repeat at the end. */
   readonly repetitions?: readonly string[] | undefined
@@ -99,11 +99,11 @@ export const explanationOf = <World, Event>(
     let world = first
     const atStart = all[0] === undefined ? [] : differenceLines(viewOf(all[0].before), viewOf(world))
     if (atStart.length > 0)
-      return ["the run differs from the run without the fault at its start:", ...indented(atStart.slice(0, differencesMax))]
+      return ["the run differs from the run without the mutant at its start:", ...indented(atStart.slice(0, differencesMax))]
     for (const [index, { event, after }] of all.entries()) {
       world = take(world, event) ?? world
       const lines = differenceLines(viewOf(after), viewOf(world)).slice(0, differencesMax)
-      if (lines.length > 0) return [`after ${nameOf(index)}, the run first differs from the run without the fault:`, ...indented(lines)]
+      if (lines.length > 0) return [`after ${nameOf(index)}, the run first differs from the run without the mutant:`, ...indented(lines)]
     }
     return []
   }

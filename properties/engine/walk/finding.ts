@@ -163,7 +163,7 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return rejection === undefined ? anyViolation(finding) : { ...finding, ...rejection }
   }
 
-  /** The actions, faults and situations of a run, as the report counts them. */
+  /** The actions, faults and coverage points of a run, as the report counts them. */
   const pointsOf = (finding: Found): readonly string[] => {
     const tally = walk.counters.empty()
     const first = beginningOf(finding)

@@ -1,4 +1,4 @@
-/** The commands that run every mutant, a copy of the protocol with one seeded fault, until it violates its property. */
+/** The commands that run every mutant, a copy of the protocol with one injected bug, until it violates its property. */
 import { type Results, runMutants, type Searched } from "../mutants/results.ts"
 import { type Command, flag, integer, oneOf, runCommand } from "../options.ts"
 import { anySafety } from "../conformance.ts"
@@ -74,7 +74,7 @@ export const walkMutants =
       seed: integer("seed of the first run", 0, 1),
       [limitName]: integer(`limit of ${limitName} for each mutant`, 1, usualLimit),
       only: oneOf("runs only this mutant", names),
-      record: flag("stores the results in properties/worlds/mutants, and the shortened runs in the corpus"),
+      record: flag("stores the results in properties/corpus/mutants, and the shortened runs in the corpus"),
     }
     return runCommand(args, { ...command, options }, async ({ seed, only, record, ...rest }) => {
       const limit = Number((rest as Readonly<Record<string, unknown>>)[limitName])

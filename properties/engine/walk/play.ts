@@ -98,7 +98,7 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
         if (!isShrinking) countFeatures(features.reached)
         tally.runs += 1
         tally.steps += run.events.length
-        for (const name of walk.promises ?? [])
+        for (const name of walk.guarantees ?? [])
           if ([undefined, anySafety, name].includes(options.only)) countJudged(name, run.events.length)
         tally.slowest = Math.max(tally.slowest, run.slowest)
         const isReviewed = walk.review !== undefined && !isShrinking

@@ -64,7 +64,7 @@ export const scenariosOf = <World, Event, Constants>(
 
 const usualFactors = among(1, 1, 0.3, 0.1, 3)
 
-/** Multiplies the relative frequencies of events by random factors, so that each situation is frequent in some runs. */
+/** Multiplies the relative frequencies of events by random factors, so that each kind of event is frequent in some runs. */
 export const frequenciesOf = <Frequencies extends Readonly<Record<string, number>>>(
   usual: Frequencies,
   factorsOf: (tag: string) => fc.Arbitrary<number> | undefined = () => undefined,

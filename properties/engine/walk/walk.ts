@@ -86,8 +86,8 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
   readonly argumentsOf?: (options: Options) => readonly string[]
   /** The folder of violating runs in properties/corpus. */
   readonly folder: string
-  /** The promises that judge each step, for the report. */
-  readonly promises?: readonly string[]
+  /** The guarantees that judge each step, for the report. */
+  readonly guarantees?: readonly string[]
 
   /** The ensembles and schedules of the runs of a seed. An implementation must be open in this thread. */
   readonly scenarios: (options: Options, seed: number) => fc.Arbitrary<Scenario<World, Event, Constants>>

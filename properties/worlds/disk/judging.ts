@@ -6,7 +6,7 @@ import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type ReplayedTree, treeReplica } from "../../../src/store/storage/replica.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"
 import { once } from "../../engine/plain.ts"
-import { isAssumption, isExplainedByCrash } from "../recovery-notes.ts"
+import { isAssumption, isExplainedByCrash } from "../../engine/recovery-notes.ts"
 
 /** All transactions of a server in order, beginning with the first one. */
 export type History = readonly (Txn & { readonly payload: Uint8Array })[]

@@ -34,7 +34,7 @@ import type { Machine } from "./machine.ts"
 import { judgeKept, judgeWarning, restores } from "./replacements.ts"
 import { type Harm, type Operation, txnsUntilSnapshot } from "./script.ts"
 import { txnAfter, withDigest } from "./transactions.ts"
-import { reportsReadError, reportsRenamedFile } from "../recovery-notes.ts"
+import { reportsReadError, reportsRenamedFile } from "../../engine/recovery-notes.ts"
 
 /** The folders of the server, on the machine `disk`. */
 export const folders: Folders = { data: "/disk/data", log: "/disk/log" }

@@ -1,6 +1,6 @@
 /** The tested implementation of the election: the protocol, a mutant, or a subject that is open in this thread. */
 import { type OpenSubject, partOf, subjectIn } from "../../engine/subject/subject.ts"
-import { isMutantName, mutantNamed } from "../mutants/registry.ts"
+import { isMutantName, mutantNamed } from "./mutants/election.ts"
 import { once } from "../../engine/plain.ts"
 import type { Rules } from "./world/quorum-peer.ts"
 import { protocol } from "./world/world.ts"

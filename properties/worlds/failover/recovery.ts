@@ -1,6 +1,6 @@
 /** Runs the servers of a situation with their clocks, until they serve or the time is over. */
 import type { Event } from "../timed/events.ts"
-import { learnersOf, workingLeader } from "../timed/situation.ts"
+import { learnersOf, workingLeader } from "../timed/predicates.ts"
 import { after } from "../timed/step.ts"
 import { type Moment, positionsOf, serverAt, surroundingsOf, type World } from "../timed/world.ts"
 

@@ -1,7 +1,7 @@
 /** Judges a situation by the specification, and by the peer without extensions. */
 import { aimNames, aims } from "../timed/aims.ts"
 import type { Event } from "../timed/events.ts"
-import { learnersOf } from "../timed/situation.ts"
+import { learnersOf } from "../timed/predicates.ts"
 import { type Moment, serverAt, type World } from "../timed/world.ts"
 import { opening, pausing, play } from "./opening.ts"
 import type { Oracle } from "./oracle.ts"

@@ -32,7 +32,7 @@ import {
   type Task,
   valuesIn,
 } from "./peer-journal.ts"
-import { randomDelay } from "../random-delay.ts"
+import { randomDelay } from "../../engine/random-delay.ts"
 
 const server = createServer(rules)
 

@@ -1,4 +1,4 @@
-/** Judges the promise `Progress`: runs a replicated log without further faults, with a limit of simulated time. */
+/** Judges the guarantee `Progress`: runs a replicated log without further faults, with a limit of simulated time. */
 import type { ServerId } from "../../../src/base/ensemble.ts"
 import { count } from "../../engine/report/table.ts"
 import { SubjectError } from "../../engine/subject/subject-error.ts"

@@ -5,7 +5,7 @@ import type { Declared } from "../../../src/protocol/subject.ts"
 import type { CheckedPart } from "../../engine/subject/checked-part.ts"
 import type { Change, Disk, Flush } from "./disk.ts"
 
-/** `progressMs` is the limit of simulated time for the promise `Progress`. */
+/** `progressMs` is the limit of simulated time for the guarantee `Progress`. */
 export type Constants = { readonly servers: number; readonly variant: number; readonly progressMs: number }
 
 /** A message under way. Without `message`, it is the end of a connection. */

@@ -1,5 +1,5 @@
 /**
- * The abstraction function of complete servers: maps a state to a state of module CompositionRounds or Peer, as plain data. The ids of the
+ * The abstraction function of server state machines: maps a state to a state of module CompositionRounds or Peer, as plain data. The ids of the
  * servers must be 1, 2, …
  */
 import type { PlainData } from "../../../packages/tla/src/index.ts"

@@ -1,4 +1,4 @@
-/** The bounds of the exploration of complete servers. */
+/** The bounds of the exploration of server state machines. */
 import { ensembleOf } from "../../../src/base/ensemble.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { membersOf, type Shape } from "../../engine/ensembles.ts"

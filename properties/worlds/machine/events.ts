@@ -1,4 +1,4 @@
-/** The possible events in a state of complete servers. */
+/** The possible events in a state of server state machines. */
 import { type Ensemble, isQuorum, isQuorumOf } from "../../../src/base/ensemble.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import { ignores } from "../../../src/protocol/extensions/repair/votes.ts"

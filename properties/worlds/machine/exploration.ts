@@ -1,4 +1,4 @@
-/** Explores complete servers, and replays the path to a violation. */
+/** Explores server state machines, and replays the path to a violation. */
 import { assert } from "../../../src/base/assert.ts"
 import { withMore } from "../../engine/explorer/budgets.ts"
 import { Cached } from "../../engine/explorer/cached.ts"
@@ -9,7 +9,7 @@ import { searchWith } from "../../engine/explorer/team.ts"
 import type { ExplorationTask } from "../../engine/explorer/options.ts"
 import { UsageError } from "../../engine/options.ts"
 import { openSubject } from "../../engine/subject/subject.ts"
-import { decorated } from "../mutants/machine.ts"
+import { decorated } from "./mutants/all.ts"
 import { stateNames as invariants } from "../zab/checks/invariants.ts"
 import { specificationOf } from "../zab/checks/specification.ts"
 import { withCore, withDamage } from "../zab/explorer/core.ts"

@@ -1,5 +1,5 @@
 /**
- * Runs another implementation of a complete server in the simulated ensemble. The simulated server has the fields of src/protocol/server, because the
+ * Runs another implementation of a server state machine in the simulated ensemble. The simulated server has the fields of src/protocol/server, because the
  * world, the checks and the reports read them. Fields that the implementation hides follow from its inputs and outputs.
  */
 import { zero } from "../../../src/base/zxid.ts"
@@ -159,7 +159,7 @@ const machineOf = (part: CheckedPart, pauses: boolean): StateMachine => {
   }
 }
 
-/** An implementation of a complete server. */
+/** An implementation of a server state machine. */
 type ServerSubject = {
   readonly file: string
   readonly machine: StateMachine
@@ -175,7 +175,7 @@ export const uncheckedText = ({ unchecked }: ServerSubject): readonly string[] =
 
 const known = new WeakMap<OpenSubject, ServerSubject>()
 
-/** The complete server of a subject that is open in this thread. @throws UsageError if the subject does not provide it */
+/** The server state machine of a subject that is open in this thread. @throws UsageError if the subject does not provide it */
 export const serverIn = (file: string): ServerSubject => {
   const open = subjectIn(file)
   let subject = known.get(open)
@@ -184,7 +184,7 @@ export const serverIn = (file: string): ServerSubject => {
     const [settings] = stageOf(settingOf(boundNamed("start")), protocol).settings
     const recovered = { acceptedEpoch: 0, currentEpoch: 0, lastZxid: zero, base: zero, window: [] }
     const { own } = machineOf(part, false).start(settings as Settings, recovered).state as Hosted
-    // The world ends pauses and hand-overs, for which it needs this field.
+    // The world ends pauses and handovers, for which it needs this field.
     const showsEnds = own.end !== undefined && own.end !== null
     const machine = machineOf(part, showsEnds)
     const { supportsObservers } = part.declared

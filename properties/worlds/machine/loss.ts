@@ -65,7 +65,7 @@ export const hasIntactQuorum = (reader: Reader, { ensemble, layout }: Stage, exc
 export const canContinue = (reader: Reader, stage: Stage): boolean => {
   const { ensemble, layout, identities, handOverAt } = stage
   const has = (id: number): boolean => reader.read(layout.server(ensemble.positions.get(id) ?? -1), isIntact)
-  // Hand-overs are reconfigurations here, with which nobody fills a quorum.
+  // Handovers are reconfigurations here, with which nobody fills a quorum.
   return identities && handOverAt === undefined ? meetsEveryQuorum(ensemble, has) : hasIntactQuorum(reader, stage)
 }
 

@@ -1,4 +1,4 @@
-/** Encodes states of complete servers as rows of numbers. */
+/** Encodes states of server state machines as rows of numbers. */
 import type { Link } from "../../../src/protocol/extensions/heartbeats/state.ts"
 import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import type { Peer } from "../../../src/protocol/extensions/peers.ts"

@@ -1,4 +1,4 @@
-/** Shows runs of complete servers on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
+/** Shows runs of server state machines on a page. Each server has separate lanes for its memory, its queue of disk tasks, and its disk. */
 import type { Notification } from "../../../src/protocol/zookeeper/election/notification.ts"
 import { type Change, standing } from "../../../packages/viewer/run.ts"
 import { awaitsDisk } from "../../../src/protocol/zookeeper/peer/roles.ts"

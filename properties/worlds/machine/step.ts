@@ -1,4 +1,4 @@
-/** The effects of events on complete servers. */
+/** The effects of events on server state machines. */
 import { isQuorum, isVoter, withRoles } from "../../../src/base/ensemble.ts"
 import type * as Zxid from "../../../src/base/zxid.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
@@ -13,7 +13,7 @@ import { finished } from "../zab/world/disk.ts"
 import { type Faults, pairBit } from "../zab/world/world.ts"
 import { apachePackets } from "./apache-leader.ts"
 import { type Event, isCut, isLooking, isUp } from "./events.ts"
-import { asReceived } from "./hand-over.ts"
+import { asReceived } from "./handover.ts"
 import { afterLoss, type Files, filesOf, withoutEpochs } from "./loss.ts"
 import { connectionLost, Turn, withOrigin } from "./turn.ts"
 import { down, otherTimers, type Position, roleSettings, type Server, silent, type Stage } from "./world.ts"

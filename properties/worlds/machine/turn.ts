@@ -21,7 +21,7 @@ import { changesGhosts, ghostsAfter } from "../zab/world/step.ts"
 import { historyOf, isPrefix, recoveredFrom } from "../zab/world/world.ts"
 import { withCompleteTree } from "./apache-leader.ts"
 import { isOpen } from "./events.ts"
-import { asSpecified } from "./hand-over.ts"
+import { asSpecified } from "./handover.ts"
 import { atOnceBit, type Ghosts, isAheadOfZab, type Position, type Sent, type Server, silent, type Stage, timerBits } from "./world.ts"
 
 export const connectionLost = (other: number): Input => ({ _tag: "ConnectionLost", other, why: "closed", isReplaced: false })

@@ -1,4 +1,4 @@
-/** Events, servers and runs of the world of complete servers, as text. */
+/** Events, servers and runs of the world of server state machines, as text. */
 import { nobody } from "../../../src/base/ensemble.ts"
 import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import type { Run } from "../../engine/explorer/command.ts"

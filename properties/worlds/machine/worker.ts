@@ -1,4 +1,4 @@
-/** A thread of an exploration of complete servers. */
+/** A thread of an exploration of server state machines. */
 import { serve } from "../../engine/explorer/worker.ts"
 import { prepare } from "./exploration.ts"
 

@@ -1,5 +1,5 @@
 /**
- * A simulated ensemble of complete servers. Each one consists of its disk, its tree, and the state machine of src/protocol/server, which real
+ * A simulated ensemble of server state machines. Each one consists of its disk, its tree, and the state machine of src/protocol/server, which real
  * servers also run. A state consists of parts at fixed places, so that the search can store and compare them separately. Servers are
  * identified by their position in the ensemble.
  */
@@ -24,7 +24,7 @@ import type { Zab as ZabMachine } from "../../../src/protocol/zookeeper/zab/zab.
 import type { Place } from "../../engine/explorer/cached.ts"
 import type { Machine, Task } from "../zab/world/machine.ts"
 import * as Zab from "../zab/world/world.ts"
-import { handOverSettings } from "./hand-over.ts"
+import { handOverSettings } from "./handover.ts"
 import { type Files, type PendingLoss, withoutEpochs } from "./loss.ts"
 
 export type Position = Zab.Position
@@ -108,7 +108,7 @@ export type Rules = {
   readonly subject?: StateMachine
 }
 
-/** The rules of the protocol, without seeded faults. */
+/** The rules of the protocol, without mutants. */
 export const protocol: Rules = {
   server: serverRules,
   disk: Zab.protocol.disk,
@@ -136,7 +136,7 @@ export type Setting = Omit<Zab.Setting, "rules" | "anyLeader" | "commitThread"> 
   Conditions & {
     /** The highest election round in which events happen. A run ends when a server begins the next one by its own decision. */
     readonly maxRound: number
-    /** The counter of the transaction with which each leader hands over to a successor; see hand-over.ts. */
+    /** The counter of the transaction with which each leader hands over to a successor; see handover.ts. */
     readonly handOverAt: number | undefined
     /** True for subjects, and for stored runs of earlier versions. Their leaders are told to resign, with the input `QuorumLost`. */
     readonly hasShortCuts: boolean

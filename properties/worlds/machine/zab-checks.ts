@@ -1,4 +1,4 @@
-/** Checks states of complete servers with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
+/** Checks states of server state machines with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
 import type { Inspector } from "../../../packages/tla/src/index.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type State, upTo, withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"

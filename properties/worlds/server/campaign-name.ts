@@ -1,2 +1,2 @@
-/** The campaigns that simulate complete servers. They differ in clients, faults and duration. */
+/** The campaigns that simulate full servers. They differ in clients, faults and duration. */
 export type CampaignName = "server" | "service" | "soak" | "members"

@@ -1,4 +1,4 @@
-/** The campaigns that simulate complete servers, and the conditions that some of their runs have. */
+/** The campaigns that simulate full servers, and the conditions that some of their runs have. */
 import { Random } from "../../../src/base/random.ts"
 import { pick } from "../../engine/ensembles.ts"
 import { known } from "../../engine/options.ts"

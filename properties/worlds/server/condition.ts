@@ -4,7 +4,7 @@ import type { Random } from "../../../src/base/random.ts"
 import type { Gss } from "../../../src/platform/kerberos/gss.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
-import type { Stage } from "../rounds/round.ts"
+import type { Stage } from "../../rounds/round.ts"
 import type { CampaignName } from "./campaign-name.ts"
 import type { PropertyName, Violation } from "./checks/properties.ts"
 import type { Facts } from "./checks/standard.ts"
@@ -13,7 +13,7 @@ import type { Translate } from "./faults/acknowledgements.ts"
 import type { SimulatedFault } from "./faults/faults.ts"
 import type { Shape } from "./shape.ts"
 import type { Endpoint } from "./system/network.ts"
-import type { Clients } from "../rounds/round.ts"
+import type { Clients } from "../../rounds/round.ts"
 
 export type ConditionDefinition = {
   /** The meaning, for the help text. */

@@ -1,4 +1,4 @@
-/** An ensemble of simulated servers. It has the same interface as an ensemble of real server processes (`properties/worlds/rounds/ensemble.ts`). */
+/** An ensemble of simulated servers. It has the same interface as an ensemble of real server processes (`properties/rounds/ensemble.ts`). */
 import { mkdirSync, writeFileSync } from "node:fs"
 import * as Cause from "effect/Cause"
 import * as Exit from "effect/Exit"
@@ -7,7 +7,7 @@ import type { Step } from "../../../src/protocol/server/state.ts"
 import type { Environment } from "../../../src/server/config/java-properties.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
-import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../rounds/ensemble.ts"
+import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../../rounds/ensemble.ts"
 import { electionPort, firstClientPort, firstLinkPort, folderOf, hostOf, linksPerGroup, logFolderOf, quorumPort } from "./addresses.ts"
 import { failOverTraceFileIn, traceFileIn } from "./checks/core-steps.ts"
 import { markLine } from "./checks/log.ts"

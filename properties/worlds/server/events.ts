@@ -1,8 +1,8 @@
 /** The events of simulated servers. Checks and faults read these, and only checks/log.ts knows sentences of the log. */
 import { type Ensemble, votersOf } from "../../../src/base/ensemble.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
-import { drains } from "../../../src/protocol/extensions/hand-over/state.ts"
-import { participantsBehind } from "../../../src/protocol/extensions/hand-over/successor.ts"
+import { drains } from "../../../src/protocol/extensions/handover/state.ts"
+import { participantsBehind } from "../../../src/protocol/extensions/handover/successor.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import type { State, Step } from "../../../src/protocol/server/state.ts"
 import { changesOf, isUsual } from "../../../src/protocol/server/step-text.ts"

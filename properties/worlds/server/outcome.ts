@@ -2,7 +2,7 @@
 import type { History } from "../../../src/audit/live/clients/history.ts"
 import { countHistories } from "../../../src/audit/live/clients/population.ts"
 import { type Coverage, type ExemptionName, noCoverage } from "../../engine/exemptions.ts"
-import type { Round } from "../rounds/round.ts"
+import type { Round } from "../../rounds/round.ts"
 import type { Detail } from "./details.ts"
 import type { Trouble } from "./troubles.ts"
 import type { PacketEvent } from "./packet-log.ts"

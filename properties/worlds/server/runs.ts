@@ -3,7 +3,7 @@ import type { PopulationOptions } from "../../../src/audit/live/clients/populati
 import type { ClientSizes } from "../../../src/base/sizes.ts"
 import { nodeTransport } from "../../../src/client/transport.ts"
 import { countTraced, takeCoverage, withoutExemption } from "../../engine/exemptions.ts"
-import { type Clients, playRound, type Round, type RoundOptions, usualClients } from "../rounds/round.ts"
+import { type Clients, playRound, type Round, type RoundOptions, usualClients } from "../../rounds/round.ts"
 import { isBetweenServers, isQuorumPort, routeIn } from "./addresses.ts"
 import { keepFailOverTraces, traceFileIn } from "./checks/core-steps.ts"
 import { endlessProblem } from "./checks/judging.ts"

@@ -1,6 +1,6 @@
-/** A run of complete servers as plain data. It has no reference to a position in any list of the code. */
+/** A run of full servers as plain data. It has no reference to a position in any list of the code. */
 import type { Environment } from "../../../src/server/config/java-properties.ts"
-import type { ScheduledFault } from "../rounds/schedule.ts"
+import type { ScheduledFault } from "../../rounds/schedule.ts"
 import type { CampaignName, Condition } from "./campaigns.ts"
 
 export type Scenario = {

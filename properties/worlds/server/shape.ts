@@ -1,7 +1,7 @@
 /** The servers, clients and faults of a simulated run. */
 import type { Random } from "../../../src/base/random.ts"
 import { pick } from "../../engine/ensembles.ts"
-import type { RoundOptions } from "../rounds/round.ts"
+import type { RoundOptions } from "../../rounds/round.ts"
 import type { CampaignName } from "./campaign-name.ts"
 import type { ServiceHabits } from "./service/population.ts"
 import { drawSettings, linesOf, usualChoices } from "./settings.ts"

@@ -97,7 +97,7 @@ const stateOf = (world: World, connections: readonly Connection[]): PlainState =
   }
 }
 
-/** The promises about progress, which the modules leave out. They are due after the healing. */
+/** The guarantees about progress, which the modules leave out. They are due after the healing. */
 const brokenPromise = (world: World, { kept = [], expired = [] }: Scenario): Violation | undefined => {
   for (const name of kept) {
     const { ending, replies = [] } = connectionNamed(world, name)?.observed ?? {}

@@ -1,8 +1,8 @@
 /** Lets module FailOverTrace follow the trace of a server, one line at a time. Each line is evaluated only once in each state. */
 import { loadFiles, type NativeState } from "../../../packages/tla/src/index.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
-import type { FailOverEvent } from "../../../src/server/tracing/fail-over-event.ts"
-import { eventIn } from "../traces/fail-over.ts"
+import type { FailOverEvent } from "../../../src/server/tracing/failover-event.ts"
+import { eventIn } from "../../traces/failover.ts"
 import { hashOf } from "./fingerprint.ts"
 
 /** A state of the module, with its known successors. A line that the module rejects has null. */
@@ -17,7 +17,7 @@ export type Rules = {
 export const loadRules = async (): Promise<Rules> => {
   const { oracle, variables } = await loadFiles({
     module: `${specFolder}traces/FailOverSteps.tla`,
-    config: `${specFolder}traces/fail-over-steps.cfg`,
+    config: `${specFolder}traces/failover-steps.cfg`,
     searchPath: specSearchPath(),
   })
   const states = new Map<string, RuleState>()

@@ -6,8 +6,8 @@ import { hasIntactQuorum, losses } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import { restMs } from "./course.ts"
 import type { Event, Run } from "./events.ts"
-import { progressMs } from "./checks/fail-over.ts"
-import { isComplete, isForeign, isSettled, membersOf, workingLeader } from "./situation.ts"
+import { progressMs } from "./checks/failover.ts"
+import { isComplete, isForeign, isSettled, membersOf, workingLeader } from "./predicates.ts"
 import { type Position, positionsOf, processAt, serverAt, type World } from "./world.ts"
 
 /** The state, and the random choices of one move. */
@@ -71,7 +71,7 @@ export const acts = {
     ...(scene.random.chance(0.6) ? [...run(scene, { ms: 1000, until: "available" }), ...starts(scene)] : []),
   ],
   stop: of("Stop"),
-  "hand-over": (scene, server) => {
+  handover: (scene, server) => {
     const { random } = scene
     const [other, untrusted] = [pick(random, [-1, anyOther(scene, server), pick(random, everybody(scene))]), random.between(0, 127)]
     return [{ _tag: "HandOver", server, other, untrusted: random.chance(0.25) ? untrusted : 0 }]

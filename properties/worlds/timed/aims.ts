@@ -1,5 +1,5 @@
-/** The steps at which a fault can begin. A fail-over takes a few milliseconds, so a fault at a random time would rarely fall into it. */
-import { handsOver } from "../../../src/protocol/extensions/hand-over/state.ts"
+/** The steps at which a fault can begin. A failover takes a few milliseconds, so a fault at a random time would rarely fall into it. */
+import { handsOver } from "../../../src/protocol/extensions/handover/state.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
 import type { Output, Step } from "../../../src/protocol/server/state.ts"
 import type { Action } from "../../../src/protocol/zookeeper/peer/state.ts"
@@ -23,7 +23,7 @@ export const aims = {
   "an established epoch": putsOut("Established"),
   "a proposal": named("HearProposal", "AppendTxn"),
   "the end of a role": putsOut("RoleEnds"),
-  "a hand-over": ({ before, state }: Step) =>
+  "a handover": ({ before, state }: Step) =>
     before?.stop !== state.stop || handsOver(before) !== handsOver(state) || before.end.successor !== state.end.successor,
   "a repair": ({ before, state }: Step) =>
     isUnderRepair(state.repair) && (!isUnderRepair(before?.repair) || before.repair.clearing !== state.repair.clearing),

@@ -7,7 +7,7 @@ import { historyOf } from "../zab/world/world.ts"
 import type { Contract } from "./contract.ts"
 import { Agenda } from "./due.ts"
 import { type Disturbance, isDisturbance } from "./events.ts"
-import { isComplete, isHealthy, isSettled, workingLeader } from "./situation.ts"
+import { isComplete, isHealthy, isSettled, workingLeader } from "./predicates.ts"
 import { backup, standalone } from "../machine/replacements.ts"
 import {
   alarms,
@@ -72,7 +72,7 @@ const isIdleLeader = (world: World, at: Position): boolean => {
   return hasZxids && workingLeader(world) === at && isHealthy(world, at) && new Agenda(world).steps.every(({ _tag }) => _tag === "Alarm")
 }
 
-/** True while a server still tries to reach a successor, also after its leader has refused the hand-over. */
+/** True while a server still tries to reach a successor, also after its leader has refused the handover. */
 const hasTrial = (world: World): boolean =>
   positionsOf(world.stage).some((at) => Number.isFinite(processAt(world, at).deadlines[alarms.indexOf("trial")]))
 

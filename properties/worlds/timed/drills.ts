@@ -22,8 +22,8 @@ import {
 } from "./acts.ts"
 import { type Aim } from "./aims.ts"
 import type { Event } from "./events.ts"
-import { progressMs } from "./checks/fail-over.ts"
-import { canCommunicate, isIntact, membersOf } from "./situation.ts"
+import { progressMs } from "./checks/failover.ts"
+import { canCommunicate, isIntact, membersOf } from "./predicates.ts"
 import { backup, copy, foreignBackup, foreignVolume, standalone } from "../machine/replacements.ts"
 import { type Position, serverAt, type World } from "./world.ts"
 
@@ -159,7 +159,7 @@ export function* handOvers(present: () => World, seed: number): Generator<Event>
   const { random } = scene
   yield* rest(scene)
   yield* load(scene, random.between(0, 2))
-  yield* acts["hand-over"](scene, victimOf(scene, "leader"))
+  yield* acts["handover"](scene, victimOf(scene, "leader"))
   yield* run(scene, { ms: 100 })
   yield* recovery(scene)
   const leader = victimOf(scene, "leader")
@@ -176,9 +176,9 @@ export function* handOvers(present: () => World, seed: number): Generator<Event>
     yield* acts.heal()
     yield* run(scene, { ms: 300 })
   }
-  yield* acts[pick<Act>(random, ["hand-over", "stop"])](scene, leader)
-  yield* run(scene, { ms: 100, until: "a hand-over", skipped: random.between(0, 1) })
-  yield* acts[pick<Act>(random, ["stop", "stop", "hand-over", "reset", "start"])](scene, pick(random, [leader, leader, follower]))
+  yield* acts[pick<Act>(random, ["handover", "stop"])](scene, leader)
+  yield* run(scene, { ms: 100, until: "a handover", skipped: random.between(0, 1) })
+  yield* acts[pick<Act>(random, ["stop", "stop", "handover", "reset", "start"])](scene, pick(random, [leader, leader, follower]))
   yield* run(scene, { ms: pick(random, [100, 700, 3200]) })
 }
 
@@ -196,7 +196,7 @@ export function* stopAfterReturn(present: () => World, seed: number): Generator<
   yield* run(scene, { ms: 1 })
   yield* acts.heal()
   yield* run(scene, { ms: 300 })
-  yield* acts[pick<Act>(random, ["stop", "stop", "hand-over"])](scene, leader)
+  yield* acts[pick<Act>(random, ["stop", "stop", "handover"])](scene, leader)
   yield* run(scene, { ms: 700 })
 }
 
@@ -210,12 +210,12 @@ function* interruption(scene: Scene): Generator<Event> {
   yield* failOver(scene)
 }
 
-/** A second fault falls into a fail-over. */
+/** A second fault falls into a failover. */
 export function* secondFailure(present: () => World, seed: number): Generator<Event> {
   const scene = { present, random: new Random(seed) }
   yield* ending(present, seed)
   yield* load(scene, scene.random.between(0, 2))
-  yield* acts[pick<Act>(scene.random, ["restart", "kill", "stop", "hand-over"])](scene, victimOf(scene, "leader"))
+  yield* acts[pick<Act>(scene.random, ["restart", "kill", "stop", "handover"])](scene, victimOf(scene, "leader"))
   yield* interruption(scene)
 }
 

@@ -4,7 +4,7 @@ import { limitOfRepair } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import type { Ghosts } from "../machine/world.ts"
 import { historyOf } from "../zab/world/world.ts"
-import { isIntact, isQuorumIn, isSettled, learnersOf, workingLeader } from "./situation.ts"
+import { isIntact, isQuorumIn, isSettled, learnersOf, workingLeader } from "./predicates.ts"
 import { backup } from "../machine/replacements.ts"
 import { ghostsOf, type Moment, positionsOf, serverAt, surroundingsOf, surroundingsPlace, type World } from "./world.ts"
 

@@ -18,7 +18,7 @@ import { Agenda, isConnected } from "./due.ts"
 import type { Due, Event, Goal, Request, Run } from "./events.ts"
 import { withHistory } from "./history.ts"
 import { backup, diskWith, replacements, standalone } from "../machine/replacements.ts"
-import { awaitsOperator, isAvailable, isComplete, isSettled } from "./situation.ts"
+import { awaitsOperator, isAvailable, isComplete, isSettled } from "./predicates.ts"
 import { TimedTurn } from "./turn.ts"
 import {
   alarms,

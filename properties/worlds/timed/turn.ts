@@ -19,7 +19,7 @@ import type { Place } from "../../engine/explorer/cached.ts"
 import type { RunDraft } from "../machine/running.ts"
 import { Turn } from "../machine/turn.ts"
 import type { Sent, Server } from "../machine/world.ts"
-import { randomDelay } from "../random-delay.ts"
+import { randomDelay } from "../../engine/random-delay.ts"
 import { historyOf } from "../zab/world/world.ts"
 import { changesMembers, versionOf } from "../machine/configurations.ts"
 import {

@@ -1,6 +1,6 @@
 --------------------------- MODULE ElectionMutants --------------------------
 (***************************************************************************)
-(* Seeded faults. The configurations in this folder replace operators of   *)
+(* Mutants. The configurations in this folder replace operators of   *)
 (* the specification by these definitions.                                 *)
 (***************************************************************************)
 EXTENDS Election, VotesMutants

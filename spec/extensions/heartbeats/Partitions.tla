@@ -1,7 +1,7 @@
 ----------------------------- MODULE Partitions -----------------------------
 (***************************************************************************)
 (* The rules by which a server leaves its role or becomes leader while     *)
-(* some links between voters are broken, and the hand-over of a leader.    *)
+(* some links between voters are broken, and the handover of a leader.    *)
 (*                                                                         *)
 (* The module has no packets. Heartbeats tell each server the present      *)
 (* status of the servers that are linked to it, and it decides by module   *)
@@ -27,7 +27,7 @@ VARIABLES
     established,
     \* history[s]: a sequence of epochs, with one element for the start of an epoch and one for each write.
     history,
-    \* The numbers of changes of links, of writes and of hand-overs that can still happen.
+    \* The numbers of changes of links, of writes and of handovers that can still happen.
     left
 
 vars == <<links, leader, established, history, left>>
@@ -240,7 +240,7 @@ CommitsStay ==
 HealthyLeaderStays ==
     [][\A l \in established : Healthy(l) /\ links' = links /\ left'.handOvers = left.handOvers => Healthy(l)']_vars
 
-\* A leader becomes a follower in one step only by a hand-over.
+\* A leader becomes a follower in one step only by a handover.
 SuccessorHasHistory ==
     [][\A l \in established : leader'[l] \notin {l, None} => history[leader'[l]] = history[l]]_vars
 

@@ -67,8 +67,8 @@ MayLead(v, voters) == IsQuorumWith(v, voters \cup {t \in v.voters : Chooses(v, t
 -----------------------------------------------------------------------------
 \* The rules below need `told`, the status in the server's own heartbeats, and further fields of the view:
 \*   role            its state in Zab, which remains for a while after the end of a role
-\*   successor       the next leader by a hand-over, or Nobody
-\*   isAppointed     TRUE if it has its role from a hand-over
+\*   successor       the next leader by a handover, or Nobody
+\*   isAppointed     TRUE if it has its role from a handover
 \*   hearsay         the epoch of its leader if it has its role by hearsay, or 0
 \*   beats           the beats since it has taken its role
 \*   promised        its acceptedEpoch
@@ -78,7 +78,7 @@ MayLead(v, voters) == IsQuorumWith(v, voters \cup {t \in v.voters : Chooses(v, t
 \* ZooKeeper's election runs instead of module Choice.
 UsesVotes(v) == v.hearsOldVoter \/ \E t \in DOMAIN v.statuses : v.statuses[t].hearsOldVoter
 
-\* The servers of a hand-over wait for each other for this number of beats, and a follower by hearsay for its leader.
+\* The servers of a handover wait for each other for this number of beats, and a follower by hearsay for its leader.
 AppointedBeats == 8
 
 IsLateSuccessor(v) == IsNewLeader(v) /\ v.isAppointed /\ v.term.epoch = 0 /\ v.beats > AppointedBeats

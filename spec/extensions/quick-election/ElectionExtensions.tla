@@ -36,7 +36,7 @@ Appoint(s, what) ==
     /\ TakeRole(s, what, clock[s])
     /\ UNCHANGED <<wire, last>>
 
-\* After a hand-over, the vote keeps the server's own history. Up to version 0.4.0, it always did.
+\* After a handover, the vote keeps the server's own history. Up to version 0.4.0, it always did.
 KeptVote(s, l) == [InitialVote(s) EXCEPT !.leader = l]
 
 \* The vote for a leader by its heartbeat. An established leader reports its epoch instead of its history.

@@ -1,6 +1,6 @@
 ---------------------------- MODULE SyncMutants -----------------------------
 (***************************************************************************)
-(* Wrong decisions for module Synchronization. A model with a seeded fault *)
+(* Wrong decisions for module Synchronization. A model with a mutant *)
 (* replaces the operator of a correct decision in its configuration, such  *)
 (* as `Refuses <- NeverRefuses`. Each comment names the fault, as in       *)
 (* mutants.md; some faults replace several operators.                      *)

@@ -164,7 +164,7 @@ export const reportPage = (report: Report): string => {
     {
       title: "Answers of a server",
       summary: [...summaryOf(report), ...notesOf(report)],
-      violations: report.rows.filter(isNew).map(({ id, name }) => ({ property: id, promise: name })),
+      violations: report.rows.filter(isNew).map(({ id, name }) => ({ property: id, guarantee: name })),
       isUndecided: report.undecided.length > 0,
       lanes: [],
       initial: [],

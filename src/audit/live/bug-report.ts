@@ -5,7 +5,7 @@ import { explain } from "./explanation.ts"
 import { saveHistory } from "./history-file.ts"
 import type { Recorded } from "./judging/evidence.ts"
 import { judge, type Judgement, type JudgeOptions, type Violation } from "./judging/verdict.ts"
-import { firstOfEach, promises } from "./judging/violation.ts"
+import { firstOfEach, sources } from "./judging/violation.ts"
 import { checkedPage } from "./page.ts"
 import { programFor } from "./replay-program.ts"
 import { judgedHistory } from "./saved-history.ts"
@@ -17,7 +17,7 @@ const readme = (lines: readonly string[], { guarantee }: Violation, hasProgram: 
     "",
     isStrict
       ? "`--linearizable-sync` demands this also of a deposed leader and its learners. Apache ZooKeeper does not promise that."
-      : `ZooKeeper's documentation promises this in ${promises[guarantee]}`,
+      : `ZooKeeper's documentation promises this in ${sources[guarantee]}`,
     "",
     "```text",
     ...lines.slice(1),

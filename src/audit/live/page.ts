@@ -4,7 +4,7 @@ import { type Change, type Run, standing, type Step } from "../../../packages/vi
 import type { Shown } from "./diagram.ts"
 import { evidenceOf } from "./explanation.ts"
 import type { Violation } from "./judging/verdict.ts"
-import { guarantees, promises } from "./judging/violation.ts"
+import { guarantees, sources } from "./judging/violation.ts"
 import { factsOf, remarksOf, type Result, summaryOf } from "./report.ts"
 import type { LiveReport } from "./run.ts"
 import type { JudgedFile } from "./saved-history.ts"
@@ -50,7 +50,9 @@ const page = (
       title,
       summary: [...(first === undefined ? [] : [first.what]), summaryOf(judgement)],
       violations:
-        first === undefined ? [] : [{ property: first.guarantee, promise: guarantees[first.guarantee], source: promises[first.guarantee] }],
+        first === undefined
+          ? []
+          : [{ property: first.guarantee, guarantee: guarantees[first.guarantee], source: sources[first.guarantee] }],
       isUndecided: undecided.length > 0,
       ...picture,
       tables,

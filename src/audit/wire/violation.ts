@@ -1,42 +1,42 @@
 /** Violations of the protocol between servers. */
 
-/** A rule: its promise, and the property of the specification from which it follows; see spec/properties.md. */
-type Rule = { readonly promise: string; readonly property: string }
+/** A rule: its guarantee, and the property of the specification from which it follows; see spec/properties.md. */
+type Rule = { readonly guarantee: string; readonly property: string }
 
 /** The rules that the packets between servers must obey. */
 export const wireRules = {
-  "packet-readable": { promise: "every packet has the format of its type", property: "PacketsAreLegal" },
+  "packet-readable": { guarantee: "every packet has the format of its type", property: "PacketsAreLegal" },
   "packet-legal": {
-    promise: "a server sends only packets that are possible in the current phase of the connection",
+    guarantee: "a server sends only packets that are possible in the current phase of the connection",
     property: "PacketsAreLegal",
   },
-  "epoch-decreases": { promise: "a server never reports a lower epoch than before", property: "EpochsNeverRegress" },
+  "epoch-decreases": { guarantee: "a server never reports a lower epoch than before", property: "EpochsNeverRegress" },
   "epoch-accepted": {
-    promise: "a learner promises only epochs that its leader has proposed and that are not below its last promise",
+    guarantee: "a learner promises only epochs that its leader has proposed and that are not below its last promise",
     property: "EpochFilesSane",
   },
   "epoch-history": {
-    promise: "a server that reports the epoch of a leader also has the history with which this leader began",
+    guarantee: "a server that reports the epoch of a leader also has the history with which this leader began",
     property: "SynchronizedHoldsInitial",
   },
-  "epoch-quorum": { promise: "a leader goes on to the next phase only after a quorum has answered", property: "EstablishedIsAdopted" },
-  "one-leader": { promise: "an epoch has one leader", property: "OneLeaderPerEpoch" },
-  "committed-kept": { promise: "a new leader has all committed transactions", property: "LeaderIsComplete" },
-  "logged-kept": { promise: "a server keeps what it has acknowledged", property: "AdvertisedIsDurable" },
-  "proposal-gap": { promise: "transactions arrive without gaps", property: "NoGaps" },
-  "content-equal": { promise: "a transaction has the same content on all connections", property: "EqualZxidEqualTree" },
-  "commit-order": { promise: "a leader commits the oldest proposal first", property: "PacketsAreLegal" },
-  "commit-quorum": { promise: "a leader commits a transaction only after a quorum has acknowledged it", property: "CommittedIsDurable" },
+  "epoch-quorum": { guarantee: "a leader goes on to the next phase only after a quorum has answered", property: "EstablishedIsAdopted" },
+  "one-leader": { guarantee: "an epoch has one leader", property: "OneLeaderPerEpoch" },
+  "committed-kept": { guarantee: "a new leader has all committed transactions", property: "LeaderIsComplete" },
+  "logged-kept": { guarantee: "a server keeps what it has acknowledged", property: "AdvertisedIsDurable" },
+  "proposal-gap": { guarantee: "transactions arrive without gaps", property: "NoGaps" },
+  "content-equal": { guarantee: "a transaction has the same content on all connections", property: "EqualZxidEqualTree" },
+  "commit-order": { guarantee: "a leader commits the oldest proposal first", property: "PacketsAreLegal" },
+  "commit-quorum": { guarantee: "a leader commits a transaction only after a quorum has acknowledged it", property: "CommittedIsDurable" },
   "ack-early": {
-    promise: "a learner acknowledges NEWLEADER before any transaction; Apache ZooKeeper 3.8.0 violates this (ZOOKEEPER-4685)",
+    guarantee: "a learner acknowledges NEWLEADER before any transaction; Apache ZooKeeper 3.8.0 violates this (ZOOKEEPER-4685)",
     property: "PacketsAreLegal",
   },
-  "ack-known": { promise: "a learner acknowledges only what it has received", property: "AckIsSound" },
+  "ack-known": { guarantee: "a learner acknowledges only what it has received", property: "AckIsSound" },
   "repair-quorum": {
-    promise: "a server under repair does not lead, and acknowledges proposals only after the commit of a new one",
+    guarantee: "a server under repair does not lead, and acknowledges proposals only after the commit of a new one",
     property: "CommittedIsDurable",
   },
-  "answer-requested": { promise: "a leader answers only requests that the learner has sent", property: "PacketsAreLegal" },
+  "answer-requested": { guarantee: "a leader answers only requests that the learner has sent", property: "PacketsAreLegal" },
 } as const satisfies Readonly<Record<string, Rule>>
 
 /** The name of a rule. */

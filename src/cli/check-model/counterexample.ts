@@ -81,7 +81,7 @@ export const counterexampleLines = (job: Job, result: Explained, command: string
     property: property ?? "a temporal property",
     by: testedBy(job.model),
     // In the modules of another manifest, the same name can have another meaning.
-    sentence: relative(specFolder, job.specDirectory) === "" ? violationsOf([property ?? ""], job.model.module)[0]?.promise : undefined,
+    sentence: relative(specFolder, job.specDirectory) === "" ? violationsOf([property ?? ""], job.model.module)[0]?.guarantee : undefined,
     values,
     about: [`Module ${job.model.module}: ${job.model.bounds}. ${detail ?? ""}${story.rows.length === 0 ? "" : length}`],
     diagram: focused(story, values, variables),

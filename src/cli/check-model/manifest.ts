@@ -29,7 +29,7 @@ const ModelSchema = Schema.Struct({
   config: Schema.NonEmptyString,
   /** The bounds in words, such as "3 servers, 2 rounds, 1 crash". */
   bounds: Schema.NonEmptyString,
-  /** The seeded fault that this model must find; null for the correct protocol. */
+  /** The mutant that this model must find; null for the correct protocol. */
   mutant: Schema.NullOr(Schema.NonEmptyString),
   /** `quick` models run by default, `deep` ones with `--deep` or by name. */
   profile: Schema.Literals(["quick", "deep"]),
@@ -49,7 +49,7 @@ export type Model = typeof ModelSchema.Type
 
 export type Manifest = typeof ManifestSchema.Type
 
-/** True for a model that shows promises of the protocol. The others test the checks, or show the limits of the promises. */
+/** True for a model that shows guarantees of the protocol. The others test the checks, or show the limits of the guarantees. */
 export const isOrdinary = ({ mutant, expected }: Model): boolean => mutant === null && expected.verdict === "holds"
 
 const decode = Schema.decodeUnknownResult(ManifestSchema)

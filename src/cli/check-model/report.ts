@@ -1,8 +1,8 @@
-/** Formats the report at the end of a run: the promises that hold, the mutants, changed counts, and everything unexpected. */
+/** Formats the report at the end of a run: the guarantees that hold, the mutants, changed counts, and everything unexpected. */
 import { counted } from "../../base/plural.ts"
 import { differencesInVerdict, isDecided, type Judgement, labelOf, type Outcome } from "./judge.ts"
 import type { Model } from "./manifest.ts"
-import { promiseLines } from "./promises.ts"
+import { guaranteeLines } from "./guarantees.ts"
 import { table } from "./table.ts"
 
 export type ReportOptions = {
@@ -68,8 +68,8 @@ export const report = (outcomes: readonly Outcome[], judgement: Judgement, optio
   const decided = outcomes.filter(isDecided)
   return [
     "",
-    // After a wrong verdict, a list of promises would mislead, and push the counterexample off the screen.
-    ...(judgement.unexpected.length > 0 ? [] : promiseLines(outcomes, options.propertiesOf, options.width)),
+    // After a wrong verdict, a list of guarantees would mislead, and push the counterexample off the screen.
+    ...(judgement.unexpected.length > 0 ? [] : guaranteeLines(outcomes, options.propertiesOf, options.width)),
     ...(options.tableWidth === undefined ? [] : [...table(outcomes, options.tableWidth), ""]),
     ...errorLines(outcomes, options),
     ...faultLines(decided),

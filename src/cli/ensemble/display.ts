@@ -52,7 +52,7 @@ const linesOf = (layouts: readonly ShownServer[], status: EnsembleStatus, elapse
   const last = status.lastFailOverMs === null ? "" : `, the last one took ${seconds(status.lastFailOverMs)}`
   return [
     ...layouts.map((layout, index) => rowOf(layout, status.servers[index] ?? { _tag: "Looking" })),
-    `${status.failOvers} ${nounFor(status.failOvers, "fail-over")}${last}  up ${duration(elapsedMs / 1000)}  Ctrl-C stops the ensemble`,
+    `${status.failOvers} ${nounFor(status.failOvers, "failover")}${last}  up ${duration(elapsedMs / 1000)}  Ctrl-C stops the ensemble`,
   ]
 }
 

@@ -29,7 +29,7 @@ type EnsembleOptions = {
 }
 
 /**
- * Intervals at which the servers are asked for their status. Without a leader the interval is short, to measure the fail-over precisely.
+ * Intervals at which the servers are asked for their status. Without a leader the interval is short, to measure the failover precisely.
  */
 const pollIntervalMs = 500
 const pollIntervalWithoutLeaderMs = 25

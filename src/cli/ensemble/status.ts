@@ -1,4 +1,4 @@
-/** Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the fail-overs. */
+/** Derives the status of an ensemble from the answers of its servers: the leader, its epoch, and the failovers. */
 import { format, zero } from "../../base/zxid.ts"
 import { parseSrvr } from "../../server/administration/srvr.ts"
 
@@ -27,7 +27,7 @@ export type EnsembleStatus = {
   /** Time at which the last leader was lost. Null while there is a leader, and before the first one. */
   readonly lostAtMs: number | null
   readonly failOvers: number
-  /** Duration of the last fail-over, during which there was no leader. */
+  /** Duration of the last failover, during which there was no leader. */
   readonly lastFailOverMs: number | null
 }
 
@@ -64,7 +64,7 @@ export const updateStatus = (
   const lost: readonly LeaderEvent[] = status.leader === null ? [] : [{ event: "lost", server: status.leader }]
   const lostAtMs = status.leader === null ? status.lostAtMs : nowMs
   if (leader === undefined) return { status: { ...status, servers, leader: null, lostAtMs }, events: lost }
-  // Electing the first leader is not a fail-over. Neither is a late answer of the leader, which keeps its epoch.
+  // Electing the first leader is not a failover. Neither is a late answer of the leader, which keeps its epoch.
   const withoutLeaderMs = lostAtMs === null || leader.epoch === status.epoch ? null : nowMs - lostAtMs
   const failedOver = withoutLeaderMs !== null
   return {

@@ -1,7 +1,6 @@
 /** The layout of every violation: the property with the values that break it, the steps that led there, and the replay command. */
 import { clipped, type Diagram, drawn } from "../../../packages/viewer/diagram.ts"
 import { wrapped } from "../../../packages/viewer/lines.ts"
-import { withPresentTerms } from "./words.ts"
 
 /** A word of a report with its meaning. The legend has it only if the report uses it. */
 export type Term = readonly [use: RegExp, meaning: string]
@@ -45,7 +44,7 @@ const zxidTerm: Term = [/(?<![\w.])\d+\.\d+(?![\w.]| s\b)/, "2.1 is a zxid: epoc
 
 const primeTerm: Term = [/\w'(?:\[| =)/, "x' is x after the last step"]
 
-const renamedTerm: Term = [/\bLeaveOffice\b/, "StopLeading: a leader's role ends"]
+const leaveTerm: Term = [/\bLeaveOffice\b/, "LeaveOffice: a leader's role ends"]
 
 /** The first sentence of a description, or all of them. */
 const sentenceText = (text: string, isWhole: boolean): string =>
@@ -81,10 +80,10 @@ export const reportLines = (report: Report, { verbose, width = usualWidth }: Sty
   ]
   const withSteps = (most?: number): readonly string[] => {
     const { lines = [], legend = [] } = diagram === undefined || diagram.rows.length === 0 ? {} : drawn(diagram, width, most)
-    const terms = [...(diagram?.hasZxids === false ? [] : [zxidTerm]), primeTerm, renamedTerm, ...(diagram?.terms ?? [])]
+    const terms = [...(diagram?.hasZxids === false ? [] : [zxidTerm]), primeTerm, leaveTerm, ...(diagram?.terms ?? [])]
     const meanings = [...legend, ...meaningsOf(terms, [...values, ...lines.toReversed()], verbose ? Number.POSITIVE_INFINITY : legendMax)]
     const body = [...head, ...lines, ...(meanings.length === 0 ? [] : wrapped("Legend: ", meanings.join(" · "), width, 2))]
-    return [...body.map(withPresentTerms), ...(body.at(-1) === "" ? [] : [""]), ...remarks, `Repeat with: ${command}`]
+    return [...body, ...(body.at(-1) === "" ? [] : [""]), ...remarks, `Repeat with: ${command}`]
   }
   if (verbose) return withSteps()
   // The legend depends on the shown steps, so the space for them is found by trying.

@@ -22,7 +22,3 @@ export const plainText = (text: string): string =>
   )
 
 export const zxidsIn = (text: string): readonly string[] => text.match(/(?<![\w.])\d+\.\d+(?!\w|\.\d| s\b)/g) ?? []
-
-/** Writes released names of actions, faults and coverage points in the present terms. Paths and commands keep their spelling. */
-export const withPresentTerms = (text: string): string =>
-  text.replaceAll(/(?<![/\w-]|server |\.sh )hand-over(?=s?\b(?![/-]|\.\w))/g, "handover").replaceAll(/\bLeaveOffice\b/g, "StopLeading")

@@ -1,4 +1,4 @@
-/** The decisions of a complete server. A mutant replaces one of them; the steps stay the same. */
+/** The decisions of a server state machine. A mutant replaces one of them; the steps stay the same. */
 import { type RepairRules, repairRules } from "../extensions/repair/state.ts"
 import { type Rules as PeerRules, rules as peerRules } from "../zookeeper/peer/rules.ts"
 

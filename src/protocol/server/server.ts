@@ -1,5 +1,5 @@
 /**
- * A complete server as a pure state machine: ZooKeeper's peer with all extensions. Processes run
+ * The server state machine, a pure function: ZooKeeper's peer with all extensions. Processes run
  * this one. order.ts joins the parts. (Spec: module CompositionRounds.)
  */
 import type { Zxid } from "../../base/zxid.ts"

@@ -1,9 +1,9 @@
-/** The state of a complete server, its inputs and its outputs: those of the peer, and those of each extension. */
+/** The state of a server state machine, its inputs and its outputs: those of the peer, and those of each extension. */
 import type { ServerId } from "../../base/ensemble.ts"
 import type * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
 import type { Decision, PeerView, RoleSettings } from "../extensions/border.ts"
 import type * as EarlyCommit from "../extensions/early-commit/early-commit.ts"
-import type * as HandOver from "../extensions/hand-over/state.ts"
+import type * as HandOver from "../extensions/handover/state.ts"
 import type * as Heartbeats from "../extensions/heartbeats/state.ts"
 import type * as Holds from "../extensions/holds/holds.ts"
 import type * as Identity from "../extensions/identity/state.ts"

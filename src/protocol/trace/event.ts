@@ -83,7 +83,7 @@ export type TracedHeartbeat = Readonly<Record<"intact" | "free" | "ready" | "fit
   readonly choice?: number
 }
 
-/** The facts from which a server takes a decision of the fail-over. */
+/** The facts from which a server takes a decision of the failover. */
 export type TracedView = {
   /** The missed beats of each link that counts as broken. */
   readonly silent: { readonly [server: string]: number }
@@ -91,7 +91,7 @@ export type TracedView = {
   readonly peers: { readonly [server: string]: TracedHeartbeat }
 }
 
-/** A decision of the fail-over. `leader` is the next leader. Only in traces of a single server. */
+/** A decision of the failover. `leader` is the next leader. Only in traces of a single server. */
 export type FailOverStep = { readonly n?: number; readonly server: number } & (
   | { readonly action: "Report"; readonly free: boolean; readonly ready: boolean; readonly view: TracedView }
   | { readonly action: "LeaveRole"; readonly view: TracedView }

@@ -3,7 +3,7 @@ import type { ServerId } from "../../base/ensemble.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
 import type { ElectionMove, Recovered, Step } from "../server/state.ts"
 import type { TraceEvent } from "./event.ts"
-import { failOverEvent } from "./fail-over.ts"
+import { failOverEvent } from "./failover.ts"
 import { peerStateOf } from "./peer-state.ts"
 import { type Served, servedOf, serveEvent, stepEvent } from "./writing.ts"
 

@@ -153,7 +153,7 @@ export const secureArrivals = ({
   const waiting = new Set<Socket>()
   /**
    * Starts only one handshake in each turn of the event loop, so that requests are processed in between. A handshake takes as long as a
-   * thousand requests, and after a fail-over, all clients connect at the same time.
+   * thousand requests, and after a failover, all clients connect at the same time.
    */
   const beginNext = (): void => {
     const [socket] = waiting

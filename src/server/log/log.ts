@@ -75,7 +75,7 @@ export const isPowerOfTen = (n: number): boolean => /^10*$/.test(String(n))
 
 /**
  * Reasons that also occur in a healthy ensemble, and are no warnings: two servers connect to each other at the same time and drop one
- * connection, clients connect before the server serves them, or a server tries the quorum port before a hand-over, or for `ok-to-stop`.
+ * connection, clients connect before the server serves them, or a server tries the quorum port before a handover, or for `ok-to-stop`.
  */
 const harmless: ReadonlySet<string> = new Set(["handshake-missing", "not_serving", "ended", "not-leading"])
 

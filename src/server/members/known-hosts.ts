@@ -1,5 +1,5 @@
 /**
- * Remembers the answers of the name service about the other servers, so that a fail-over does not depend on it. Each connection still asks first,
+ * Remembers the answers of the name service about the other servers, so that a failover does not depend on it. Each connection still asks first,
  * because a server can return with another address. (Apache keeps the last address, too: MultipleAddresses.recreateSocketAddresses.)
  */
 import { isIP } from "node:net"

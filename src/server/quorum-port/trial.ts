@@ -1,6 +1,6 @@
 /** Tries a connection to the quorum port of a server that is to become leader, with TLS and login, and closes it without a packet. */
 import type { Socket } from "node:net"
-import { trialMs } from "../../protocol/extensions/hand-over/trial.ts"
+import { trialMs } from "../../protocol/extensions/handover/trial.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
 import { dial } from "../election-port/dialing.ts"
 import type { Settings } from "./settings.ts"

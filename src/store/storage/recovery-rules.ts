@@ -1,6 +1,6 @@
 /**
  * The decisions of recovery, each in its own field, so that a test can replace a single decision with a known bug
- * (properties/worlds/mutants/storage.ts).
+ * (properties/worlds/server/mutants/storage.ts).
  */
 import { firstCounter as usualFirstCounter, isMarker, type Zxid } from "../../base/zxid.ts"
 import { adjacent, linkOf } from "./log-entry.ts"

@@ -1,5 +1,5 @@
 /** Runs `zoocheck` with the deviation that ZOOCHECK_DEVIATION names. The files on the disk stay unchanged. */
-import { deviations } from "../../../properties/worlds/mutants/answers.ts"
+import { deviations } from "../../../properties/worlds/server/mutants/answers.ts"
 import { plant } from "../../../properties/engine/mutants/loader.ts"
 
 const deviation = deviations[process.env["ZOOCHECK_DEVIATION"] ?? ""]

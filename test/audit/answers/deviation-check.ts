@@ -1,7 +1,7 @@
 /** Runs the conformance suite against a server process with an injected deviation. */
 import { fileURLToPath } from "node:url"
 import { expect } from "vitest"
-import { deviations } from "../../../properties/worlds/mutants/answers.ts"
+import { deviations } from "../../../properties/worlds/server/mutants/answers.ts"
 import { connect } from "../../../src/client/connect.ts"
 import { ownProgram } from "../../../src/testing/programs.ts"
 import { formatAddress } from "../../../src/wire/address.ts"

@@ -1,7 +1,7 @@
 // The suite finds a deviation that is injected into a server process, and names it. The nightly tier tries the other deviations.
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { deviations } from "../../../properties/worlds/mutants/answers.ts"
+import { deviations } from "../../../properties/worlds/server/mutants/answers.ts"
 import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { cases } from "../../../src/audit/answers/cases.ts"
 import { expectFound } from "./deviation-check.ts"

@@ -7,7 +7,7 @@ describe("an audited ensemble", () => {
     { kinds: ["zoocheck", "zoocheck", "zoocheck"], failOvers: 2 },
     { kinds: ["zoocheck", "Apache", "zoocheck"], failOvers: 2 },
     { kinds: ["Apache", "Apache", "Apache"], failOvers: 200 },
-  ])("violates nothing in $failOvers fail-overs ($kinds)", { timeout: timeoutMs }, expectNoViolation)
+  ])("violates nothing in $failOvers failovers ($kinds)", { timeout: timeoutMs }, expectNoViolation)
 
   it.for<Pick<Composition, "kinds">>([{ kinds: ["Apache", "Apache", "Apache"] }])(
     "does what the specification allows ($kinds)",

@@ -6,7 +6,7 @@ import { type Composition, expectAllowed, expectNoViolation, timeoutMs } from ".
 
 describe("an audited ensemble", () => {
   it.for<Composition>([{ kinds: ["Apache", "zoocheck", "Apache", "zoocheck", "Apache"], failOvers: 2, observers: [4, 5] }])(
-    "violates nothing in $failOvers fail-overs ($kinds)",
+    "violates nothing in $failOvers failovers ($kinds)",
     { timeout: timeoutMs },
     expectNoViolation,
   )

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import type { ZabMutantName } from "../../../properties/worlds/mutants/zab.ts"
+import type { ZabMutantName } from "../../../properties/worlds/zab/mutants/zab.ts"
 import type { Step } from "../../../properties/worlds/zab/report/lines.ts"
 import type { World } from "../../../properties/worlds/zab/world/world.ts"
 import { type QuorumConnection, quorumConnection } from "../../../src/audit/wire/quorum-connection.ts"
@@ -100,9 +100,9 @@ describe("the rules for packets", () => {
   it("follow from properties of the specification, and are described in the documentation", () => {
     const properties = readFileSync(new URL("../../../spec/zab/SyncProperties.tla", import.meta.url), "utf8")
     const page = readFileSync(new URL("../../../docs/audit-wire.md", import.meta.url), "utf8")
-    for (const [rule, { promise, property }] of Object.entries(wireRules)) {
+    for (const [rule, { guarantee, property }] of Object.entries(wireRules)) {
       expect(properties).toMatch(new RegExp(`^${property} ==`, "m"))
-      expect(page).toContain(`| \`${rule}\` | ${promise} | \`${property}\` |`)
+      expect(page).toContain(`| \`${rule}\` | ${guarantee} | \`${property}\` |`)
     }
   })
 

@@ -8,7 +8,7 @@ import { modelNamed, specFolder } from "../../../src/cli/spec/files.ts"
 import { inputOf } from "../../../src/cli/spec/load.ts"
 
 describe("check:model with TLC", () => {
-  it("prints the promises and exits with 0 if all results match the manifest", () => {
+  it("prints the guarantees and exits with 0 if all results match the manifest", () => {
     const { code, stdout, stderr } = checkModel(["--engine", "tlc"], withTlc(scratch()))
     expect(stderr).toBe("")
     expect(stdout).toMatch(/^check:model: 5 models, 5 runs, \d+ at a time, on tlc/)

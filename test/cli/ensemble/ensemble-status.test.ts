@@ -27,13 +27,13 @@ const eventsOf = (...updates: readonly (readonly ServerStatus[])[]): readonly Le
 }
 
 describe("updateStatus", () => {
-  it("reports the first leader without a fail-over time", () => {
+  it("reports the first leader without a failover time", () => {
     expect(eventsOf([looking, looking, looking], [serves("follower", 1), looking, serves("leader", 1)])).toEqual([
       { event: "leads", server: 3, epoch: 1, withoutLeaderMs: null },
     ])
   })
 
-  it("measures a fail-over from the loss of the leader to the next leader", () => {
+  it("measures a failover from the loss of the leader to the next leader", () => {
     const first = [serves("follower", 1), serves("follower", 1), serves("leader", 1)]
     const last = [serves("follower", 2), serves("leader", 2), looking]
     expect(eventsOf(first, [looking, looking, down], [looking, looking, down], last).slice(1)).toEqual([
@@ -50,7 +50,7 @@ describe("updateStatus", () => {
     ])
   })
 
-  it("counts a fail-over for each change of the epoch, and reports the loss of the previous leader before it", () => {
+  it("counts a failover for each change of the epoch, and reports the loss of the previous leader before it", () => {
     const server = fc.constantFrom(looking, down, serves("follower", 1), serves("leader", 1), serves("leader", 2), serves("leader", 3))
     fc.assert(
       fc.property(fc.array(fc.tuple(server, server, server), { maxLength: 12 }), (updates) => {
@@ -116,7 +116,7 @@ describe("the display of an ensemble", () => {
     const text = outputOf(true, false)
     const lines = ["server 1  127.0.0.1:2181  leader    epoch 2  zxid 0x20000000", "server 2  127.0.0.1:2182  down"]
     for (const line of lines) expect(text).toContain(`${line.slice(0, 59)}\n`)
-    expect(text).toContain("1 fail-over, the last one took 0.31 s  up 1 s")
+    expect(text).toContain("1 failover, the last one took 0.31 s  up 1 s")
     expect(text.endsWith("\u001b[3A\u001b[J")).toBe(true)
   })
 

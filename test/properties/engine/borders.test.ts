@@ -10,7 +10,7 @@ const filesIn = (...folders: readonly string[]): readonly string[] =>
   )
 
 /** Mutants quote the sources. */
-const simulations = filesIn("campaigns", "worlds").filter((file) => !file.startsWith("worlds/mutants/"))
+const simulations = filesIn("campaigns", "worlds", "rounds", "traces").filter((file) => !file.includes("/mutants/"))
 
 const codeOf = (file: string): string => readFileSync(`properties/${file}`, "utf8").replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, "")
 
@@ -43,25 +43,25 @@ it("no check and no shrinker searches in a log line or a message", () => {
   const judges = [
     ...filesIn(
       "engine/scenarios",
-      "worlds/rounds",
+      "rounds",
       "worlds/disk",
       ...["checks", "conditions", "faults", "operator", "recipes", "service"].map((name) => `worlds/server/${name}`),
     ),
     "engine/shrinking.ts",
-    "worlds/recovery-notes.ts",
+    "engine/recovery-notes.ts",
     "worlds/server/runs.ts",
     "worlds/server/parts.ts",
     "campaigns/server/scenarios.ts",
     "campaigns/leases/judge.ts",
     "campaigns/leases/report.ts",
-    "campaigns/leases/situations.ts",
+    "campaigns/leases/coverage-points.ts",
   ]
   expect(matching(judges, parsing)).toEqual([
     // The first and the last check what the log tells an operator. Real processes report their events only in their logs.
-    "worlds/recovery-notes.ts",
-    "worlds/rounds/log.ts",
+    "engine/recovery-notes.ts",
+    "rounds/log.ts",
     // Its results only select the events of a report.
-    "worlds/rounds/named.ts",
+    "rounds/named.ts",
     "worlds/server/checks/log.ts",
   ])
 })
@@ -79,10 +79,10 @@ it("the reports of full-server simulations get their facts as data", () => {
     "engine/report/timeline.ts",
   ]
   expect(matching(reports, searching)).toEqual([])
-  expect(matching(["worlds/rounds/named.ts", "worlds/server/checks/log.ts"], searching)).toHaveLength(2)
+  expect(matching(["rounds/named.ts", "worlds/server/checks/log.ts"], searching)).toHaveLength(2)
   // These get only a text from `src`: a message of the audit, a line of a log or of a trace, or the error that has ended a server.
   expect(matching(simulations, /(?:rounds|\.)\/named\.ts"/)).toEqual([
-    "worlds/rounds/round.ts",
+    "rounds/round.ts",
     "worlds/server/checks/core-steps.ts",
     "worlds/server/checks/log.ts",
     "worlds/server/checks/wire-checks.ts",

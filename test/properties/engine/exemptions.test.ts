@@ -20,7 +20,7 @@ it.each(all)("$name has a line in the known limits, and a stored run", ({ limit:
   expect(readFinding(run)).toBeDefined()
 })
 
-// corpus.test.ts shows that these runs pass with their exemptions. The runs of complete servers need a thread, and have their own test.
+// corpus.test.ts shows that these runs pass with their exemptions. The runs of full servers need a thread, and have their own test.
 it.each(all.filter(({ run }) => !run.startsWith("server/")))("$run violates its property without $name", async ({ name, run }) => {
   const { violatesAgain } = run.startsWith("elections/") ? findingsOf(electionWalk) : findingsOf(timedWalk)
   expect(await withoutExemption(name, () => violatesAgain(JSON.parse(readFinding(run)!) as never))).toBe(true)

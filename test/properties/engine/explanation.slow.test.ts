@@ -1,4 +1,4 @@
-// The reports of random walks name the first effect of a seeded fault, and show the end of the run.
+// The reports of random walks name the first effect of a mutant, and show the end of the run.
 import { expect, it } from "vitest"
 import { findingsOf } from "../../../properties/engine/walk/finding.ts"
 import { electionWalk } from "../../../properties/campaigns/elections/walk.ts"
@@ -12,14 +12,16 @@ const storedRun = <Finding extends { readonly mutant: string | undefined }>(
   name: string,
 ): Finding => readCorpus().find(({ finding }) => finding.mutant === name)!.finding
 
-it("names the first step that a seeded fault changes, in each stored run", () => {
+it("names the first step that a mutant changes, in each stored run", () => {
   const explained = [
     ...elections.readCorpus().map(({ file, finding }) => ({ file, lines: elections.explain(finding) })),
     ...zab.readCorpus().map(({ file, finding }) => ({ file, lines: zab.explain(finding) })),
     ...machine.readCorpus().map(({ file, finding }) => ({ file, lines: machine.explain(finding) })),
   ]
   expect(explained.length).toBeGreaterThan(50)
-  const wrong = explained.filter(({ file, lines }) => file.startsWith("protocol-") === lines[0]?.includes("from the run without the fault"))
+  const wrong = explained.filter(
+    ({ file, lines }) => file.startsWith("protocol-") === lines[0]?.includes("from the run without the mutant"),
+  )
   expect(wrong.map(({ file }) => file)).toEqual([])
 })
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { judgementOf as judgementWith, minCpuSeconds } from "../../../properties/engine/judgement.ts"
 import { UsageError } from "../../../properties/engine/options.ts"
 import { readOptions } from "../../../properties/campaigns/elections/main.ts"
-import { missingIn } from "../../../properties/campaigns/elections/situations.ts"
+import { missingIn } from "../../../properties/campaigns/elections/coverage-points.ts"
 import { electionWalk, type Tally } from "../../../properties/campaigns/elections/walk.ts"
 import { commandOf } from "../../../properties/engine/walk/play.ts"
 
@@ -12,7 +12,7 @@ const { counters } = electionWalk
 
 const everything = (cpuSeconds: number): Tally => {
   const tally = counters.empty()
-  for (const table of [tally.events, tally.actions, tally.sometimes] as Record<string, number>[])
+  for (const table of [tally.events, tally.actions, tally.points] as Record<string, number>[])
     for (const name of Object.keys(table)) table[name] = 1
   tally.cpuMs = 1000 * cpuSeconds
   return tally
@@ -27,10 +27,10 @@ describe("a campaign", () => {
     expect(judgementOf(everything(1), any, 1, undefined).exitCode).toBe(1)
   })
 
-  it("fails if an expected situation never occurred", () => {
+  it("fails if an expected coverage point never occurred", () => {
     const tally = everything(minCpuSeconds + 1)
-    tally.sometimes["two leaders"] = 0
-    expect(judgementOf(tally, any, 0, undefined)).toMatchObject({ exitCode: 1, missing: [{ kind: "sometimes", name: "two leaders" }] })
+    tally.points["two leaders"] = 0
+    expect(judgementOf(tally, any, 0, undefined)).toMatchObject({ exitCode: 1, missing: [{ kind: "points", name: "two leaders" }] })
   })
 
   it("reports that the time was too short to decide", () => {
@@ -43,7 +43,7 @@ describe("a campaign", () => {
 
   it("expects only what is possible with its options", () => {
     const tally = everything(100)
-    tally.sometimes["two leaders"] = 0
+    tally.points["two leaders"] = 0
     tally.actions.Reconsider = 0
     expect(missingIn(tally, { ...any, maxServers: 2 })).toEqual([])
     expect(missingIn(tally, { ...any, maxServers: 3 })).toHaveLength(2)
@@ -54,7 +54,7 @@ describe("a campaign", () => {
     ["AnswerObserver", "observer finds its place", 4],
   ] as const)("requires %s and '%s' from %i servers on", (action, point, maxServers) => {
     const tally = everything(100)
-    tally.actions[action] = tally.sometimes[point] = 0
+    tally.actions[action] = tally.points[point] = 0
     expect(missingIn(tally, { maxServers: maxServers - 1 })).toEqual([])
     expect(missingIn(tally, { maxServers })).toHaveLength(2)
   })
@@ -104,6 +104,6 @@ describe("the counters", () => {
   it("add up over threads", () => {
     const sum = everything(1)
     counters.add(sum, everything(2))
-    expect(sum).toMatchObject({ cpuMs: 3000, actions: { Cut: 2 }, events: { Lose: 2 }, sometimes: { "round jump": 2 } })
+    expect(sum).toMatchObject({ cpuMs: 3000, actions: { Cut: 2 }, events: { Lose: 2 }, points: { "round jump": 2 } })
   })
 })

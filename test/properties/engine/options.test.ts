@@ -17,7 +17,7 @@ import {
 const options = {
   rounds: integer("number of rounds", 1, 3, 100),
   share: decimal("share of faults", 0.1, 0.5),
-  mutant: oneOf("a seeded fault", ["AckBeforeLog", "AckBeforeFlush"]),
+  mutant: oneOf("a mutant", ["AckBeforeLog", "AckBeforeFlush"]),
   part: someOf("parts", ["elections", "catch-up"], "all"),
   "no-keep": flag("stores nothing"),
   save: text("FILE", "saves the result"),
@@ -64,7 +64,7 @@ Tests.
 
   --rounds N     number of rounds (default: 3)
   --share N      share of faults (default: 0.5)
-  --mutant NAME  a seeded fault: AckBeforeLog, AckBeforeFlush
+  --mutant NAME  a mutant: AckBeforeLog, AckBeforeFlush
   --part NAMES   parts, separated by commas: elections, catch-up (default: all)
   --no-keep      stores nothing
   --save FILE    saves the result

@@ -5,8 +5,8 @@ import { familyNames, storedMutantsOf } from "../../../properties/campaigns/serv
 import { exemptions } from "../../../properties/engine/exemptions.ts"
 import { edited } from "../../../properties/engine/mutants/loader.ts"
 import { folderOf } from "../../../properties/engine/scenarios/stored.ts"
-import { testsOfMutants } from "../../../properties/worlds/mutants/direct-tests.ts"
-import { sourceMutants } from "../../../properties/worlds/mutants/sources.ts"
+import { testsOfMutants } from "../../../properties/worlds/server/mutants/direct-tests.ts"
+import { sourceMutants } from "../../../properties/worlds/server/mutants/sources.ts"
 import type { Scenario } from "../../../properties/worlds/server/scenario.ts"
 import { storedRuns } from "./replays.ts"
 
@@ -27,7 +27,7 @@ it("each run has a valid scenario, and names a witness", () => {
   }
 })
 
-it("each run of complete servers has early commits, as servers have by default", () => {
+it("each run of full servers has early commits, as servers have by default", () => {
   const others = storedRuns.filter(
     ({ campaign, finding }) => campaign.folder === "server" && (finding.scenario as Scenario).earlyCommit !== true,
   )
@@ -44,7 +44,7 @@ it("the direct tests of mutants exist", () => {
   expect([...testsOfMutants].filter(([name, file]) => !(name in sourceMutants && existsSync(file)))).toEqual([])
 })
 
-it("each exemption of complete servers has a run that needs it", () => {
+it("each exemption of full servers has a run that needs it", () => {
   for (const [name, { run }] of Object.entries(exemptions).filter(([, one]) => one.run.startsWith("server/")))
     expect(witnesses[paths.indexOf(run)], run).toMatchObject({ without: name })
 })

@@ -1,7 +1,7 @@
 /** The tests that stand for regression cases fail with their mutants. */
 import { spawnSync } from "node:child_process"
 import { expect, it } from "vitest"
-import { testsOfMutants } from "../../../properties/worlds/mutants/direct-tests.ts"
+import { testsOfMutants } from "../../../properties/worlds/server/mutants/direct-tests.ts"
 
 it.each([...testsOfMutants])("the mutant %s fails %s", (mutant, file) => {
   const preload = new URL("with-mutant.ts", import.meta.url)

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest"
 import type { Kept, ViolatingRun } from "../../../properties/engine/corpus.ts"
 import { findingsOf } from "../../../properties/engine/walk/finding.ts"
-import { earlyCommitMutants } from "../../../properties/worlds/mutants/early-commit.ts"
-import { repairMutantNames } from "../../../properties/worlds/mutants/machine.ts"
-import { serverMutantNames } from "../../../properties/worlds/mutants/server.ts"
+import { earlyCommitMutants } from "../../../properties/worlds/machine/mutants/early-commit.ts"
+import { repairMutantNames } from "../../../properties/worlds/machine/mutants/all.ts"
+import { serverMutantNames } from "../../../properties/worlds/machine/mutants/server.ts"
 import { timedWalk } from "../../../properties/campaigns/invariants/timed/walk.ts"
 import { logWalk } from "../../../properties/campaigns/log/walk.ts"
 import { findings as elections } from "../worlds/elections/runs.ts"
@@ -44,17 +44,17 @@ const describeCorpus = <Finding extends ViolatingRun & { readonly reaches?: read
 
 describeCorpus("elections", 25, elections)
 describeCorpus("Zab", 25, zab)
-describeCorpus("complete servers", 10, machine)
-describeCorpus("complete servers with a clock", 4, findingsOf(timedWalk))
+describeCorpus("server state machines", 10, machine)
+describeCorpus("server state machines with a clock", 4, findingsOf(timedWalk))
 describeCorpus("the replicated log", 0, findingsOf(logWalk))
 
-it("the corpus of complete servers has a run for each of their mutants", () => {
+it("the corpus of server state machines has a run for each of their mutants", () => {
   expect(machine.readCorpus().map(({ finding }) => finding.mutant)).toEqual(
     expect.arrayContaining([...serverMutantNames, ...Object.keys(earlyCommitMutants)]),
   )
 })
 
-it("a run of complete servers in the form of earlier versions is repeated", async () => {
+it("a run of server state machines in the form of earlier versions is repeated", async () => {
   const { finding } = machine.readCorpus().find((one) => one.finding.mutant === "VotesBeforeFlush")!
   const constants = { ...finding.constants, remembers: true, removesLeaders: true }
   expect(await machine.violatesAgain({ ...finding, constants })).toBe(true)

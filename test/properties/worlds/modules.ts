@@ -1,11 +1,11 @@
-/** Subjects that are JavaScript modules: the state machines of src/, also with seeded faults. */
+/** Subjects that are JavaScript modules: the state machines of src/, also with mutants. */
 import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { type MutantName, mutantNamed } from "../../../properties/worlds/mutants/registry.ts"
-import { type ServerMutantName, serverMutantNamed } from "../../../properties/worlds/mutants/server.ts"
-import { type ZabMutantName, zabMutantNamed } from "../../../properties/worlds/mutants/zab.ts"
+import { type MutantName, mutantNamed } from "../../../properties/worlds/elections/mutants/election.ts"
+import { type ServerMutantName, serverMutantNamed } from "../../../properties/worlds/machine/mutants/server.ts"
+import { type ZabMutantName, zabMutantNamed } from "../../../properties/worlds/zab/mutants/zab.ts"
 import * as ElectionWorld from "../../../properties/worlds/elections/world/world.ts"
 import * as ServerWorld from "../../../properties/worlds/machine/world.ts"
 import { type Machine, withCommitThread } from "../../../properties/worlds/zab/world/machine.ts"
@@ -54,7 +54,7 @@ export const strictFollowerPart = (): FollowerPart<State & { readonly hasRefused
   }
 }
 
-/** The complete server, or a mutant of it. If `hides` is true, the state shows only the required fields. */
+/** The server state machine, or a mutant of it. If `hides` is true, the state shows only the required fields. */
 export const serverPart = (mutant?: ServerMutantName, hides = false): ServerPart => {
   const { around, server } = mutant === undefined ? ServerWorld.protocol : serverMutantNamed(mutant).decorate(ServerWorld.protocol)
   const machine = around(createServer(server) as unknown as Server)

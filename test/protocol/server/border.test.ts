@@ -1,6 +1,6 @@
 /** An extension that concerns only time cannot get past those that guard data. */
 import { expect, expectTypeOf, it } from "vitest"
-import type { Step as HandOver } from "../../../src/protocol/extensions/hand-over/state.ts"
+import type { Step as HandOver } from "../../../src/protocol/extensions/handover/state.ts"
 import type { Step as Heartbeats } from "../../../src/protocol/extensions/heartbeats/state.ts"
 import type { Step as QuickElection } from "../../../src/protocol/extensions/quick-election/quick-election.ts"
 import { possiblyNew } from "../../../src/protocol/extensions/repair/shortage.ts"

@@ -1,7 +1,7 @@
 /** The property that a recovery from a fuzzy snapshot and a log is exact, and its mutants. */
 import fc from "fast-check"
 import { expect } from "vitest"
-import { type TreeMutantName, treeMutants, type TreeRules } from "../../../properties/worlds/mutants/tree.ts"
+import { type TreeMutantName, treeMutants, type TreeRules } from "../../../properties/worlds/server/mutants/tree.ts"
 import { contentText } from "./content-text.ts"
 import { livedAndRecovered } from "./fuzzy-replay.ts"
 import { arbitraryChoices, historyOf } from "./histories.ts"

@@ -4,7 +4,7 @@ import { type Applied, digestOf, expectDigest, lastZxid } from "../../../src/sto
 import { beginSnapshot, type Snapshot } from "../../../src/store/tree/snapshot.ts"
 import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { treeIn } from "./tree-in.ts"
-import type { TreeRules } from "../../../properties/worlds/mutants/tree.ts"
+import type { TreeRules } from "../../../properties/worlds/server/mutants/tree.ts"
 import type { History } from "./histories.ts"
 import { undefinedIds } from "./undefined-ids.ts"
 

@@ -1,7 +1,7 @@
 /** Random histories that reveal a mutant of the tree shrink well. */
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { treeRules } from "../../../properties/worlds/mutants/tree.ts"
+import { treeRules } from "../../../properties/worlds/server/mutants/tree.ts"
 import { historyOf } from "./histories.ts"
 import { mutants, recoveryIsExact } from "./exact-recovery.ts"
 

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type TreeMutantName, treeMutants, treeRules } from "../../../properties/worlds/mutants/tree.ts"
+import { type TreeMutantName, treeMutants, treeRules } from "../../../properties/worlds/server/mutants/tree.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes, digestOf } from "../../../src/store/tree/apply.ts"
 import { contentOf } from "../../../src/store/tree/content.ts"

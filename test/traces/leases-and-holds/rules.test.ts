@@ -1,8 +1,8 @@
 /** Each condition of module FailOverTrace rejects a trace that differs from an allowed one in a few events. */
 import { expect, it } from "vitest"
-import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
-import { openFailOverTrace } from "../../../properties/worlds/traces/fail-over.ts"
-import type { FailOverStep } from "../../../src/server/tracing/fail-over-event.ts"
+import { checkEmbedded } from "../../../properties/traces/embedded.ts"
+import { openFailOverTrace } from "../../../properties/traces/failover.ts"
+import type { FailOverStep } from "../../../src/server/tracing/failover-event.ts"
 
 /** A number sets the time of the next events. */
 type Steps = readonly (FailOverStep | number)[]

@@ -3,9 +3,9 @@ import { expect, it, onTestFinished } from "vitest"
 import type { Condition } from "../../../properties/worlds/server/campaigns.ts"
 import type { ObservedPlan as Plan } from "../../properties/worlds/server/player.ts"
 import { playerOf } from "../../properties/worlds/server/player.ts"
-import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
-import { openFailOverTrace } from "../../../properties/worlds/traces/fail-over.ts"
-import type { FailOverEvent } from "../../../src/server/tracing/fail-over-event.ts"
+import { checkEmbedded } from "../../../properties/traces/embedded.ts"
+import { openFailOverTrace } from "../../../properties/traces/failover.ts"
+import type { FailOverEvent } from "../../../src/server/tracing/failover-event.ts"
 
 /** The searches end at the first suitable run, so that a change of the simulation needs no new seeds. */
 const firstSeed = 3

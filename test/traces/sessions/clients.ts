@@ -9,7 +9,7 @@ import type { Client as Served } from "../../../src/service/service.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import * as Jute from "../../../src/wire/jute.ts"
 import { connectFrame, type Identity, requestFrame } from "../../../properties/worlds/server/service/clients/connection.ts"
-import type { TracedPacket } from "../../../properties/worlds/traces/sessions/trace-file.ts"
+import type { TracedPacket } from "../../../properties/traces/sessions/trace-file.ts"
 import { type Servers, sessionTimeoutMs } from "./servers.ts"
 
 /** The parent of all ephemeral nodes. Clients read and watch its children. */

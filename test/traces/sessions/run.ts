@@ -10,7 +10,7 @@ import type { Txn } from "../../../src/store/tree/txn.ts"
 import { isMalformed } from "../../../src/wire/jute.ts"
 import { Random } from "../../../src/base/random.ts"
 import { ask, begin, type Client, connect, disconnect, hear, look, newClient } from "./clients.ts"
-import type { TracedTree, TracedTxn, TraceEvent, TraceHeader } from "../../../properties/worlds/traces/sessions/trace-file.ts"
+import type { TracedTree, TracedTxn, TraceEvent, TraceHeader } from "../../../properties/traces/sessions/trace-file.ts"
 import { type Entry, type Servers, serversOf } from "./servers.ts"
 
 const nodes = ["/a", "/b"] as const

@@ -6,9 +6,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { runCheckTrace } from "../../../properties/commands/check-trace/command.ts"
-import { TraceError } from "../../../properties/worlds/traces/lines.ts"
-import { checkEmbedded, type Outcome } from "../../../properties/worlds/traces/embedded.ts"
-import { openSessionTrace } from "../../../properties/worlds/traces/sessions/trace-file.ts"
+import { TraceError } from "../../../properties/traces/lines.ts"
+import { checkEmbedded, type Outcome } from "../../../properties/traces/embedded.ts"
+import { openSessionTrace } from "../../../properties/traces/sessions/trace-file.ts"
 import { textOf, traceOfRun } from "./run.ts"
 
 const check = async (lines: readonly unknown[]): Promise<Outcome> =>
@@ -74,7 +74,7 @@ describe("a trace of sessions", () => {
     ["a node has another owner on a server", 9, { after: { owner: { "/b": "c1" } } }],
     ["a learner applies a transaction before the leader", 2, { server: 2 }],
     ["a transaction belongs to another client", 8, { txn: { zxid: second, type: "create", client: "c2", paths: ["/a"] } }],
-    ["a fail-over loses an applied transaction", 12, { last: first }],
+    ["a failover loses an applied transaction", 12, { last: first }],
     ["a server refuses a client that has seen no newer transaction", 13, { action: "TurnAway" }],
   ] as const)("is rejected if %s", async (_, index, event) => {
     expect(await check(withEvent(index, event))).toMatchObject({ _tag: "Rejected", events: index })
@@ -121,7 +121,7 @@ const moduleUrl = (path: string): string => JSON.stringify(new URL(path, import.
 /** The trace of a run in another process, which loads the service with a mutant. */
 const withMutant = (name: string, seed: number): readonly unknown[] => {
   const program = `import { plant } from ${moduleUrl("../../../properties/engine/mutants/loader.ts")}
-import { sourceMutants } from ${moduleUrl("../../../properties/worlds/mutants/sources.ts")}
+import { sourceMutants } from ${moduleUrl("../../../properties/worlds/server/mutants/sources.ts")}
 plant(sourceMutants.${name}.edits)
 const { traceOfRun } = await import(${moduleUrl("run.ts")})
 console.log(JSON.stringify(traceOfRun(${seed})))`

@@ -2,8 +2,8 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { areNear } from "../../../properties/worlds/zab/checks/near.ts"
-import { Configurations } from "../../../properties/worlds/traces/zab/changes.ts"
-import { coreOfServer } from "../../../properties/worlds/traces/zab/core.ts"
+import { Configurations } from "../../../properties/traces/zab/changes.ts"
+import { coreOfServer } from "../../../properties/worlds/zab/checks/recorded-core.ts"
 import { type Ensemble, ensembleOf, isQuorum, majority, quorumsMeet } from "../../../src/base/ensemble.ts"
 import type { ZabEvent } from "../../../src/protocol/trace/event.ts"
 

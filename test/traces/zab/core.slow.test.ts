@@ -5,9 +5,10 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { judgeFrom } from "../../../properties/campaigns/machine/walk.ts"
 import { runCheckTrace } from "../../../properties/commands/check-trace/command.ts"
-import { wrongStepIn } from "../../../properties/worlds/traces/zab/core.ts"
-import { openServerTrace } from "../../../properties/worlds/traces/zab/server-trace.ts"
-import { coreRules, repairRules } from "../../../properties/worlds/zab/checks/core.ts"
+import { wrongStepIn } from "../../../properties/worlds/zab/checks/recorded-core.ts"
+import { openServerTrace } from "../../../properties/traces/zab/server-trace.ts"
+import { repairRules } from "../../../properties/traces/zab/changes.ts"
+import { coreRules } from "../../../properties/worlds/zab/checks/core.ts"
 import { zabHeader } from "../../../src/protocol/trace/zab-steps.ts"
 import { recordedIn } from "../../properties/worlds/machine/recorded.ts"
 import { findings, serverRun } from "../../properties/worlds/machine/runs.ts"
@@ -19,7 +20,7 @@ const tracesOf = (...run: Parameters<typeof recordedIn>) =>
     trace: openServerTrace("zab.ndjson", new TextEncoder().encode(textOf(zab))),
   }))
 
-/** The traces of a random run of complete servers, which continues after a violation. */
+/** The traces of a random run of server state machines, which continues after a violation. */
 const tracesIn = async (seed: number, mutant?: string) => tracesOf(await serverRun(seed, { mutant, only: "none" }), mutant)
 
 /** The first trace with a step that breaks a rule, or this rule. */

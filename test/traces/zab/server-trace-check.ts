@@ -1,8 +1,8 @@
 /** Checks the traces of simulated servers against the specification. */
 import { expect } from "vitest"
-import { checkEmbedded } from "../../../properties/worlds/traces/embedded.ts"
-import { wrongStepIn } from "../../../properties/worlds/traces/zab/core.ts"
-import { openServerTrace } from "../../../properties/worlds/traces/zab/server-trace.ts"
+import { checkEmbedded } from "../../../properties/traces/embedded.ts"
+import { wrongStepIn } from "../../../properties/worlds/zab/checks/recorded-core.ts"
+import { openServerTrace } from "../../../properties/traces/zab/server-trace.ts"
 import { recordedIn, type Traces } from "../../properties/worlds/machine/recorded.ts"
 import { serverRun } from "../../properties/worlds/machine/runs.ts"
 import { textOf } from "../traces.ts"

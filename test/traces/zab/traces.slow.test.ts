@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { runCheckTrace } from "../../../properties/commands/check-trace/command.ts"
-import { TraceError } from "../../../properties/worlds/traces/lines.ts"
+import { TraceError } from "../../../properties/traces/lines.ts"
 import { check, linesOfRun, type Loose, opened, textOf } from "./traces.ts"
 
 describe("the trace of a run", () => {

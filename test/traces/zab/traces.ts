@@ -1,8 +1,8 @@
 /** Traces of random Zab runs for the tests. */
-import { checkEmbedded, type Outcome } from "../../../properties/worlds/traces/embedded.ts"
-import type { TraceFile } from "../../../properties/worlds/traces/reading.ts"
-import { openZabTrace } from "../../../properties/worlds/traces/zab/trace-file.ts"
-import { traceOfRun } from "../../../properties/worlds/traces/zab/recording.ts"
+import { checkEmbedded, type Outcome } from "../../../properties/traces/embedded.ts"
+import type { TraceFile } from "../../../properties/traces/reading.ts"
+import { openZabTrace } from "../../../properties/traces/zab/trace-file.ts"
+import { traceOfRun } from "../../../properties/worlds/zab/checks/recording.ts"
 import type { Options } from "../../../properties/campaigns/zab/walk.ts"
 import { zabRun } from "../../properties/worlds/zab/runs.ts"
 

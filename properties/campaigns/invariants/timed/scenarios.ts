@@ -12,17 +12,17 @@ import { type Act, acts, ending, load, rest, run, starts, type Victim, victimOf 
 import { type Aim, aimNames } from "../../../worlds/timed/aims.ts"
 import * as Drills from "../../../worlds/timed/drills.ts"
 import type { Event, Run } from "../../../worlds/timed/events.ts"
-import { progressMs } from "../../../worlds/timed/checks/fail-over.ts"
-import { canCommunicate } from "../../../worlds/timed/situation.ts"
+import { progressMs } from "../../../worlds/timed/checks/failover.ts"
+import { canCommunicate } from "../../../worlds/timed/predicates.ts"
 import { type Constants, specifiedCounterMax, type World } from "../../../worlds/timed/world.ts"
 
 /** The acts that have little effect on other servers. */
-const ofLeaders: readonly Act[] = ["hand-over", "lost proposals", "reconfig"]
+const ofLeaders: readonly Act[] = ["handover", "lost proposals", "reconfig"]
 
 /** The rare steps that an act causes. The next fault mostly begins at one of them. */
 const consequences: Readonly<Partial<Record<Act, readonly Aim[]>>> = {
-  stop: ["a hand-over"],
-  "hand-over": ["a hand-over"],
+  stop: ["a handover"],
+  handover: ["a handover"],
   "lost proposals": ["a truncation"],
   "lost files": ["a repair", "a snapshot"],
   reconfig: ["a change of members"],
@@ -88,7 +88,7 @@ const failures: readonly Act[] = [
   "lost proposals",
   "lost proposals",
   "stop",
-  "hand-over",
+  "handover",
   "pause",
   "hung disk",
   "hung disk",
@@ -187,7 +187,7 @@ const scenariosWith = (
       bits,
     )
     .map(([drawn, changed, episodes, seed]) => {
-      // `reconfigEnabled` alone must change no promise.
+      // `reconfigEnabled` alone must change no guarantee.
       const constants = { ...drawn, notices: noticesOf(seed), ...(seed % 7 === 0 && { spares: 0 }), ...changed }
       const count = constants.voters + constants.observers
       const scripts: readonly Script<World, Event>[] = [
@@ -228,7 +228,7 @@ const frequent = (count: number, act: Act): readonly Act[] => times(count, act)
 
 /** Runs with random episodes, and short epochs. */
 export const timedScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.oneof(
-  { weight: 18, arbitrary: scenariosWith(fc.constant({}), ["hand-over", "stop"], 5) },
+  { weight: 18, arbitrary: scenariosWith(fc.constant({}), ["handover", "stop"], 5) },
   { weight: 8, arbitrary: scenariosWith(withLosses, [...frequent(10, "lost files"), "continue"], 4) },
   { weight: 2, arbitrary: scenariosWith(withSpares, frequent(16, "reconfig"), 4) },
   { weight: 3, arbitrary: scenariosWith(withIds({}), [], 0, Drills.mixUp) },
@@ -308,7 +308,7 @@ export const allScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc.
 /** Short runs in which leaders often end with proposals of their own, so that their logs are truncated. */
 export const briefScenarios = scenariosWith(fc.constant({ windowSize: 5 }), frequent(30, "lost proposals"), 2)
 
-/** One fail-over follows the other, so that few steps are idle heartbeats. */
+/** One failover follows the other, so that few steps are idle heartbeats. */
 export const denseScenarios: fc.Arbitrary<Scenario<World, Event, Constants>> = fc
   .tuple(usual, among(...times(11, 3), 5), fc.array(bits, { minLength: 1, maxLength: 10, size: "max" }), bits)
   .map(([drawn, voters, seeds, seed]) => {

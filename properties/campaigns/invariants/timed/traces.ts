@@ -5,10 +5,10 @@ import type { Tested } from "../../../engine/replay.ts"
 import { stepsFrom } from "../../../engine/walk/walk.ts"
 import { protocol } from "../../../worlds/machine/world.ts"
 import type { Event } from "../../../worlds/timed/events.ts"
-import { isGivenUp } from "../../../worlds/timed/situation.ts"
+import { isGivenUp } from "../../../worlds/timed/predicates.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { type Moment, serverAt, type World } from "../../../worlds/timed/world.ts"
-import { Recorder, rejectionIn, rulesOf } from "../../../worlds/traces/recorder.ts"
+import { Recorder, rejectionIn, rulesOf } from "../../../worlds/machine/recorder.ts"
 
 /** The beginning of a run before a second `continue`, after which the epochs are too high for the specification. */
 const traceable = (events: readonly Event[]): readonly Event[] => {

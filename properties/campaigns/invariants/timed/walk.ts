@@ -1,4 +1,4 @@
-/** Random runs of complete servers with a clock. */
+/** Random runs of server state machines with a clock. */
 import type { Finding } from "../../../engine/walk/finding.ts"
 import { defineWalk, type Judge, type RunOptions, stepsFrom, walkCounters } from "../../../engine/walk/walk.ts"
 import { machineWalk } from "../../machine/walk.ts"

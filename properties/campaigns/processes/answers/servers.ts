@@ -5,7 +5,7 @@ import { apache, type Product, zoocheck } from "../tools/product.ts"
 import type { Exclusion } from "../../../../src/audit/answers/features.ts"
 import { type Profile, type ProfileName, profiles } from "../../../../src/audit/answers/profiles.ts"
 import { ask } from "../../../../src/audit/live/clients/status.ts"
-import { treeOf } from "../../../worlds/rounds/disks.ts"
+import { treeOf } from "../../../rounds/disks.ts"
 
 /** Properties of all servers. There is no power loss, so Apache's servers need not flush their logs. Small logs are read faster at the end. */
 const common = ["-Dzookeeper.forceSync=no", "-Dzookeeper.preAllocSize=64"]

@@ -16,14 +16,7 @@ import { UsageError } from "../../../engine/options.ts"
 import { freePorts } from "./ports.ts"
 import { losePower } from "./power-loss.ts"
 import { serverProcess } from "./server-process.ts"
-import {
-  type Ensemble,
-  type EnsembleOptions,
-  type Member,
-  noFaults,
-  type OtherProgram,
-  type Proxy,
-} from "../../../worlds/rounds/ensemble.ts"
+import { type Ensemble, type EnsembleOptions, type Member, noFaults, type OtherProgram, type Proxy } from "../../../rounds/ensemble.ts"
 
 /** Options for a faster start and less memory than with Java's defaults, because campaigns restart the servers often. */
 const javaOptions = ["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"] as const

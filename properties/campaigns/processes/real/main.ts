@@ -1,6 +1,6 @@
 /** `npm run campaign -- real`: runs servers as processes under kill -9, power loss, pauses, partitions and full disks, and checks everything that clients see. */
-import { playRound } from "../../../worlds/rounds/round.ts"
-import { faultKinds } from "../../../worlds/rounds/faults.ts"
+import { playRound } from "../../../rounds/round.ts"
+import { faultKinds } from "../../../rounds/faults.ts"
 import { apacheServers, openEnsemble } from "./ensemble.ts"
 import { decimal, flag, integer, jsonFlag, randomSeed, runCommand } from "../../../engine/options.ts"
 import { eventLine, findingLine } from "../../../engine/report/log-line.ts"

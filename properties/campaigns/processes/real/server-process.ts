@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process"
 import type { Outcome } from "../../../../src/testing/launch.ts"
 import type { LocalServer } from "../../../../src/testing/launcher.ts"
-import type { OtherProgram, ServerProcess } from "../../../worlds/rounds/ensemble.ts"
+import type { OtherProgram, ServerProcess } from "../../../rounds/ensemble.ts"
 
 /** A URL, because Node.js splits NODE_OPTIONS at spaces, which a path can contain. */
 const recorder = new URL("sync-recorder.ts", import.meta.url).href

@@ -1,8 +1,8 @@
 /** `npm run explore -- drift`: finds the first step in which code and specification differ. */
 import { TlaError } from "../../../../packages/tla/src/index.ts"
-import { mutantNames } from "../../../worlds/mutants/registry.ts"
-import { serverMutantNames } from "../../../worlds/mutants/server.ts"
-import { zabMutantNames } from "../../../worlds/mutants/zab.ts"
+import { mutantNames } from "../../../worlds/elections/mutants/election.ts"
+import { serverMutantNames } from "../../../worlds/machine/mutants/server.ts"
+import { zabMutantNames } from "../../../worlds/zab/mutants/zab.ts"
 import { flag, helpOf, integer, jsonFlag, known, listIn, readWords, runWithHelp, say, text, UsageError } from "../../../engine/options.ts"
 import { boundNames as zabBounds } from "../../../worlds/zab/explorer/bounds.ts"
 import { count } from "../../../engine/report/table.ts"

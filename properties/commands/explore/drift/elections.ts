@@ -1,7 +1,7 @@
 /** The code of the election, beside module Election. */
 import type { Spec } from "../../../../packages/tla/src/index.ts"
 import { loadModelNamed } from "../../../../src/cli/spec/load.ts"
-import { mutantNamed, type MutantName } from "../../../worlds/mutants/registry.ts"
+import { mutantNamed, type MutantName } from "../../../worlds/elections/mutants/election.ts"
 import { abstraction } from "../../../worlds/elections/abstraction/state.ts"
 import { type BoundName, boundNamed, firstWorld } from "../../../worlds/elections/bounds/bounds.ts"
 import { Packing } from "../../../worlds/elections/explorer/packing.ts"

@@ -1,7 +1,7 @@
-/** Complete servers beside module CompositionRounds, and ZooKeeper's peer alone beside module Peer. */
+/** Server state machines beside module CompositionRounds, and ZooKeeper's peer alone beside module Peer. */
 import type { NativeState, Oracle, Successor } from "../../../../packages/tla/src/index.ts"
 import { loadModelNamed } from "../../../../src/cli/spec/load.ts"
-import type { ServerMutantName } from "../../../worlds/mutants/server.ts"
+import type { ServerMutantName } from "../../../worlds/machine/mutants/server.ts"
 import { abstraction } from "../../../worlds/machine/abstraction.ts"
 import { type BoundName, boundNamed } from "../../../worlds/machine/bounds.ts"
 import type { Event } from "../../../worlds/machine/events.ts"

@@ -1,6 +1,6 @@
 /** Zab's code and disks, beside module Synchronization. */
 import { loadModelNamed } from "../../../../src/cli/spec/load.ts"
-import { zabMutantNamed, type ZabMutantName } from "../../../worlds/mutants/zab.ts"
+import { zabMutantNamed, type ZabMutantName } from "../../../worlds/zab/mutants/zab.ts"
 import { specificationOf } from "../../../worlds/zab/checks/specification.ts"
 import { type BoundName, boundNamed, firstWorld, isModel } from "../../../worlds/zab/explorer/bounds.ts"
 import { Packing } from "../../../worlds/zab/explorer/packing.ts"

@@ -14,7 +14,7 @@ import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
 import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"
-import { replacementsFor } from "../../mutants/controls.ts"
+import { replacementsFor } from "../../../traces/controls.ts"
 
 /** The checked invariants and step properties, as in spec/properties.md. */
 export const checks = {

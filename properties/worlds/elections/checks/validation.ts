@@ -2,15 +2,15 @@
 import { receiveActions, type TraceEvent } from "../../../../src/protocol/trace/event.ts"
 import { traceLine } from "../../../../src/protocol/trace/writing.ts"
 import type { Comparison } from "../../../engine/conformance.ts"
-import { type Validation, validateTrace } from "../../traces/embedded.ts"
-import type { TraceFile } from "../../traces/reading.ts"
-import { eventOfRun, headerOfRun } from "../../traces/recording.ts"
-import { openTrace } from "../../traces/trace-file.ts"
+import { type Validation, validateTrace } from "../../../traces/embedded.ts"
+import type { TraceFile } from "../../../traces/reading.ts"
+import { eventOfRun, headerOfRun } from "./recording.ts"
+import { openTrace } from "../../../traces/trace-file.ts"
 import { controlsOf } from "./specification.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 import { type OptionalField, optionalFields } from "../world/subject.ts"
 import { dark, type Stage, type World } from "../world/world.ts"
-import { explainRejection } from "../../traces/verdict.ts"
+import { explainRejection } from "../../../traces/verdict.ts"
 
 const receipts: ReadonlySet<string> = new Set(receiveActions)
 

@@ -1,6 +1,6 @@
 /**
  * One server in simulations of elections: the state machine of the election, which real servers run as well, and a simulated disk. Zab is
- * reduced to its effects on the disk and the vote, so that these simulations stay small; `properties/worlds/machine` simulates complete servers.
+ * reduced to its effects on the disk and the vote, so that these simulations stay small; `properties/worlds/machine` simulates server state machines.
  * (Spec: the variables of module ElectionState that belong to one server; LookForLeader, Start, and the effects of Establish and Join on a
  * member. Apache: QuorumPeer.)
  */

@@ -1,4 +1,4 @@
-/** The possible events of the default server: those of complete servers that the bound allows, and the further ones. */
+/** The possible events of the default server: those of server state machines that the bound allows, and the further ones. */
 import { acceptsWrites } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Place, Reader } from "../../../engine/explorer/cached.ts"
 import { type Event, isFault, isUp, type Listing, listings as usualListings, positionsOf, type Tag, withinBound } from "../events.ts"

@@ -1,5 +1,5 @@
 /**
- * The world of complete servers, with the settings that processes have by default: the election by heartbeats, ids of ensembles, repair, early
+ * The world of server state machines, with the settings that processes have by default: the election by heartbeats, ids of ensembles, repair, early
  * commits, confirmations, and the checks before the first role. It has no clock. In place of the other timing extensions,
  * events give their commands at any moment.
  */
@@ -10,7 +10,7 @@ import { createZab, machineOf } from "../../../../src/protocol/server/server.ts"
 import type { Server as StateMachine } from "../../../../src/protocol/server/state.ts"
 import { createZab as createPlainZab, type Zab } from "../../../../src/protocol/zookeeper/zab/zab.ts"
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
-import { applyAfterAck } from "../../mutants/zab-steps.ts"
+import { applyAfterAck } from "../../zab/mutants/zab-steps.ts"
 import type { Machine as ZabMachine } from "../../zab/world/machine.ts"
 import { type Bound, settingOf } from "../bounds.ts"
 import { Configurations } from "../configurations.ts"

@@ -1,13 +1,13 @@
 /** The names of the properties that simulated runs check. */
 import { type Guarantee, guarantees } from "../../../../src/audit/live/judging/violation.ts"
 import { known } from "../../../engine/options.ts"
-import { type CoreRule, coreRules, isRule, type RepairRule, repairRules } from "../../zab/checks/core.ts"
-import { type ChangeRule, changeRules, isChangeRule } from "../../traces/zab/changes.ts"
+import { type CoreRule, coreRules, isRule } from "../../zab/checks/core.ts"
+import { type ChangeRule, changeRules, isChangeRule, type RepairRule, repairRules } from "../../../traces/zab/changes.ts"
 import type { CampaignName } from "../campaign-name.ts"
 import { properties as ofRecipes } from "../recipes/judging.ts"
 import type { Violation as AnyViolation } from "../../../engine/violation.ts"
 
-/** The properties of the complete server. */
+/** The properties of the full server. */
 const general = [
   "AdvertisedIsDurable",
   "PacketsAreLegal",

@@ -9,7 +9,7 @@ import type { FileTree } from "../system/file-tree.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { reportsIoError } from "../../recovery-notes.ts"
+import { reportsIoError } from "../../../engine/recovery-notes.ts"
 
 /** A file of a server, with its folder and its name. */
 export type OwnFile = { readonly folder: string; readonly name: string; readonly file: File }

@@ -8,7 +8,7 @@ import { countOmitted } from "../../../engine/exemptions.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { Violation } from "./properties.ts"
 import { violation } from "../../../engine/violation.ts"
-import { namedIn } from "../../rounds/named.ts"
+import { namedIn } from "../../../rounds/named.ts"
 
 export type WireChecksOptions = {
   /** The number of participants at the beginning, which have the ids from 1 on. */

@@ -1,6 +1,6 @@
 /** Early and late ACKs. */
 import { pick } from "../../../engine/ensembles.ts"
-import { noEnd } from "../../rounds/faults.ts"
+import { noEnd } from "../../../rounds/faults.ts"
 import { hostOf } from "../addresses.ts"
 import type { Violation } from "../checks/properties.ts"
 import type { ConditionDefinition } from "../condition.ts"

@@ -1,4 +1,4 @@
-/** Changes of the members beside frozen servers. Their checks need heartbeats and leases, and a tick that is much longer than a fail-over. */
+/** Changes of the members beside frozen servers. Their checks need heartbeats and leases, and a tick that is much longer than a failover. */
 import type { ConditionDefinition } from "../condition.ts"
 import { memberChanges } from "../faults/member-changes.ts"
 import { defaultTickMs } from "../shape.ts"

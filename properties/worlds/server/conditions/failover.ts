@@ -1,6 +1,6 @@
 /** Single failures. The limits for the pauses of clients hold for one failure at a time, ordinary settings and sizes, and fast links. */
 import type { ConditionDefinition } from "../condition.ts"
-import { failOverFaults } from "../faults/fail-over.ts"
+import { failOverFaults } from "../faults/failover.ts"
 import { defaultTickMs, ordinary } from "../shape.ts"
 
 export const failover = {

@@ -1,6 +1,6 @@
 /** Host names in the `server.N` lines, and a name service that fails. */
 import type { ConditionDefinition } from "../condition.ts"
-import { failOverFaults } from "../faults/fail-over.ts"
+import { failOverFaults } from "../faults/failover.ts"
 import { addressChanges, rowsWithoutNames } from "../faults/outside.ts"
 import { nameOf, simulatedNames } from "../system/names.ts"
 import { failover } from "./failover.ts"

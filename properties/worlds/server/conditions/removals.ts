@@ -1,7 +1,7 @@
 /** The settings that change how servers remove nodes without a request, and crashes soon after the end of sessions. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../../engine/ensembles.ts"
-import { faultsOf } from "../../rounds/faults.ts"
+import { faultsOf } from "../../../rounds/faults.ts"
 import type { ConditionDefinition, Run } from "../condition.ts"
 import { faultsAmong, type SimulatedFault } from "../faults/faults.ts"
 import { ephemeral } from "../faults/scenes.ts"

@@ -1,6 +1,6 @@
-/** Hand-overs with obstacles, among servers that log in with Kerberos. */
+/** Handovers with obstacles, among servers that log in with Kerberos. */
 import type { ConditionDefinition } from "../condition.ts"
-import { failOverFaults } from "../faults/fail-over.ts"
+import { failOverFaults } from "../faults/failover.ts"
 import { rowsOfSuccessors } from "../faults/outside.ts"
 import { failover } from "./failover.ts"
 import { kerberos } from "./kerberos.ts"

@@ -1,6 +1,6 @@
 /** A leader that is cut off with some of its learners. */
 import { setTimeout as sleep } from "node:timers/promises"
-import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
+import { type LinkState, noFaults } from "../../../rounds/ensemble.ts"
 import type { ConditionDefinition } from "../condition.ts"
 import type { SimulatedFault } from "../faults/faults.ts"
 import { defaultTickMs, someOf } from "../shape.ts"

@@ -1,5 +1,5 @@
 /**
- * The faults of the condition `aimed`. A fail-over takes about 0.1 s, so a fault at a random time seldom falls into one. Here, a first fault
+ * The faults of the condition `aimed`. A failover takes about 0.1 s, so a fault at a random time seldom falls into one. Here, a first fault
  * leads to an event of the protocol, and a second fault begins at this event.
  */
 import { setTimeout as sleep } from "node:timers/promises"
@@ -7,7 +7,7 @@ import { zero } from "../../../../src/base/zxid.ts"
 import { txnType } from "../../../../src/store/tree/txn.ts"
 import type { WirePacket } from "../../../../src/wire/quorum-packet-contents.ts"
 import { pick } from "../../../engine/ensembles.ts"
-import { type EndFault, type FaultKind, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type EndFault, type FaultKind, type FaultsOptions, noEnd } from "../../../rounds/faults.ts"
 import { typeAt } from "../checks/quorum-traffic.ts"
 import type { Listener, SimulatedEnsemble } from "../ensemble.ts"
 import type { ServerEvent } from "../events.ts"
@@ -16,7 +16,7 @@ import { someOf } from "../shape.ts"
 import { phases } from "../system/event-queue.ts"
 import { type Endpoint, idOf } from "../system/network.ts"
 import type { World } from "../system/world.ts"
-import { handOverName } from "./fail-over.ts"
+import { handOverName } from "./failover.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 import { lossName } from "./losses.ts"
 
@@ -49,7 +49,7 @@ export const aims = {
     event: (event) => event._tag === "NewRole" && event.hasLeft,
     causes: ["kill the leader", "pause the leader", handOverName, "break a connection"],
   },
-  "a hand-over": { event: ({ _tag }) => _tag === "HandsOver", causes: [handOverName] },
+  "a handover": { event: ({ _tag }) => _tag === "HandsOver", causes: [handOverName] },
   "a repair": { event: ({ _tag }) => _tag === "Synchronizes", causes: [lossName], isOfRepair: true },
   "a change of members": {
     packet: (packet) => packet._tag === "PROPOSAL" && packet.txn.payload[typeAt] === txnType.reconfig,

@@ -1,6 +1,6 @@
 /**
  * The condition `credentials`: an operator replaces keys, authorities, revocation lists, passwords and a line of zoo.cfg, while servers and
- * visitors open and close connections. The property `CredentialsApply` demands what docs/security.md promises: a server uses new keys,
+ * visitors open and close connections. The property `CredentialsApply` demands what docs/security.md guarantees: a server uses new keys,
  * certificates and lists within five seconds, keeps the former ones while a file cannot be used, and reads all other files when it starts.
  * The servers call each other, too, so a server that calls with former keys or authorities violates `Converges`.
  */
@@ -9,7 +9,7 @@ import type { Random } from "../../../../src/base/random.ts"
 import { decoder } from "../../../../src/server/tls/revocation.ts"
 import * as revocationData from "../../../../src/server/tls/revocation-data.ts"
 import { pick } from "../../../engine/ensembles.ts"
-import { type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type FaultsOptions, noEnd } from "../../../rounds/faults.ts"
 import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import { becomes } from "../events.ts"

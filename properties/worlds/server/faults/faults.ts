@@ -1,10 +1,10 @@
 /**
  * Faults that only a simulation can cause: errors of single system calls, a kill in the middle of a callback, clocks that jump, and connections
- * that lose or delay data. Kills, pauses and partitions are in properties/worlds/rounds/faults.ts. docs/contributing.md lists the steps to add a fault.
+ * that lose or delay data. Kills, pauses and partitions are in properties/rounds/faults.ts. docs/contributing.md lists the steps to add a fault.
  */
 import type { Random } from "../../../../src/base/random.ts"
 import { pick } from "../../../engine/ensembles.ts"
-import { type EndFault, type Fault, type FaultsOptions, frequent, noEnd, restart, threatened, type Traits } from "../../rounds/faults.ts"
+import { type EndFault, type Fault, type FaultsOptions, frequent, noEnd, restart, threatened, type Traits } from "../../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import { becomes } from "../events.ts"
 import { someOf } from "../shape.ts"

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../../src/audit/live/clients/status.ts"
 import { pick } from "../../../engine/ensembles.ts"
-import type { Stage, StageSteps } from "../../rounds/round.ts"
+import type { Stage, StageSteps } from "../../../rounds/round.ts"
 import { hasLogged } from "../checks/log.ts"
 import type { Violation } from "../checks/properties.ts"
 import { filesOf, type Repairs } from "../checks/repairs.ts"
@@ -118,7 +118,7 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     await work()
     const isNewer = await until(async () => (await zxidOf(kept)) > first)
 
-    // The manual promises that servers with their former data wait as well.
+    // The manual guarantees that servers with their former data wait as well.
     const emptied = shrinks ? others.filter(() => random.chance(0.6)) : others
     for (const member of shrinks ? emptied : []) {
       const { folder, machine } = member

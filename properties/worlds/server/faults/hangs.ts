@@ -1,8 +1,8 @@
 /** Faults in which nothing fails, but something waits: a disk hangs, a follower is frozen, or only some directions of some links work. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../../engine/ensembles.ts"
-import { noFaults } from "../../rounds/ensemble.ts"
-import { type EndFault, type FaultsOptions, faultsOf, stop } from "../../rounds/faults.ts"
+import { noFaults } from "../../../rounds/ensemble.ts"
+import { type EndFault, type FaultsOptions, faultsOf, stop } from "../../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedFault } from "./faults.ts"
 

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../../src/base/random.ts"
 import { type Client, connect } from "../../../../src/client/index.ts"
-import { noFaults } from "../../rounds/ensemble.ts"
+import { noFaults } from "../../../rounds/ensemble.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import { someOf } from "../shape.ts"
 import type { FileTree } from "../system/file-tree.ts"

@@ -1,8 +1,8 @@
 /** The faults of the condition `minority`. They spare the leader and a quorum of its followers, so the first leader must stay for the whole run. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../../engine/ensembles.ts"
-import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
-import { type EndFault, type FaultsOptions, noEnd } from "../../rounds/faults.ts"
+import { type LinkState, noFaults } from "../../../rounds/ensemble.ts"
+import { type EndFault, type FaultsOptions, noEnd } from "../../../rounds/faults.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
 import { faultsAmong, isOfOneServer, type SimulatedFault } from "./faults.ts"
 

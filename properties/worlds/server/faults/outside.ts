@@ -4,24 +4,24 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { pick } from "../../../engine/ensembles.ts"
-import { noFaults } from "../../rounds/ensemble.ts"
-import { type EndFault, type FaultsOptions, noEnd, stop } from "../../rounds/faults.ts"
+import { noFaults } from "../../../rounds/ensemble.ts"
+import { type EndFault, type FaultsOptions, noEnd, stop } from "../../../rounds/faults.ts"
 import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember, Simulation } from "../ensemble.ts"
 import type { SimulatedNames } from "../system/names.ts"
 import { seconds } from "../troubles.ts"
-import { askToHandOver, failOverRows, type Row, type Rows, serveAll } from "./fail-over.ts"
+import { askToHandOver, failOverRows, type Row, type Rows, serveAll } from "./failover.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { until } from "./growth.ts"
 import { violation } from "../../../engine/violation.ts"
 
-/** The time that a silent name service may add to a fail-over, in ms: a server waits for the names of the former leader and of the next one. */
+/** The time that a silent name service may add to a failover, in ms: a server waits for the names of the former leader and of the next one. */
 const lookupsMs = 200
 
 /** The failures of a leader, each while the name service refuses or is silent. */
 export const rowsWithoutNames = ({ state }: SimulatedNames): Rows =>
   Object.fromEntries(
-    (["kill", "restart", "hand-over", "vanish"] as const).map((name): [string, Row] => {
+    (["kill", "restart", "handover", "vanish"] as const).map((name): [string, Row] => {
       const row: Row = failOverRows[name]
       const start: Row["start"] = async (victim, leader, options) => {
         state.service = pick(options.random, ["refuses", "silent"] as const)
@@ -117,7 +117,7 @@ export const addressChanges = ({ world }: Simulation, { state, move }: Simulated
 
 type Obstruct = (successor: SimulatedMember, options: FaultsOptions<SimulatedEnsemble>) => EndFault
 
-/** A hand-over that must change nothing, because of an obstacle that the open connections do not show. */
+/** A handover that must change nothing, because of an obstacle that the open connections do not show. */
 const refused = (obstruct: Obstruct): Row => ({
   victim: "leader",
   pauseMs: 200,
@@ -136,11 +136,11 @@ const refused = (obstruct: Obstruct): Row => ({
   },
 })
 
-/** Hand-overs with and without obstacles. `silenceKdc` lets all tickets expire, and returns the function that lets the KDC answer again. */
+/** Handovers with and without obstacles. `silenceKdc` lets all tickets expire, and returns the function that lets the KDC answer again. */
 export const rowsOfSuccessors = (silenceKdc: () => EndFault): Rows => ({
-  "hand-over": failOverRows["hand-over"],
-  "hand-over without a KDC": refused(silenceKdc),
-  "hand-over behind a firewall": refused((successor, { random, ensemble }) => {
+  handover: failOverRows["handover"],
+  "handover without a KDC": refused(silenceKdc),
+  "handover behind a firewall": refused((successor, { random, ensemble }) => {
     const { id } = pick(
       random,
       ensemble.members.filter((one) => one !== successor),

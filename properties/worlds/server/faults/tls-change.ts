@@ -3,7 +3,7 @@
  * are one step apart are connected with each other.
  */
 import { closeSync, fsyncSync, openSync, readFileSync, writeFileSync } from "node:fs"
-import { noEnd } from "../../rounds/faults.ts"
+import { noEnd } from "../../../rounds/faults.ts"
 import type { SimulatedFault } from "./faults.ts"
 import { lastStep, tlsLines } from "./tls-steps.ts"
 

@@ -20,7 +20,7 @@ type Archive = {
 type Module = { exports: unknown }
 
 /**
- * Opens the archive. The result loads a module and returns its exports. If `mutant` is defined, the server has this seeded fault.
+ * Opens the archive. The result loads a module and returns its exports. If `mutant` is defined, the server has this mutant.
  */
 export const openArchive = (mutant: string | undefined): ((entry: string) => unknown) => {
   const file = new URL("../../../../dist/simulation.json.br", import.meta.url)

@@ -7,13 +7,13 @@ import { type Functions, serveCalls } from "../../../engine/threads.ts"
 import { openArchive } from "./archive.ts"
 import type { EnterWorld } from "../system/install.ts"
 import { type Mutation, plant } from "../../../engine/mutants/loader.ts"
-import { sourceMutants } from "../../mutants/sources.ts"
+import { sourceMutants } from "../mutants/sources.ts"
 
 /** The arguments of the thread. */
 export type ThreadData = {
   /** The URL of a module. Its function `functionsOf` returns the functions that can be called in this thread. */
   readonly program: string
-  /** The server's seeded fault, or its name. An installed package has only those with names. */
+  /** The server's mutant, or its name. An installed package has only those with names. */
   readonly mutant: string | Mutation | undefined
 }
 
@@ -25,7 +25,7 @@ const start = async ({ program, mutant }: ThreadData): Promise<void> => {
   // Without a cache, half of the time of a short run is compilation. Node.js has this function since version 22.1.
   const enableCompileCache = Reflect.get(nodeModule, "enableCompileCache") as ((folder: string) => void) | undefined
   enableCompileCache?.(join(tmpdir(), "zoocheck-compile-cache"))
-  // An installed package has no source files. Its archive contains the changed server, also with each seeded fault.
+  // An installed package has no source files. Its archive contains the changed server, also with each mutant.
   const load = program.endsWith(".ts") ? undefined : openArchive(mutant as string | undefined)
   if (load === undefined && mutant !== undefined) {
     const mutation = typeof mutant === "string" ? sourceMutants[mutant] : mutant

@@ -1,4 +1,4 @@
-/** Checks the promises of the client's recipes after a run. */
+/** Checks the guarantees of the client's recipes after a run. */
 import type { LastTree } from "../../../../src/audit/live/judging/evidence.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
 
@@ -54,7 +54,7 @@ export type SharedCall = {
   readonly change: string | number
   /** The effect that the client has promised. It is unknown after `mayBeDone`, and if the call was aborted after it was sent. */
   promised: "made" | "not made" | "unknown"
-  /** The reason for the promise, for messages. */
+  /** The reason for the guarantee, for messages. */
   because: string
   /** The result of an addition. */
   result?: { readonly before: bigint; readonly after: bigint }
@@ -195,7 +195,7 @@ const partProblems = (orders: readonly string[], nodes: Nodes): readonly Violati
   ].map((what) => wrong("PartsStayTogether", what, { paths: [paths.packed, paths.orders, paths.parcels] }))
 }
 
-/** Finds broken promises. `nodes` are the last nodes of the servers. */
+/** Finds broken guarantees. `nodes` are the last nodes of the servers. */
 export const problemsOf = (
   { uses, additions, elements, bursts, orders, stored }: Results,
   { nodes }: Pick<LastTree, "nodes">,

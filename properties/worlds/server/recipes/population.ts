@@ -23,7 +23,7 @@ import { requestBytesMax, transactionActivities } from "./transactions.ts"
 import { watchActivities } from "./watches.ts"
 import { isLegal, type Worker } from "./worker.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
-import type { Clients } from "../../rounds/round.ts"
+import type { Clients } from "../../../rounds/round.ts"
 
 /** The simulated processes of the clients. */
 export type ClientProcesses = {

@@ -16,7 +16,7 @@ import { type Habits, requestIn } from "./clients/workload.ts"
 import { livingSessions } from "./living-sessions.ts"
 import { checkRun } from "./verdict.ts"
 import { violation } from "../../../engine/violation.ts"
-import type { Clients } from "../../rounds/round.ts"
+import type { Clients } from "../../../rounds/round.ts"
 
 /** A client sends a ping after this share of its session timeout without requests. (Apache: ClientCnxn, readTimeout.) */
 const pingShare = 1 / 3

@@ -11,10 +11,10 @@ import { scanLog } from "../../../../src/store/storage/log-scan.ts"
 import type { TxnRecord } from "../../../../src/store/tree/txn.ts"
 import { decodeTxn } from "../../../../src/store/tree/txn-codec.ts"
 import { isMalformed } from "../../../../src/wire/jute.ts"
-import { situationsIn } from "./sometimes.ts"
+import { pointsIn } from "./coverage-points.ts"
 import { type Violation, violation } from "../../../engine/violation.ts"
 import { countRareReplies } from "./rare-replies.ts"
-import { namedIn } from "../../rounds/named.ts"
+import { namedIn } from "../../../rounds/named.ts"
 
 /** The transactions in the logs of a server. */
 const transactionsIn = (folder: string): readonly TxnRecord[] => {
@@ -42,7 +42,7 @@ export const silenceMsOf = (tickMs: number): number => 6.5 * tickMs
 export type ServiceVerdict = { readonly wrong: readonly Violation[]; readonly seen: Readonly<Record<string, number>> }
 
 /**
- * Checks a run, and counts the situations in it. A server that was synchronized by a snapshot lacks the earlier transactions in its logs. If this applies to
+ * Checks a run, and counts the coverage points in it. A server that was synchronized by a snapshot lacks the earlier transactions in its logs. If this applies to
  * all servers, only the checks that need no transactions are made.
  */
 export const checkRun = (
@@ -67,6 +67,6 @@ export const checkRun = (
     wrong: firstOfEach(violations).map(({ guarantee, what, evidence, atEnd }) =>
       violation(guarantee, what, { ...namedIn(what, histories), evidence, ...(atEnd !== undefined && { atEnd }) }),
     ),
-    seen: records === undefined ? { "run without a complete log": 1 } : situationsIn(histories, records),
+    seen: records === undefined ? { "run without a complete log": 1 } : pointsIn(histories, records),
   }
 }

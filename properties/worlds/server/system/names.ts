@@ -1,7 +1,7 @@
 /** A simulated name service, and servers whose addresses change, as those of pods do in Kubernetes. */
 import type { LookupFunction, TcpNetConnectOpts } from "node:net"
 import type { System } from "../../../../src/server/system/system.ts"
-import { noFaults } from "../../rounds/ensemble.ts"
+import { noFaults } from "../../../rounds/ensemble.ts"
 import { hostOf } from "../addresses.ts"
 import type { Simulation } from "../ensemble.ts"
 import { timersOf } from "./timers.ts"

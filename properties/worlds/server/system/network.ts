@@ -4,7 +4,7 @@
  * reaches the restarted machine.
  */
 import { pick } from "../../../engine/ensembles.ts"
-import { type LinkState, noFaults } from "../../rounds/ensemble.ts"
+import { type LinkState, noFaults } from "../../../rounds/ensemble.ts"
 import { phases } from "./event-queue.ts"
 import { bytesPerWork, unlimited } from "./speeds.ts"
 import type { Machine, SimulatedProcess, World } from "./world.ts"

@@ -5,7 +5,7 @@ import type { Output, Step } from "../../../../src/protocol/server/state.ts"
 import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
-import * as Is from "../situation.ts"
+import * as Is from "../predicates.ts"
 import { connectMs, ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 

@@ -4,7 +4,7 @@
  */
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { choiceOf } from "../../../../src/protocol/extensions/hand-over/state.ts"
+import { choiceOf } from "../../../../src/protocol/extensions/handover/state.ts"
 import { isBroken } from "../../../../src/protocol/extensions/heartbeats/links.ts"
 import { type Input, type Server as StateMachine, type State, timerNames } from "../../../../src/protocol/server/state.ts"
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"

@@ -1,5 +1,5 @@
 /**
- * The form of the properties of runs with a clock. spec/properties.md has their promises. They judge by a module of the specification,
+ * The form of the properties of runs with a clock. spec/properties.md has their guarantees. They judge by a module of the specification,
  * or by the faults, disks and outputs of the run. A copy of a decision would share its errors.
  */
 import type { Output, State, Step } from "../../../../src/protocol/server/state.ts"

@@ -3,7 +3,7 @@ import { isQuorumOf, isVoter, weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type * as Exported from "../../../../src/protocol/adapter.ts"
 import { createServer as createExported } from "../../../../src/protocol/adapter.ts"
-import { choiceOf, handsOver, isRetiring } from "../../../../src/protocol/extensions/hand-over/state.ts"
+import { choiceOf, handsOver, isRetiring } from "../../../../src/protocol/extensions/handover/state.ts"
 import { statusOf } from "../../../../src/protocol/extensions/heartbeats/links.ts"
 import { failuresOf } from "../../../../src/protocol/extensions/heartbeats/state.ts"
 import { extendedPing, noId, type Origin } from "../../../../src/protocol/extensions/messages.ts"
@@ -54,7 +54,7 @@ const limitsEndWaits = inEachStage("limits", (machine, state, course) => {
       handOver?._tag !== "Trial" || (puts(result, "HandOverRefused") && next.handOver === undefined && next.rolePhase === rolePhase),
     "a stop goes on at its limit":
       next.stop !== "requested" || next.handOver?._tag !== handOver?._tag || choiceOf(next)?.isLate !== choiceOf(state)?.isLate,
-    "a hand-over goes on at its limit":
+    "a handover goes on at its limit":
       handOver?._tag === "Draining" ? next.handOver === undefined : rolePhase._tag === "Active" || next.rolePhase._tag !== rolePhase._tag,
     "a stopped leader does not vote": stop === "none" || zab.phase !== "BROADCAST" || !puts(result, "RoleEnds"),
   })

@@ -2,7 +2,7 @@
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
 import { historyOf } from "../../zab/world/world.ts"
-import { isGivenUp } from "../situation.ts"
+import { isGivenUp } from "../predicates.ts"
 import { positionsOf, serverAt } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 

@@ -1,10 +1,10 @@
-/** The costly events within a role: a hand-over, the loss of a follower, and a snapshot. The disks and the faults of the run must justify them. */
+/** The costly events within a role: a handover, the loss of a follower, and a snapshot. The disks and the faults of the run must justify them. */
 import { weightOf } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
 import { historyOf, isPrefix } from "../../zab/world/world.ts"
 import { isConnected } from "../due.ts"
-import { isHealthy, isIntact } from "../situation.ts"
+import { isHealthy, isIntact } from "../predicates.ts"
 import { isApache, isLinked, serverAt, surroundingsOf } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 
@@ -35,7 +35,7 @@ const successorCanLead: Property = {
       if (named?._tag !== "HandOver") return true
       const successor = named.value - 1
       return allHold(course, {
-        "Apache's servers take no part in a hand-over": !isApache(after.stage, successor) && !isApache(after.stage, output.to - 1),
+        "Apache's servers take no part in a handover": !isApache(after.stage, successor) && !isApache(after.stage, output.to - 1),
         "the successor has the leader's history on its disk":
           !isConnected(after, at, successor) || isPrefix(serverAt(after, at).tree, historyOf(serverAt(after, successor).disk)),
       })

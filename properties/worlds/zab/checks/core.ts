@@ -7,6 +7,7 @@
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
+import { type RepairRule, repairRules } from "../../../traces/zab/changes.ts"
 import { isQuorumAfter, type Position, sameTxn, type Server as Simulated, type Stage, type World } from "../world/world.ts"
 import { durableOn } from "./histories.ts"
 import { areNear } from "./near.ts"
@@ -24,11 +25,6 @@ export const coreRules = [
 ] as const
 
 export type CoreRule = (typeof coreRules)[number]
-
-/** The conditions that module RepairCore adds. */
-export const repairRules = ["LostCountsForNothing", "ReturnsAfterFreshCommit"] as const
-
-export type RepairRule = (typeof repairRules)[number]
 
 /** The facts about one epoch. (Spec: the variables of module ZabCore with these names.) */
 type Epoch = {

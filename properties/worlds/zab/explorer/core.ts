@@ -8,7 +8,8 @@ import { contentOf, Parts } from "../../../engine/explorer/parts.ts"
 import type { Found } from "../../../engine/explorer/search.ts"
 import type { Prepared, RowChecks, StateSpace } from "../../../engine/explorer/state-space.ts"
 import { Tuples } from "../../../engine/explorer/tuples.ts"
-import { comparedIn, coreRules, CoreRun, isRule, repairRules } from "../checks/core.ts"
+import { repairRules } from "../../../traces/zab/changes.ts"
+import { comparedIn, coreRules, CoreRun, isRule } from "../checks/core.ts"
 import type { Position, Server, World } from "../world/world.ts"
 
 /** The place of a server in a row, and the server that a number at this place stands for. */

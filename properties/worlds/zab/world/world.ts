@@ -111,13 +111,13 @@ export type Server = {
   readonly peer: State | undefined
   readonly tree: readonly Txn[]
   readonly todo: readonly Task[]
-  /** Only for complete servers: the tree together with the early commits, if there are any. (Spec: KnownEarly in module EarlyCommit.) */
+  /** Only for server state machines: the tree together with the early commits, if there are any. (Spec: KnownEarly in module EarlyCommit.) */
   readonly shown?: readonly Txn[]
-  /** Only for complete servers: a leader's last notice to each follower, by id. (Spec: announced in module EarlyCommit.) */
+  /** Only for server state machines: a leader's last notice to each follower, by id. (Spec: announced in module EarlyCommit.) */
   readonly announced?: Readonly<Record<number, Txn["zxid"]>> | undefined
-  /** Only for complete servers: true from a loss of files until the return. (Spec: lost in module RepairCore.) */
+  /** Only for server state machines: true from a loss of files until the return. (Spec: lost in module RepairCore.) */
   readonly isLost?: boolean | undefined
-  /** Only for complete servers: the highest epoch that the server had promised before a loss of files. */
+  /** Only for server state machines: the highest epoch that the server had promised before a loss of files. */
   readonly forgotten?: number | undefined
 }
 

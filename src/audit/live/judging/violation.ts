@@ -75,7 +75,7 @@ const watches = `${guide}#sc_WatchGuarantees`
 const time = `${guide}#sc_timeInZk`
 
 /** The address of the section for each guarantee. */
-export const promises: Readonly<Record<Guarantee, string>> = {
+export const sources: Readonly<Record<Guarantee, string>> = {
   SessionIdsUnique: sessions,
   SessionContinues: sessions,
   ValidReplies: `${guide}#sc_zkStatStructure`,

@@ -1,7 +1,7 @@
 /**
  * The decisions of a server that combines election and Zab, separate from the steps that use them.
  * `rules` contains the decisions of the protocol. A mutant, which is a copy of the protocol with a
- * seeded fault, replaces one of them; the steps stay the same.
+ * injected bug, replaces one of them; the steps stay the same.
  */
 import type * as Zxid from "../../../base/zxid.ts"
 import { type Rules as ElectionRules, rules as electionRules } from "../election/rules.ts"

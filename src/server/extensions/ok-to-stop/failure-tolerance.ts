@@ -1,6 +1,6 @@
 /** The voters on which a leader can count, and the number of them that may fail. */
 import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
-import { isRetiring } from "../../../protocol/extensions/hand-over/state.ts"
+import { isRetiring } from "../../../protocol/extensions/handover/state.ts"
 import { isBroken, statusOf } from "../../../protocol/extensions/heartbeats/links.ts"
 import type { State } from "../../../protocol/server/state.ts"
 

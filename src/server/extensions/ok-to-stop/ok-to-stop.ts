@@ -12,7 +12,7 @@
 import { isQuorum, isVoter, nobody, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import type { Clock } from "../../../platform/clock.ts"
-import { isRetiring } from "../../../protocol/extensions/hand-over/state.ts"
+import { isRetiring } from "../../../protocol/extensions/handover/state.ts"
 import { linkOf, statusOf } from "../../../protocol/extensions/heartbeats/links.ts"
 import type { Availability } from "../../../protocol/extensions/messages.ts"
 import { otherVoters, peerOf } from "../../../protocol/extensions/peers.ts"

@@ -1,10 +1,10 @@
 /**
- * Tells a leader if its followers could continue without it. It asks them for the trials of a hand-over, but keeps its role, so the state
+ * Tells a leader if its followers could continue without it. It asks them for the trials of a handover, but keeps its role, so the state
  * machine ignores their results.
  */
 import type { ServerId } from "../../../base/ensemble.ts"
 import type { Clock } from "../../../platform/clock.ts"
-import { choiceMs, isReachedByQuorum, trialsOf } from "../../../protocol/extensions/hand-over/choice.ts"
+import { choiceMs, isReachedByQuorum, trialsOf } from "../../../protocol/extensions/handover/choice.ts"
 import { extendedPing, extensionOf } from "../../../protocol/extensions/messages.ts"
 import { viewOf } from "../../../protocol/server/facts.ts"
 import type { State } from "../../../protocol/server/state.ts"

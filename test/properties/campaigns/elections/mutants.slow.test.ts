@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { mutantsCommand, readRecords } from "../../../../properties/campaigns/elections/mutants.ts"
 import { readOptions } from "../../../../properties/campaigns/elections/main.ts"
 import { electionWalk, liveness } from "../../../../properties/campaigns/elections/walk.ts"
-import { mutantNamed, type MutantName, mutantNames } from "../../../../properties/worlds/mutants/registry.ts"
+import { mutantNamed, type MutantName, mutantNames } from "../../../../properties/worlds/elections/mutants/election.ts"
 import { electionRun, findings, repeatElections } from "../../worlds/elections/runs.ts"
 
 const records = readRecords()

@@ -4,7 +4,7 @@ import type { InvariantName } from "../../../../properties/invariants.ts"
 import { optionsIn } from "../../../../properties/campaigns/invariants/options.ts"
 import { check } from "./invariant-check.ts"
 
-export type Row = [promise: InvariantName, mutant: string, reason: RegExp]
+export type Row = [guarantee: InvariantName, mutant: string, reason: RegExp]
 
 export const expectBroken = async (name: InvariantName, mutant: string, reason: RegExp): Promise<void> => {
   // The search ends at the first violation. The limit is at least twenty times the usual number of runs.

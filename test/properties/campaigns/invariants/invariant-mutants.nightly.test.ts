@@ -10,9 +10,9 @@ describe("a mutant", () => {
     ["OneLeaderPerEpoch", "EpochFromLog", /VIOLATED: OneLeaderPerEpoch [^]* is false for:/],
     ["Progress", "NoElectionTimer", /VIOLATED: Progress [^]* state=LOOKING[^]* time passes/],
     ["RecoveryIsPrefix", "AckBeforeFlush", /VIOLATED: AckedIsDurable [^]*power lost[^]* is false for:/],
-  ])("breaks the promise %s: %s", expectBroken)
+  ])("breaks the guarantee %s: %s", expectBroken)
 
-  it("is found at its cause if no promise is named, and the printed command repeats that", async () => {
+  it("is found at its cause if no guarantee is named, and the printed command repeats that", async () => {
     const { finding, report = "" } = await check("Progress", { seed: 1, runs: 100 }, "VotesWithPromise")
     expect(finding?.property).toBe("VotesWithItsDisk")
     expect(finding?.events.length).toBeLessThan(20)

@@ -4,7 +4,7 @@ import { expectBroken, type Row } from "./invariant-mutant-check.ts"
 
 describe("a mutant", () => {
   it.each<Row>([["PrefixAgreement", "HeaderAdvances", /VIOLATED: PrefixAgreement [^]* is false for:/]])(
-    "breaks the promise %s: %s",
+    "breaks the guarantee %s: %s",
     expectBroken,
   )
 })

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { InvariantName } from "../../../../properties/invariants.ts"
 import { optionsIn } from "../../../../properties/campaigns/invariants/options.ts"
-import { situationsOf, withPresentReason } from "../../../../properties/campaigns/invariants/search.ts"
+import { pointsOf, withPresentReason } from "../../../../properties/campaigns/invariants/search.ts"
 import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
 import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { check } from "./invariant-check.ts"
@@ -16,19 +16,19 @@ describe("the code", () => {
     [
       "Progress",
       40,
-      ["servers like Apache's", "stop or hand-over", "committed change of members", "fault at a promise", "fault at NEWLEADER"],
+      ["servers like Apache's", "stop or handover", "committed change of members", "fault at a promise", "fault at NEWLEADER"],
     ],
     ["RecoveryIsPrefix", 6, ["own snapshot", "received snapshot", "truncation", "purge"], 2],
-  ])("keeps the promise %s in %d runs", async (name, runs, situations, seed = name.length) => {
+  ])("keeps the guarantee %s in %d runs", async (name, runs, points, seed = name.length) => {
     const { report, tally } = await check(name, { seed, runs })
     if (report !== undefined) expect.fail(report)
     expect(tally.runs).toBe(runs)
-    // Each change of the server or the generator changes the runs of a seed, so a situation can need further ones.
-    let missing = situations.filter((situation) => !(tally.sometimes[situation]! > 0))
+    // Each change of the server or the generator changes the runs of a seed, so a coverage point can need further ones.
+    let missing = points.filter((point) => !(tally.points[point]! > 0))
     for (let further = 1; missing.length > 0 && further <= 20 * runs; further++) {
       const next = await check(name, { seed: 1000 * seed + further, runs: 1 })
       if (next.report !== undefined) expect.fail(next.report)
-      missing = missing.filter((situation) => !(next.tally.sometimes[situation]! > 0))
+      missing = missing.filter((point) => !(next.tally.points[point]! > 0))
     }
     expect(missing).toEqual([])
   })
@@ -60,8 +60,8 @@ it("the replay of a stored run does not repeat the reason that an earlier versio
   expect((await withPresentReason(finding)).difference).toBeUndefined()
 })
 
-it("a report expects only the situations of the checked properties", () => {
-  expect(situationsOf(["PrefixAgreement"])).toContain("fault at a truncation")
-  expect(situationsOf(["PrefixAgreement"])).not.toContain("purge")
-  expect(situationsOf(["RecoveryIsPrefix"])).toContain("purge")
+it("a report expects only the coverage points of the checked properties", () => {
+  expect(pointsOf(["PrefixAgreement"])).toContain("fault at a truncation")
+  expect(pointsOf(["PrefixAgreement"])).not.toContain("purge")
+  expect(pointsOf(["RecoveryIsPrefix"])).toContain("purge")
 })

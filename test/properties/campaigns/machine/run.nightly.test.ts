@@ -1,8 +1,8 @@
-/** Random runs of complete servers obey each rule of ZabCore, and find every mutant. */
+/** Random runs of server state machines obey each rule of ZabCore, and find every mutant. */
 import { describe, expect, it } from "vitest"
-import { earlyCommitMutants } from "../../../../properties/worlds/mutants/early-commit.ts"
-import { repairMutantNames } from "../../../../properties/worlds/mutants/machine.ts"
-import { serverMutantNames } from "../../../../properties/worlds/mutants/server.ts"
+import { earlyCommitMutants } from "../../../../properties/worlds/machine/mutants/early-commit.ts"
+import { repairMutantNames } from "../../../../properties/worlds/machine/mutants/all.ts"
+import { serverMutantNames } from "../../../../properties/worlds/machine/mutants/server.ts"
 import { coreRules } from "../../../../properties/worlds/zab/checks/core.ts"
 import { firstViolating, serverRun } from "../../worlds/machine/runs.ts"
 

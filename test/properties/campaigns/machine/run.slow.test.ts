@@ -1,4 +1,4 @@
-/** Random runs of complete servers hold for the protocol, and repeat themselves. */
+/** Random runs of server state machines hold for the protocol, and repeat themselves. */
 import { describe, expect, it } from "vitest"
 import { emptyTally, firstViolating, playServers, serverRun } from "../../worlds/machine/runs.ts"
 

@@ -1,4 +1,4 @@
-/** The ensembles with which random runs of complete servers begin. */
+/** The ensembles with which random runs of server state machines begin. */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { untimedScenarios } from "../../../../properties/campaigns/machine/walk.ts"

@@ -10,7 +10,7 @@ import { judgementOf as judgementWith, minCpuSeconds } from "../../../../propert
 import { UsageError } from "../../../../properties/engine/options.ts"
 import { readOptions } from "../../../../properties/campaigns/zab/main.ts"
 import { readZabRecords } from "../../../../properties/campaigns/zab/mutants.ts"
-import { missingIn, tables } from "../../../../properties/campaigns/zab/sometimes.ts"
+import { missingIn, tables } from "../../../../properties/campaigns/zab/coverage-points.ts"
 import { type Tally, zabWalk } from "../../../../properties/campaigns/zab/walk.ts"
 
 const run = async (...args: readonly string[]): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> => {
@@ -53,7 +53,7 @@ const full = (): Tally => {
   const tally = counters.empty()
   for (const name of tables.actions) tally.actions[name] = 1
   for (const name of tables.interrupted) tally.interrupted[name] = 1
-  for (const name of tables.sometimes) tally.sometimes[name] = 1
+  for (const name of tables.points) tally.points[name] = 1
   return tally
 }
 
@@ -62,11 +62,11 @@ const judgementOf = (tally: Tally, { mutant }: { readonly mutant: string | undef
 
 describe("the result of a campaign", () => {
   const mutant = undefined
-  it("passes if all actions and situations occurred", () => {
+  it("passes if all actions and coverage points occurred", () => {
     expect(missingIn(full())).toEqual([])
     const all = Object.values(tables).flat().length
     expect(missingIn({ ...counters.empty(), steps: 1e8 })).toHaveLength(all)
-    // A short campaign need not have reached the two rarest situations.
+    // A short campaign need not have reached the two rarest coverage points.
     expect(missingIn(counters.empty())).toHaveLength(all - 2)
     expect(judgementOf(full(), { mutant }, 0).exitCode).toBe(0)
     expect(judgementOf(counters.empty(), { mutant }, 0).exitCode).toBe(2)
@@ -83,7 +83,7 @@ describe("the result of a campaign", () => {
   it("adds the counts of all threads", () => {
     const sum = full()
     counters.add(sum, { ...full(), runs: 3, slowest: 9 })
-    expect(sum).toMatchObject({ runs: 3, slowest: 9, actions: { Lead: 2 }, sometimes: { "log cut": 2 } })
+    expect(sum).toMatchObject({ runs: 3, slowest: 9, actions: { Lead: 2 }, points: { "log cut": 2 } })
   })
 })
 

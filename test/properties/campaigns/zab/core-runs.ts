@@ -2,7 +2,7 @@
 import { expect } from "vitest"
 import { runSeed } from "../../../../properties/engine/walk/walk.ts"
 import { runSeedOf } from "../../../../properties/engine/run-seed.ts"
-import { zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/zab/mutants/zab.ts"
 import { type Options, zabWalk } from "../../../../properties/campaigns/zab/walk.ts"
 import { CoreRun } from "../../../../properties/worlds/zab/checks/core.ts"
 

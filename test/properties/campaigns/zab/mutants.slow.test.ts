@@ -1,9 +1,9 @@
 // The stored seeds and runs of every mutant still violate the same property, and the stored failures of the protocol pass.
 import { describe, expect, it } from "vitest"
-import { zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/zab/mutants/zab.ts"
 import { runSeedOf } from "../../../../properties/engine/run-seed.ts"
-import { validateTrace } from "../../../../properties/worlds/traces/embedded.ts"
-import { openRun } from "../../../../properties/worlds/traces/zab/recording.ts"
+import { validateTrace } from "../../../../properties/traces/embedded.ts"
+import { openRun } from "../../../../properties/worlds/zab/checks/recording.ts"
 import { played } from "../../../../properties/engine/shrinking.ts"
 import { firstViolated } from "../../../../properties/worlds/zab/checks/invariants.ts"
 import { stepsOf } from "../../../../properties/worlds/zab/report/lines.ts"

@@ -1,5 +1,5 @@
 /** The stored results of Zab's mutants. */
-import { zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { zabMutantNames } from "../../../../properties/worlds/zab/mutants/zab.ts"
 import { readZabRecords } from "../../../../properties/campaigns/zab/mutants.ts"
 
 export const records = readZabRecords()

@@ -2,7 +2,7 @@
 // runs and for wrong states. The functions are also compared with themselves: they must report the same violations for a complete state as
 // for the parts that the last step changed.
 import { describe, expect, it } from "vitest"
-import { type ZabMutantName, zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { type ZabMutantName, zabMutantNames } from "../../../../properties/worlds/zab/mutants/zab.ts"
 import { readZabRecords } from "../../../../properties/campaigns/zab/mutants.ts"
 import { type Options, unlikeFormulas } from "../../../../properties/campaigns/zab/walk.ts"
 import { allViolated, firstViolated, invariantNames, stepNames } from "../../../../properties/worlds/zab/checks/invariants.ts"

@@ -39,7 +39,7 @@ const run = async (storing: readonly string[], others: readonly string[], ...arg
   }
 }
 
-it("passes if no campaign finds a violation, also if the time was too short for rare situations", async () => {
+it("passes if no campaign finds a violation, also if the time was too short for rare coverage points", async () => {
   const { code, text } = await run(["short"], ["quiet"], "--seconds", "20", "--seed", "7", "--threads", "1", "--no-keep", "--json")
   expect(code).toBe(0)
   const { campaigns, processorSeconds } = JSON.parse(text) as { campaigns: readonly CampaignResult[]; processorSeconds: number }

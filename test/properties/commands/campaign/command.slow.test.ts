@@ -6,7 +6,6 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { asFromSources, executable } from "../../../cli/zk-server/process.ts"
 import { validate } from "../../../../properties/worlds/elections/checks/validation.ts"
-import { withPresentTerms } from "../../../../src/cli/report/words.ts"
 
 type Ran = { readonly code: number; readonly out: string; readonly err: string }
 
@@ -68,18 +67,7 @@ describe("npm run campaign -- elections", () => {
       )
       expect(found.code).toBe(1)
       const json = JSON.parse(found.out) as Json
-      for (const key of [
-        "seed",
-        "runs",
-        "steps",
-        "events",
-        "stepsPerSecond",
-        "actions",
-        "sometimes",
-        "missing",
-        "verdict",
-        "validatedSteps",
-      ])
+      for (const key of ["seed", "runs", "steps", "events", "stepsPerSecond", "actions", "points", "missing", "verdict", "validatedSteps"])
         expect(json).toHaveProperty(key)
       const [violation] = json.violations
       expect(violation).toMatchObject({ property: expect.any(String), mutant: "MarkerEarly", seed: expect.any(Number) })
@@ -92,7 +80,7 @@ describe("npm run campaign -- elections", () => {
       expect(same).toEqual(violation)
       const text = await campaign(...args, "--verbose")
       expect(text.code).toBe(1)
-      for (const line of violation?.diagram ?? []) expect(text.out).toContain(withPresentTerms(line))
+      for (const line of violation?.diagram ?? []) expect(text.out).toContain(line)
       const traces = readdirSync(folder)
       expect(traces).toHaveLength(1)
       const { rejected } = await validate(readFileSync(join(folder, traces[0] ?? ""), "utf8"))
@@ -103,7 +91,7 @@ describe("npm run campaign -- elections", () => {
   })
 
   it("reports that one second is too short to decide", async () => {
-    // A single server never reaches all situations, however fast the machine is.
+    // A single server never reaches all coverage points, however fast the machine is.
     const { code, out } = await campaign(
       "elections",
       "--seconds",

@@ -79,7 +79,6 @@ const foreignTo = (file: string, read: Read = fromDisk): readonly string[] =>
 
 const files = [
   "engine/explorer",
-  "worlds/mutants",
   "worlds/elections",
   "worlds/zab",
   "worlds/machine",

@@ -35,7 +35,7 @@ describe("npm run explore", () => {
   it("prints the shortest counterexample as a diagram, and writes its trace", () => {
     const trace = join(folder, "marker.ndjson")
     const { code, out } = explore("election", "--mutant", "MarkerEarly", "--trace", trace)
-    expect(out).toMatch(/^VIOLATED: AdvertisedIsDurable[^]*is broken after 4 steps[^]*4 {2}StopLeading +│ +│ +● /)
+    expect(out).toMatch(/^VIOLATED: AdvertisedIsDurable[^]*is broken after 4 steps[^]*4 {2}LeaveOffice +│ +│ +● /)
     expect(readFileSync(trace, "utf8").trimEnd().split("\n")).toHaveLength(8)
     expect(code).toBe(1)
   })

@@ -5,11 +5,11 @@ import { introduction } from "../../../../properties/commands/gallery/introducti
 describe("the introduction of the gallery", () => {
   const { steps, chapters = [], lanes } = introduction()
 
-  it("has an election, a write, a fail-over and the return of the old leader", () => {
+  it("has an election, a write, a failover and the return of the old leader", () => {
     expect(chapters.map(({ title }) => title)).toEqual([
       "Election",
       "Write",
-      "Fail-over",
+      "Failover",
       "Write in the new epoch",
       "Return of the old leader",
     ])
@@ -36,11 +36,11 @@ describe("the introduction of the gallery", () => {
 
   it("describes properties in the words of the manual", () => {
     expect(violationsOf(["OneLeaderPerEpoch", "Unknown"])).toEqual([
-      { property: "OneLeaderPerEpoch", promise: "Two leaders never establish the same epoch" },
+      { property: "OneLeaderPerEpoch", guarantee: "Two leaders never establish the same epoch" },
       { property: "Unknown" },
     ])
     expect(violationsOf(["AdvertisedIsDurable"], "Synchronization")).toEqual([
-      { property: "AdvertisedIsDurable", promise: "The history that a server claims is exactly what it has, even after a power loss" },
+      { property: "AdvertisedIsDurable", guarantee: "The history that a server claims is exactly what it has, even after a power loss" },
     ])
   })
 })

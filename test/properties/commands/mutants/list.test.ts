@@ -1,4 +1,4 @@
-/** The list of seeded faults with the stored results of the checks. */
+/** The list of mutants with the stored results of the checks. */
 import { expect, it } from "vitest"
 import { listings } from "../../../../properties/commands/mutants/list.ts"
 import { linesOf } from "../../../../properties/engine/report/listing.ts"

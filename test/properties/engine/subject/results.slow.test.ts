@@ -73,10 +73,10 @@ describe("the result for a subject", () => {
     expect([first, undefined]).not.toContain(await firstWith([first!]))
   })
 
-  it("cannot accept a promise", () => {
+  it("cannot accept a guarantee", () => {
     const accepted = newFile()
     writeFileSync(accepted, JSON.stringify({ format: "zoocheck-accepted", version: 1, differences: [{ id: "elections/Settles" }] }))
-    expect(() => acceptedNamesIn(electionWalk, { accepted })).toThrow("elections/Settles is a promise, and cannot be accepted")
+    expect(() => acceptedNamesIn(electionWalk, { accepted })).toThrow("elections/Settles is a guarantee, and cannot be accepted")
   })
 
   it("does not count a run that never settles as a slow one", async () => {

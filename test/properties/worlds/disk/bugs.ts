@@ -1,5 +1,5 @@
 /** Further bugs of src/store/storage, each with the quick bound that finds it. */
-import { mutant, type SourceMutant } from "../../../../properties/worlds/mutants/edit.ts"
+import { mutant, type SourceMutant } from "../../../../properties/worlds/server/mutants/edit.ts"
 
 export const bugs: readonly (readonly [bound: string, bug: SourceMutant])[] = [
   [

@@ -32,10 +32,10 @@ describe("etcd's raft", needs("go", spawnSync("go", ["version"]).status === 0), 
     return { finding: await searchRuns(logWalk, options, { seed: 1, runs }, tally), tally }
   }
 
-  it("keeps the promises in all situations", async () => {
+  it("keeps the guarantees in all coverage points", async () => {
     const { finding, tally } = await search("", 100)
     expect(finding).toBeUndefined()
-    expect(Object.entries({ ...tally.events, ...tally.situations }).filter(([, times]) => times === 0)).toEqual([["LoseDisk", 0]])
+    expect(Object.entries({ ...tally.events, ...tally.points }).filter(([, times]) => times === 0)).toEqual([["LoseDisk", 0]])
   })
 
   it.each([

@@ -4,7 +4,7 @@ import { lines, repetitions } from "../../../../properties/campaigns/log/report.
 import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
 import { runFaultFreePhase, stepsFrom } from "../../../../properties/engine/walk/walk.ts"
 import { missedGoal } from "../../../../properties/worlds/log/progress.ts"
-import { judges } from "../../../../properties/worlds/log/promises.ts"
+import { judges } from "../../../../properties/worlds/log/guarantees.ts"
 import { take } from "../../../../properties/worlds/log/step.ts"
 import { missingVoter, uninformedIn } from "../../../../properties/worlds/log/voters.ts"
 import { type Event, serverIn, type World } from "../../../../properties/worlds/log/world.ts"

@@ -1,4 +1,4 @@
-// The simulated disk, network and clock keep the rules of docs/replicated-logs.md, and each promise can fail.
+// The simulated disk, network and clock keep the rules of docs/replicated-logs.md, and each guarantee can fail.
 import { readFileSync } from "node:fs"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -6,7 +6,7 @@ import { played, shorten } from "../../../../properties/engine/shrinking.ts"
 import { playRun } from "../../../../properties/engine/walk/play.ts"
 import { eventsOf } from "../../../../properties/engine/walk/scenarios.ts"
 import { runFaultFreePhase } from "../../../../properties/engine/walk/walk.ts"
-import { judges } from "../../../../properties/worlds/log/promises.ts"
+import { judges } from "../../../../properties/worlds/log/guarantees.ts"
 import { logScenarios } from "../../../../properties/campaigns/log/scenarios.ts"
 import { take } from "../../../../properties/worlds/log/step.ts"
 import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
@@ -103,7 +103,7 @@ describe("the clock", () => {
   })
 })
 
-describe("the promises", () => {
+describe("the guarantees", () => {
   const leading = worldOf(onPropose({ _tag: "Lead", epoch: 7 }))
   const delivering = (...more: readonly LogOutput[]) =>
     worldOf((input) => ("value" in input ? [{ _tag: "Deliver", value: input.value }, ...more] : []))

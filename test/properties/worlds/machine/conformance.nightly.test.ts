@@ -1,4 +1,4 @@
-// The steps of Zab on complete servers are compared with the specification, also if the servers are another implementation that hides its state.
+// The steps of Zab on server state machines are compared with the specification, also if the servers are another implementation that hides its state.
 import { writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"

@@ -1,4 +1,4 @@
-/** Compares a state graph of complete servers with that of the specification. */
+/** Compares a state graph of server state machines with that of the specification. */
 import { expect } from "vitest"
 import { compare } from "../../../../properties/commands/explore/drift/compare.ts"
 import { driftText } from "../../../../properties/commands/explore/drift/text.ts"

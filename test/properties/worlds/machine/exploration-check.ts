@@ -1,4 +1,4 @@
-/** Explores complete servers within a bound, and checks the number of states. */
+/** Explores server state machines within a bound, and checks the number of states. */
 import { expect } from "vitest"
 import type { BoundName } from "../../../../properties/worlds/machine/bounds.ts"
 import { explore } from "../../../../properties/worlds/machine/exploration.ts"

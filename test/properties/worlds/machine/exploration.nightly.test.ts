@@ -1,12 +1,12 @@
-/** Explores complete servers within the large bounds, and finds a shortest run for each mutant. */
+/** Explores server state machines within the large bounds, and finds a shortest run for each mutant. */
 import { describe, expect, it } from "vitest"
-import { serverMutantNamed, serverMutantNames } from "../../../../properties/worlds/mutants/server.ts"
+import { serverMutantNamed, serverMutantNames } from "../../../../properties/worlds/machine/mutants/server.ts"
 import type { BoundName } from "../../../../properties/worlds/machine/bounds.ts"
 import { explore, replay } from "../../../../properties/worlds/machine/exploration.ts"
 import { silence } from "../../engine/explorer/quietly.ts"
 import { expectHolds, limits } from "./exploration-check.ts"
 
-describe("complete servers", () => {
+describe("server state machines", () => {
   it.each<[BoundName, number]>([
     ["start-lagging", 3700],
     ["write-leave", 19_457],
@@ -29,7 +29,7 @@ describe("complete servers", () => {
 })
 
 // `npm test` repeats a stored run of each mutant.
-describe("the mutants of complete servers", () => {
+describe("the mutants of server state machines", () => {
   it.each(serverMutantNames)("%s violates its property in the last state of a shortest run", async (mutant) => {
     const { bound, breaks, steps } = serverMutantNamed(mutant)
     const task = { bound, mutant, properties: [breaks] }

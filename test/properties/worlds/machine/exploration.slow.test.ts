@@ -1,5 +1,5 @@
 /**
- * Explores complete servers within the small bounds. All properties must hold. The numbers of
+ * Explores server state machines within the small bounds. All properties must hold. The numbers of
  * states are fixed, so that a change of the explored behavior is noticed.
  */
 import { readFileSync } from "node:fs"
@@ -14,7 +14,7 @@ import { first as allDown } from "../../../../properties/worlds/machine/world.ts
 import { silence } from "../../engine/explorer/quietly.ts"
 import { expectHolds, limits } from "./exploration-check.ts"
 
-describe("complete servers", () => {
+describe("server state machines", () => {
   it.each<[BoundName, number]>([
     ["start", 2033],
     ["crash", 3868],
@@ -55,7 +55,7 @@ describe("complete servers", () => {
   })
 })
 
-describe("the properties of complete servers", () => {
+describe("the properties of server state machines", () => {
   it("are those that spec/properties.md describes", () => {
     const page = readFileSync(new URL("../../../../spec/properties.md", import.meta.url), "utf8")
     const [, section = ""] = /\n## Server state machines\n(.*?)\n## /s.exec(page) ?? []

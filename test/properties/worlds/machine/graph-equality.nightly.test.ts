@@ -1,11 +1,11 @@
-/** The large state graphs of complete servers are equal to those of the specification. graph-equality.test.ts explains the comparison. */
+/** The large state graphs of server state machines are equal to those of the specification. graph-equality.test.ts explains the comparison. */
 import { describe, expect, it } from "vitest"
 import { compare } from "../../../../properties/commands/explore/drift/compare.ts"
 import { driftText } from "../../../../properties/commands/explore/drift/text.ts"
 import { machineSides } from "../../../../properties/commands/explore/drift/machine.ts"
 import { expectEqualGraphs, type Row } from "./equal-graphs.ts"
 
-describe("the state graph of complete servers", { timeout: 3_600_000 }, () => {
+describe("the state graph of server state machines", { timeout: 3_600_000 }, () => {
   it.each<Row>([
     ["servers-early-end", "HoldsVote"],
     ["peer-observer", "AnswerObserver"],

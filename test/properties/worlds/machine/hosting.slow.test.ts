@@ -11,7 +11,7 @@ import { serverRun } from "./runs.ts"
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1)
 
-describe("a correct complete server", () => {
+describe("a correct server state machine", () => {
   it("that shows its state has the same possible events as the server of src, in every state of its runs", async () => {
     const { file } = await openSubject(moduleWith("server", "serverPart()"))
     for (const seed of seeds) {

@@ -1,4 +1,4 @@
-// The steps of Zab that follow from the inputs and outputs of a complete server are those that its state machine takes.
+// The steps of Zab that follow from the inputs and outputs of a server state machine are those that its state machine takes.
 import { expect, it } from "vitest"
 import { settingOf } from "../../../../properties/worlds/machine/bounds.ts"
 import { observedTracesOf } from "../../../../properties/campaigns/machine/observed-traces.ts"

@@ -1,10 +1,10 @@
-/** Repeats runs of complete servers with the recorders of real processes. */
+/** Repeats runs of server state machines with the recorders of real processes. */
 import { tracesOf } from "../../../../properties/campaigns/machine/traces.ts"
 import type { Run } from "../../../../properties/engine/walk/walk.ts"
 import type { Bound } from "../../../../properties/worlds/machine/bounds.ts"
 import type { Event } from "../../../../properties/worlds/machine/events.ts"
 import { beginningIn } from "../../../../properties/worlds/machine/exploration.ts"
-import { rulesOf, type Traces as Recordings } from "../../../../properties/worlds/traces/recorder.ts"
+import { rulesOf, type Traces as Recordings } from "../../../../properties/worlds/machine/recorder.ts"
 import type { Loose } from "../../../traces/traces.ts"
 
 /** The lines of both traces of a server. */

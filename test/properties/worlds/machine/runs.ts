@@ -1,4 +1,4 @@
-/** Random runs of complete servers, for tests. */
+/** Random runs of server state machines, for tests. */
 import { findingsOf } from "../../../../properties/engine/walk/finding.ts"
 import { playRun } from "../../../../properties/engine/walk/play.ts"
 import { type Run, type RunOptions, runSeed, scenarioOf, type Step } from "../../../../properties/engine/walk/walk.ts"
@@ -14,7 +14,7 @@ const usual: RunOptions = { mutant: undefined, only: undefined, validate: 0 }
 export const serverRun = (seed: number, options: Partial<RunOptions> = {}): Promise<Run<Event, Bound>> =>
   runSeed(machineWalk, { ...usual, ...options }, seed)
 
-/** The first seeds whose runs have three voters that can lose their files, and no hand-overs, which end the trace of elections. */
+/** The first seeds whose runs have three voters that can lose their files, and no handovers, which end the trace of elections. */
 export const seedsWithLosses = (count: number, isWanted: (constants: Bound) => boolean = () => true): readonly number[] => {
   const seeds: number[] = []
   for (let seed = 1; seeds.length < count; seed++) {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest"
 import type { Breach } from "../../../../properties/engine/explorer/expansion.ts"
 import { visitedMemory } from "../../../../properties/engine/explorer/visited.ts"
 import { threadOf } from "../../../../properties/engine/explorer/worker.ts"
-import { serverMutantNamed } from "../../../../properties/worlds/mutants/server.ts"
+import { serverMutantNamed } from "../../../../properties/worlds/machine/mutants/server.ts"
 import { prepare, type Task } from "../../../../properties/worlds/machine/exploration.ts"
 
 type Result = { readonly distinct: number; readonly violated: Breach["properties"] }

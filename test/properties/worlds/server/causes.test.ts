@@ -58,11 +58,11 @@ it("leaves out the events after a violation that was found at once", () => {
   expect(lines.map((line) => line.slice(0, 10))).toEqual(["the last e", "   0.010 s", "   0.011 s"])
 })
 
-it("shows the first event that a seeded fault changes", () => {
+it("shows the first event that a mutant changes", () => {
   const correct = { ...run, packets: run.packets?.filter(({ text }) => !text.startsWith("COMMIT")) ?? [] }
   const lines = causesOf(run, correct)
   const after = (title: string): string | undefined => lines[lines.indexOf(title) + 1]
   expect(after("with the fault, it continues:")).toContain("0.020 s  server 1: sends COMMIT 0x101")
-  expect(after("without the fault:")).toContain("0.025 s  c1: event")
-  expect(causesOf(run, run)).toEqual(["the run without the fault has the same packets, replies and logs"])
+  expect(after("without the mutant:")).toContain("0.025 s  c1: event")
+  expect(causesOf(run, run)).toEqual(["the run without the mutant has the same packets, replies and logs"])
 })

@@ -30,7 +30,7 @@ it.each(["server", "service", "soak", "members"] as const)("the campaign %s draw
   expect(drawn).toEqual(new Set(possible.filter((pair) => !excludeEachOther(...pair)).map(String)))
 })
 
-it("a fail-over keeps its time limits beside losses, but not beside hangs", () => {
+it("a failover keeps its time limits beside losses, but not beside hangs", () => {
   expect(areMixed(["failover", "losses", "shortages", "scrubbing", "five"])).toBe(false)
   expect(areMixed(["failover", "hangs"])).toBe(true)
 })

@@ -8,13 +8,13 @@ import { scenarioOf } from "../../../../properties/campaigns/server/scenarios.ts
 
 export const player = playerOf(undefined)
 
-/** Plays runs until all these situations have occurred, and returns the others. */
+/** Plays runs until all these coverage points have occurred, and returns the others. */
 export const missingWith = async (
   conditions: readonly Condition[],
-  situations: readonly string[],
+  points: readonly string[],
   known: readonly number[] = [],
 ): Promise<readonly string[]> => {
-  let missing = situations
+  let missing = points
   for (const seed of seedsFrom(known)) {
     const { wrong, counts } = await player.play({ seed, seconds: 0, leftOut: [], skipsSyncs: false, conditions })
     expect(wrong).toEqual([])
@@ -26,12 +26,12 @@ export const missingWith = async (
 
 export const expectRepairs = async (size: Condition, participants: number): Promise<void> => {
   expect(drawRun(scenarioOf({ seed: 1, seconds: 0, conditions: ["losses", size] })).shape).toMatchObject({ participants })
-  const situations = [
+  const points = [
     "repairs completed",
     "starts with damaged files",
     "starts without the newest log",
     "losses during a repair",
     "lose files beside lagging followers, while the leader is away",
   ]
-  expect(await missingWith(["losses", size], situations, [17])).toEqual([])
+  expect(await missingWith(["losses", size], points, [17])).toEqual([])
 }

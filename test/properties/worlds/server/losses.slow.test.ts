@@ -7,8 +7,8 @@ afterAll(() => player.close())
 it.each([["three", 3]] as const)("%s servers repair the losses of a minority", expectRepairs)
 
 it("servers continue after the loss of a majority, and after the operator's command", async () => {
-  const situations = ["losses of a majority that need no operator", "writes given up by an operator", "trees saved"]
-  expect(await missingWith(["shortages"], situations)).toEqual([])
+  const points = ["losses of a majority that need no operator", "writes given up by an operator", "trees saved"]
+  expect(await missingWith(["shortages"], points)).toEqual([])
 })
 
 it("a repair does not excuse a disk that loses what it has flushed", async () => {

@@ -1,4 +1,4 @@
-/** Plays the generated runs of complete servers by their seeds, with their violations as text. */
+/** Plays the generated runs of full servers by their seeds, with their violations as text. */
 import { simulator } from "../../../../properties/campaigns/server/campaign.ts"
 import { type Plan, scenarioOf } from "../../../../properties/campaigns/server/scenarios.ts"
 import { textOf } from "../../../../properties/engine/violation.ts"

@@ -1,4 +1,4 @@
-/** Simulated clients with recipes: their runs repeat themselves and pass, and the judges find broken promises. */
+/** Simulated clients with recipes: their runs repeat themselves and pass, and the judges find broken guarantees. */
 import { afterAll, describe, expect, it } from "vitest"
 import type { ObservedPlan as Plan } from "./player.ts"
 import { playerOf } from "./player.ts"

@@ -1,4 +1,4 @@
-/** The mutants that hardly delay complete servers, and that the campaign `invariants` finds instead. */
+/** The mutants that hardly delay full servers, and that the campaign `invariants` finds instead. */
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { propertyNames } from "../../../../properties/campaigns/invariants/timed/judge.ts"

@@ -1,4 +1,4 @@
-/** A run of complete servers is plain data: it survives JSON and new faults, shrinks, and fails without its witness. */
+/** A run of full servers is plain data: it survives JSON and new faults, shrinks, and fails without its witness. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -11,7 +11,7 @@ import { createPlayer } from "../../../../properties/engine/scenarios/player.ts"
 import { playSeed } from "../../../../properties/engine/scenarios/runs.ts"
 import { replayStored, type Witness } from "../../../../properties/engine/scenarios/stored.ts"
 import { violation } from "../../../../properties/engine/violation.ts"
-import { groupsOf } from "../../../../properties/worlds/rounds/schedule.ts"
+import { groupsOf } from "../../../../properties/rounds/schedule.ts"
 import type { Scenario } from "../../../../properties/worlds/server/scenario.ts"
 
 const { server } = serverCampaigns

@@ -1,4 +1,4 @@
-/** The simulation of the complete server: it repeats itself, passes, and finds losses. */
+/** The simulation of the full server: it repeats itself, passes, and finds losses. */
 import { afterAll, describe, expect, it } from "vitest"
 import { replayOf } from "../../../../properties/campaigns/server/former-runs.ts"
 import type { ObservedPlan as Plan } from "./player.ts"
@@ -12,15 +12,15 @@ describe("a simulated run", () => {
     for (const player of players) player.close()
   })
 
-  /** The first run from this seed on that counts each of these situations `timesMin` times. A change of the server can change what a seed does. */
-  const firstWith = async (from: Plan, situations: readonly RegExp[], timesMin = 1) => {
+  /** The first run from this seed on that counts each of these coverage points `timesMin` times. A change of the server can change what a seed does. */
+  const firstWith = async (from: Plan, points: readonly RegExp[], timesMin = 1) => {
     for (let run = from; run.seed < from.seed + 50; run = { ...run, seed: run.seed + 1 }) {
       const outcome = await players[0].play(run)
       expect(outcome.wrong, replayOf(run)).toEqual([])
       const counted = Object.entries(outcome.counts).flatMap(([name, times]) => (times >= timesMin ? name : []))
-      if (situations.every((situation) => counted.some((name) => situation.test(name)))) return { run, outcome }
+      if (points.every((point) => counted.some((name) => point.test(name)))) return { run, outcome }
     }
-    return expect.fail(`no run has ${situations.join(" and ")}`)
+    return expect.fail(`no run has ${points.join(" and ")}`)
   }
 
   it("is determined by its seed, also after other runs", async () => {
@@ -46,7 +46,7 @@ describe("a simulated run", () => {
     expect(outcome.epochs).toBeGreaterThan(0)
   })
 
-  it("with the clients of the campaign service finds nothing wrong, reaches rare situations, and repeats itself", async () => {
+  it("with the clients of the campaign service finds nothing wrong, reaches rare coverage points, and repeats itself", async () => {
     const { run, outcome } = await firstWith({ ...plan, seed: 894229031, subject: "service" }, [
       /^session moved$/,
       /^write without its client$/,

@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { runScenario } from "../../../../properties/engine/walk/walk.ts"
-import { inputMutants } from "../../../../properties/worlds/mutants/machine.ts"
+import { inputMutants } from "../../../../properties/worlds/machine/mutants/all.ts"
 import { beginningScenarios } from "../../../../properties/campaigns/invariants/timed/scenarios.ts"
 import { timedWalk } from "../../../../properties/campaigns/invariants/timed/walk.ts"
 

@@ -1,7 +1,7 @@
 // Campaigns find the mutants of Zab also if the changed state machine runs as a subject.
 import { describe, expect, it } from "vitest"
 import { openSubject } from "../../../../properties/engine/subject/subject.ts"
-import { type ZabMutantName, zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/mutants/zab.ts"
+import { type ZabMutantName, zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/zab/mutants/zab.ts"
 import { runSeedOf } from "../../../../properties/engine/run-seed.ts"
 import { anySafety } from "../../../../properties/engine/conformance.ts"
 import { protocol } from "../../../../properties/worlds/zab/world/world.ts"
@@ -40,7 +40,7 @@ const runsUntilFound = async (part: "follower" | "zab", call: string): Promise<n
   return Infinity
 }
 
-describe("a subject with a seeded fault violates an invariant", () => {
+describe("a subject with an injected bug violates an invariant", () => {
   it.each(faulty)("as a Zab: %s", async (name) => {
     expect(await runsUntilFound("zab", `zabPart("${name}", ${appliesLater.has(name)})`)).toBeLessThan(Infinity)
   })

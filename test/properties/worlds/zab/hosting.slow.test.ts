@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest"
 import { openSubject } from "../../../../properties/engine/subject/subject.ts"
 import { stepsOf } from "../../../../properties/worlds/zab/report/lines.ts"
-import { validateTrace } from "../../../../properties/worlds/traces/embedded.ts"
-import { openRun } from "../../../../properties/worlds/traces/zab/recording.ts"
+import { validateTrace } from "../../../../properties/traces/embedded.ts"
+import { openRun } from "../../../../properties/worlds/zab/checks/recording.ts"
 import { moduleWith } from "../modules.ts"
 import { firstSeed, zabRun } from "./runs.ts"
 

@@ -3,9 +3,9 @@
  * its epoch is established.
  */
 import { expect, it } from "vitest"
-import { diagnose } from "../../../../properties/worlds/traces/diagnosis.ts"
-import { checkEmbedded } from "../../../../properties/worlds/traces/embedded.ts"
-import { openServerTrace } from "../../../../properties/worlds/traces/zab/server-trace.ts"
+import { diagnose } from "../../../../properties/traces/diagnosis.ts"
+import { checkEmbedded } from "../../../../properties/traces/embedded.ts"
+import { openServerTrace } from "../../../../properties/traces/zab/server-trace.ts"
 import { majority, type ServerId } from "../../../../src/base/ensemble.ts"
 import { format, zero, type Zxid } from "../../../../src/base/zxid.ts"
 import { zabEvent, zabHeader, zabStart } from "../../../../src/protocol/trace/zab-steps.ts"

@@ -6,7 +6,7 @@ import { protocol, type Rules } from "../../../../../properties/worlds/machine/w
 import type { Event } from "../../../../../properties/worlds/timed/events.ts"
 import { copy } from "../../../../../properties/worlds/machine/replacements.ts"
 import { beginning, type World } from "../../../../../properties/worlds/timed/world.ts"
-import { rejectionIn } from "../../../../../properties/worlds/traces/recorder.ts"
+import { rejectionIn } from "../../../../../properties/worlds/machine/recorder.ts"
 import type { Machine } from "../../../../../properties/worlds/zab/world/machine.ts"
 import { unbounded } from "../../../../../properties/worlds/zab/world/world.ts"
 import { zabHooks } from "../../../../../src/protocol/server/order.ts"

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { zxidNumber } from "../../../../../properties/worlds/elections/abstraction/state.ts"
 import { type BoundName, boundNamed, boundNames, settingOf } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
-import { mutantNamed, mutantNames } from "../../../../../properties/worlds/mutants/registry.ts"
+import { mutantNamed, mutantNames } from "../../../../../properties/worlds/elections/mutants/election.ts"
 import { protocol } from "../../../../../properties/worlds/elections/world/world.ts"
 import type { PlainData, Spec } from "../../../../../packages/tla/src/index.ts"
 import { modelOf } from "../../../../../properties/commands/explore/drift/elections.ts"

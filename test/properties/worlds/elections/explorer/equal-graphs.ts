@@ -3,7 +3,7 @@ import { expect } from "vitest"
 import { compare } from "../../../../../properties/commands/explore/drift/compare.ts"
 import { driftText } from "../../../../../properties/commands/explore/drift/text.ts"
 import { electionSides } from "../../../../../properties/commands/explore/drift/elections.ts"
-import type { MutantName } from "../../../../../properties/worlds/mutants/registry.ts"
+import type { MutantName } from "../../../../../properties/worlds/elections/mutants/election.ts"
 import type { BoundName } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
 
 export const equalSteps = async (bound: BoundName, mutant?: MutantName): Promise<number> => {

@@ -1,6 +1,6 @@
 /** The large state graphs of the election are equal to those of the specification. graph-equality.test.ts explains the comparison. */
 import { describe, expect, it } from "vitest"
-import { mutantNamed } from "../../../../../properties/worlds/mutants/registry.ts"
+import { mutantNamed } from "../../../../../properties/worlds/elections/mutants/election.ts"
 import type { BoundName } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
 import { equalSteps, expectEqualGraphs } from "./equal-graphs.ts"
 

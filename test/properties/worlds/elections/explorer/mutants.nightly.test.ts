@@ -1,7 +1,7 @@
 /** The stored results of the election's mutants agree with the present code. */
 import { describe, expect, it } from "vitest"
 import { election } from "../../../../../properties/commands/mutants/election.ts"
-import { mutantNames } from "../../../../../properties/worlds/mutants/registry.ts"
+import { mutantNames } from "../../../../../properties/worlds/elections/mutants/election.ts"
 import { stored } from "../../../../../properties/commands/mutants/mutated-protocol.ts"
 import { silence } from "../../../engine/explorer/quietly.ts"
 

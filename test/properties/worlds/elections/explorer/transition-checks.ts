@@ -4,7 +4,7 @@ import { abstraction } from "../../../../../properties/worlds/elections/abstract
 import { type Bound, type BoundName, boundNamed, firstWorld } from "../../../../../properties/worlds/elections/bounds/bounds.ts"
 import { codeOf } from "../../../../../properties/worlds/elections/explorer/event-code.ts"
 import { fingerprint, graphOf } from "./graph.ts"
-import { mutantNamed } from "../../../../../properties/worlds/mutants/registry.ts"
+import { mutantNamed } from "../../../../../properties/worlds/elections/mutants/election.ts"
 import { enabled, variantsOf } from "../../../../../properties/worlds/elections/world/enabled.ts"
 import { type Event, applyEvent } from "../../../../../properties/worlds/elections/world/step.ts"
 import { protocol } from "../../../../../properties/worlds/elections/world/world.ts"

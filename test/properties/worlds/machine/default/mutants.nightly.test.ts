@@ -2,8 +2,8 @@
 import { expect, it } from "vitest"
 import { boundsOfMutants } from "../../../../../properties/worlds/machine/default/bounds.ts"
 import { explore } from "../../../../../properties/worlds/machine/exploration.ts"
-import { earlyCommitMutants } from "../../../../../properties/worlds/mutants/early-commit.ts"
-import { inputMutants, repairMutants } from "../../../../../properties/worlds/mutants/machine.ts"
+import { earlyCommitMutants } from "../../../../../properties/worlds/machine/mutants/early-commit.ts"
+import { inputMutants, repairMutants } from "../../../../../properties/worlds/machine/mutants/all.ts"
 import { silence } from "../../../engine/explorer/quietly.ts"
 import { limits } from "../exploration-check.ts"
 

@@ -11,7 +11,7 @@ import type { Txn, TxnRecord } from "../../../../../src/store/tree/txn.ts"
 import { judge } from "../../../../../src/audit/live/judging/verdict.ts"
 import type { Guarantee } from "../../../../../src/audit/live/judging/violation.ts"
 import { ofService } from "../../../../../properties/worlds/server/checks/properties.ts"
-import { situationsIn } from "../../../../../properties/worlds/server/service/sometimes.ts"
+import { pointsIn } from "../../../../../properties/worlds/server/service/coverage-points.ts"
 
 /** A request, a reply or another observation of a client, in the order of the run. */
 type Fact =
@@ -410,8 +410,8 @@ it("checks what it can without the transactions", () => {
   expect(violated(right, "incomplete")).toEqual([])
 })
 
-it("counts the situations of a run", () => {
-  expect(situationsIn(historiesOf(right), [...right.records, committed(3, ended)])).toEqual({
+it("counts the coverage points of a run", () => {
+  expect(pointsIn(historiesOf(right), [...right.records, committed(3, ended)])).toEqual({
     "event in time": 1,
     "session expired": 1,
   })

@@ -7,7 +7,7 @@
  *   run 500 [AIM]                lets 500 ms pass, or ends after a step of properties/worlds/timed/aims.ts
  *   start | kill | stop | pause | hang | write | continue  ID…
  *   cut 1 2 3 | mute 1 2 3       blocks the links between 1 and the others, or only the packets from 1
- *   reset 1 2 | hand-over 1 [2] | heal
+ *   reset 1 2 | handover 1 [2] | heal
  *   lose 1 TEXT | replace 1 TEXT changes the files; TEXT is a part of a text in `losses` or `replacements`
  *   reconfig 3 1 2 3             asks server 3 for the participants 1, 2 and 3
  */
@@ -77,7 +77,7 @@ const eventsOf = (present: () => World, name: string, words: readonly string[]):
       return [{ _tag: "Heal" }]
     case "reset":
       return others.map((other) => ({ _tag: "Reset", server, other }))
-    case "hand-over":
+    case "handover":
       return [{ _tag: "HandOver", server, other: others[0] ?? -1, untrusted: 0 }]
     case "lose":
     case "replace": {

@@ -24,7 +24,7 @@ describe("the comparison with ZabCore", () => {
     expect(outcome).toMatchObject({ _tag: "Violated", properties: expect.arrayContaining(["CommittedIsDurable"]) as unknown })
   })
 
-  it("allows all steps of complete servers that begin in an established epoch", async () => {
+  it("allows all steps of server state machines that begin in an established epoch", async () => {
     const { outcome } = await exploreServers({ bound: "pair-power", mutant: undefined, properties: coreRules }, limits, callbacks)
     expect(outcome).toEqual({ _tag: "Holds" })
   })

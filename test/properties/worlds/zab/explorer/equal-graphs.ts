@@ -3,7 +3,7 @@ import { expect } from "vitest"
 import { compare } from "../../../../../properties/commands/explore/drift/compare.ts"
 import { driftText } from "../../../../../properties/commands/explore/drift/text.ts"
 import { zabSides } from "../../../../../properties/commands/explore/drift/zab.ts"
-import type { ZabMutantName } from "../../../../../properties/worlds/mutants/zab.ts"
+import type { ZabMutantName } from "../../../../../properties/worlds/zab/mutants/zab.ts"
 import type { BoundName } from "../../../../../properties/worlds/zab/explorer/bounds.ts"
 
 export const expectEqualGraphs = async (bound: BoundName): Promise<void> => {

@@ -1,6 +1,6 @@
 /** The medium state graphs of Zab are equal to those of the specification. graph-equality.test.ts explains the comparison. */
 import { describe, it } from "vitest"
-import type { ZabMutantName } from "../../../../../properties/worlds/mutants/zab.ts"
+import type { ZabMutantName } from "../../../../../properties/worlds/zab/mutants/zab.ts"
 import type { BoundName } from "../../../../../properties/worlds/zab/explorer/bounds.ts"
 import { expectDrift, expectEqualGraphs } from "./equal-graphs.ts"
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { abstraction } from "../../../../../properties/worlds/zab/world/abstraction.ts"
 import { protocol } from "../../../../../properties/worlds/zab/world/world.ts"
-import { zabMutantNamed, type ZabMutantName } from "../../../../../properties/worlds/mutants/zab.ts"
+import { zabMutantNamed, type ZabMutantName } from "../../../../../properties/worlds/zab/mutants/zab.ts"
 import { type BoundName, boundNamed, firstWorld } from "../../../../../properties/worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../../../../properties/worlds/zab/explorer/exploration.ts"
 import { graphOf } from "./graph.ts"
