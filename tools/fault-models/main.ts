@@ -1,7 +1,7 @@
 /** `npm run generate:faults`: writes the configurations of SyncFaults, and their entries in the manifest and in spec/models.md. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Model } from "../../src/cli/check-model/manifest.ts"
+import { manifestText, type Model } from "../../src/cli/check-model/manifest.ts"
 import { withCounts } from "../../src/cli/check-model/update.ts"
 import { specFolder, specManifest } from "../../src/cli/spec/files.ts"
 import { faultModels } from "./models.ts"
@@ -17,7 +17,7 @@ const entries = faultModels.map(({ module, model, spec, config, bounds }): Model
   return { module, model, spec, config, bounds, mutant: null, profile: "quick", engines: ["embedded", "tlc"], expected, seconds: 1 }
 })
 const models = [...manifest.models.filter((model) => !former.includes(model)), ...entries]
-writeFileSync(join(specFolder, "manifest.json"), `${JSON.stringify({ ...manifest, models }, null, 2)}\n`)
+writeFileSync(join(specFolder, "manifest.json"), manifestText({ ...manifest, models }))
 
 const page = join(specFolder, "models.md")
 const rows = entries.map(({ model, bounds }) => `| \`${model}\` | ${bounds} | holds | 0 | 0 |\n`).join("")

@@ -52,6 +52,14 @@ export type Manifest = typeof ManifestSchema.Type
 /** True for a model that shows guarantees of the protocol. The others test the checks, or show the limits of the guarantees. */
 export const isOrdinary = ({ mutant, expected }: Model): boolean => mutant === null && expected.verdict === "holds"
 
+/** Formats a manifest with one line for each model, so that a search or a diff shows a model's name together with its counts. */
+export const manifestText = (manifest: Manifest): string => {
+  const lists = Object.entries(manifest).map(
+    ([key, entries]) => `  "${key}": [\n${entries.map((entry) => `    ${JSON.stringify(entry)}`).join(",\n")}\n  ]`,
+  )
+  return `{\n${lists.join(",\n")}\n}\n`
+}
+
 const decode = Schema.decodeUnknownResult(ManifestSchema)
 
 /** The message has one line for each error, with its file and position. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { dirname, join, relative } from "node:path"
 import { differencesInCounts, isFailed, type Outcome } from "./judge.ts"
-import type { Manifest, Model } from "./manifest.ts"
+import { type Manifest, manifestText, type Model } from "./manifest.ts"
 
 export const tablePages = ["models.md", "mutants.md"]
 
@@ -40,7 +40,7 @@ const storeCounts = (manifestPath: string, outcomes: readonly Outcome[]): readon
   })
   const pages = tablePages.map((name) => join(dirname(manifestPath), name)).filter((file) => existsSync(file))
   const texts = [
-    ...(outcomes.length === 0 ? [] : [[manifestPath, `${JSON.stringify({ ...manifest, models }, null, 2)}\n`] as const]),
+    ...(outcomes.length === 0 ? [] : [[manifestPath, manifestText({ ...manifest, models })] as const]),
     ...pages.map((file) => [file, withCounts(readFileSync(file, "utf8"), models)] as const),
   ].filter(([file, text]) => text !== readFileSync(file, "utf8"))
   for (const [file, text] of texts) writeFileSync(file, text)

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { parseManifest } from "../../../src/cli/check-model/manifest.ts"
+import { manifestText, parseManifest } from "../../../src/cli/check-model/manifest.ts"
 import { model } from "../outcomes.ts"
 
 const errorOf = (text: string): string => {
@@ -52,5 +52,18 @@ describe("parseManifest", () => {
     expect(errorOf(JSON.stringify({ models: [model(), model()] }))).toContain(
       'models[1].model: "Election three-servers" is already the name of models[0]',
     )
+  })
+})
+
+describe("manifestText", () => {
+  const models = [model(), model({ model: "other" })]
+
+  it.each([{ models }, { library: ["zab", "zab/models"], models }, { models: [] }])("keeps the content", (manifest) => {
+    expect(JSON.parse(manifestText(manifest))).toEqual(manifest)
+  })
+
+  it("writes one line for each model", () => {
+    const lines = manifestText({ models }).split("\n").slice(2, -3)
+    expect(lines.map((line): unknown => JSON.parse(line.replace(/,$/, "")))).toEqual(models)
   })
 })
