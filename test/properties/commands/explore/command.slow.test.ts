@@ -62,7 +62,7 @@ describe("npm run explore", () => {
   })
 
   it.each([
-    [["--json"], "the name of an exploration is missing; choose from elections, zab, machine, service\n"],
+    [["--bound", "loss"], "the name of an exploration is missing; choose from elections, zab, machine, service\n"],
     [["atomic"], 'unknown exploration "atomic"; choose from elections, zab, machine, service\n'],
     [["election", "--threads", "0"], '--threads must be an integer from 1 to 16, not "0"\n'],
     [["election", "--threads", "two"], '--threads must be an integer from 1 to 16, not "two"\n'],
