@@ -6,6 +6,7 @@ import {
   type ConstantValues,
   loadGrammar,
   loadSource,
+  parseConfig,
   type PlainData,
   type ReplacementChecks,
   type Spec,
@@ -13,21 +14,17 @@ import {
 import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
-import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"
+import { findModule, modelNamed, specFolder } from "../../../../src/cli/spec/files.ts"
+import { inputOf } from "../../../../src/cli/spec/load.ts"
 import { replacementsFor } from "../../../traces/controls.ts"
 
-/** The checked invariants and step properties, as in spec/properties.md. */
+const crash = modelNamed("crash")
+const crashConfig = parseConfig({ file: crash.config, text: inputOf(crash).configText })
+
+/** The checked invariants and step properties: those of the model `crash`. Its refinement does not concern single states or steps. */
 export const checks = {
-  invariants: [
-    "TypeOK",
-    "VoteOrderIsTotal",
-    "LeaderIsMaximal",
-    "AdvertisedIsDurable",
-    "OneLeaderPerEpoch",
-    "MembersAnswerAlike",
-    "NewcomerFindsQuorum",
-  ],
-  properties: ["ProposalsImprove", "OfficesInOwnRound", "JoinsOnlyLeaders", "DiskNeverRegresses"],
+  invariants: crashConfig.invariants.map(({ name }) => name),
+  properties: crashConfig.properties.map(({ name }) => name).filter((name) => name !== "ContractHolds"),
 }
 
 /** Further invariants for runs that record final votes. (Spec: module ElectionHistory.) */
