@@ -1,9 +1,9 @@
-// Checks that no check of the specification is vacuous. A prepared state or step violates each invariant and step property, and a model
-// reaches each action and antecedent.
+// Checks that no check of the specification is vacuous. A mutant, or a prepared state or step, violates each invariant and step property,
+// and a model reaches each action and antecedent.
 import { describe, expect, it } from "vitest"
 import { modelNamed } from "../../src/cli/spec/files.ts"
 import { missingActions, tryTaken } from "../../tools/vacuity/actions.ts"
-import { missingEntries, reachTrials, type Trial, tryInvariant, tryStep } from "../../tools/vacuity/trial.ts"
+import { missingEntries, reachTrials, refutationsIn, type Trial, tryInvariant, tryStep } from "../../tools/vacuity/trial.ts"
 import { parsePlan } from "../../tools/vacuity/plan.ts"
 import { formatReport, problemsOf } from "../../tools/vacuity/report.ts"
 import { isLate, late, models, plan, specs } from "./vacuity-plan.ts"
@@ -17,8 +17,26 @@ describe("the states and steps in spec/vacuity.json", () => {
     expect((await tryStep(specs, entry)).problem).toBeNull()
   })
 
-  it("include every invariant and every step property of the models", async () => {
+  it("include every invariant and step property that no model violates", async () => {
     expect(await missingEntries(specs, plan, models)).toEqual([])
+  })
+})
+
+describe("the model of a mutant", () => {
+  const mutant = modelNamed("mutant-stale-vote-epoch-newcomer")
+
+  it("replaces the state for the invariant that it violates", async () => {
+    const others = models.filter((model) => model !== mutant)
+    expect(await missingEntries(specs, plan, others)).toContain(
+      "no mutant and no state violates the invariant NewcomerFindsQuorum (election/models/crash.cfg)",
+    )
+  })
+
+  it("is named in the report, with the module that defines the invariant", () => {
+    const refutations = refutationsIn([modelNamed("crash"), mutant])
+    expect(formatReport({ trials: [], refutations, counts: [], missing: [] })).toContain(
+      "| --- |\n| ElectionProperties | NewcomerFindsQuorum | StaleVoteEpoch | mutant-stale-vote-epoch-newcomer |\n\n",
+    )
   })
 })
 
@@ -41,14 +59,14 @@ describe("the models in spec/vacuity.json", () => {
 })
 
 describe("an entry of spec/vacuity.json is reported", () => {
-  const [good] = plan.invariants.filter(({ invariant }) => invariant === "LeaderIsMaximal")
+  const [good] = plan.invariants.filter(({ invariant }) => invariant === "OneLeaderPerEpoch")
   const [step] = plan.steps
   const [reach] = plan.reach.filter(({ what }) => what === "HearInform")
   if (good === undefined || step === undefined || reach === undefined) throw new Error("the plan has no entries to break")
   const [ill] = plan.invariants.filter(({ invariant }) => invariant === "ZxidTypeOK")
 
   it("if its state satisfies the invariant", async () => {
-    expect((await tryInvariant(specs, { ...good, invariant: "OneLeaderPerEpoch" })).problem).toBe("the state satisfies the invariant")
+    expect((await tryInvariant(specs, { ...good, invariant: "LeaderIsMaximal" })).problem).toBe("the state satisfies the invariant")
   })
 
   it("if its state is malformed", async () => {
@@ -102,6 +120,7 @@ describe("an entry of spec/vacuity.json is reported", () => {
     }
     const findings = {
       trials: [trial],
+      refutations: [],
       counts: [{ action: "Go", config: "models/m.cfg", times: 0 }],
       missing: ["the invariant B has no bad state"],
     }
@@ -111,6 +130,6 @@ describe("an entry of spec/vacuity.json is reported", () => {
       "the action Go is taken in no model",
     ])
     expect(formatReport(findings)).toContain("| A | m | x\\|y | the state satisfies the invariant |  |")
-    expect(formatReport({ trials: [], counts: [], missing: [] })).toContain("## Problems\n\nNone.")
+    expect(formatReport({ trials: [], refutations: [], counts: [], missing: [] })).toContain("## Problems\n\nNone.")
   })
 })

@@ -1,17 +1,8 @@
 /** Checks that the vacuity plan has every action of the specification, and that models take those without a witness. */
 import type { Transition } from "../../packages/tla/src/index.ts"
 import type { Model } from "../../src/cli/check-model/manifest.ts"
-import { modulesOf } from "../../src/cli/spec/dependencies.ts"
-import { inputOf } from "../../src/cli/spec/load.ts"
 import type { Plan } from "./plan.ts"
-import type { ModelFiles, Specs, Trial } from "./trial.ts"
-
-/** The module that defines an action of a model. Several modules use the same names, such as Crash. */
-const moduleOf = (model: ModelFiles, action: string): string => {
-  const { module, searchPath } = inputOf(model)
-  const definition = new RegExp(`^${action}(?:\\(.*\\))? +==`, "m")
-  return [...modulesOf(module, searchPath)].find(([, text]) => definition.test(text))?.[0] ?? model.spec
-}
+import { type ModelFiles, moduleOf, type Specs, type Trial } from "./trial.ts"
 
 const qualified = (model: ModelFiles, action: string): string => `${action} of module ${moduleOf(model, action)}`
 

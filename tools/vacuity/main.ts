@@ -11,7 +11,7 @@ import * as Result from "effect/Result"
 import { TlaError } from "../../packages/tla/src/index.ts"
 import { parseManifest } from "../../src/cli/check-model/manifest.ts"
 import { missingActions, tryTaken } from "./actions.ts"
-import { countActions, missingEntries, reachTrials, Specs, type Trial, tryInvariant, tryStep } from "./trial.ts"
+import { countActions, missingEntries, reachTrials, refutationsIn, Specs, type Trial, tryInvariant, tryStep } from "./trial.ts"
 import { parsePlan } from "./plan.ts"
 import { formatReport, problemsOf } from "./report.ts"
 
@@ -19,8 +19,9 @@ const path = (name: string): string => fileURLToPath(new URL(`../../${name}`, im
 
 const usage = `npm run report:vacuity [-- --stdout]
 
-Checks that every invariant and step property of spec/vacuity.json can be violated, and that every action and
-antecedent is reached. An antecedent is the condition P in a property P => Q. Writes the results to spec/vacuity.md.
+Checks that every invariant and step property is violated by a mutant's model or by an entry of spec/vacuity.json,
+and that every action and antecedent is reached. An antecedent is the condition P in a property P => Q. Writes the
+results to spec/vacuity.md.
 
   --stdout   write the report to standard output instead
 
@@ -50,7 +51,7 @@ const run = async (): Promise<number> => {
   for (const entry of plan.taken) add(await tryTaken(specs, entry))
   const { models } = manifest.success
   const missing = [...(await missingEntries(specs, plan, models)), ...(await missingActions(specs, plan, models))]
-  const findings = { trials, counts: await countActions(specs, plan), missing }
+  const findings = { trials, refutations: refutationsIn(models), counts: await countActions(specs, plan), missing }
   const report = formatReport(findings)
   if (values.stdout === true) process.stdout.write(report)
   else {

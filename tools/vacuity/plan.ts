@@ -1,5 +1,5 @@
 /**
- * Reads `spec/vacuity.json`. It has a violating state for each invariant, a violating step for each step property, and for each action and
+ * Reads `spec/vacuity.json`. It has a violating state or step for each property that no mutant's model violates, and for each action and
  * antecedent a model that must reach it. An antecedent is the condition of a property, such as P in P => Q. A property proves nothing if no
  * state can violate it, or if its antecedent is never true.
  */

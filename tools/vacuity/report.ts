@@ -1,9 +1,10 @@
 /** Formats the vacuity report as Markdown: a table for each kind of entry, and a list of problems. */
-import type { ActionCount, Trial } from "./trial.ts"
+import type { ActionCount, Refutation, Trial } from "./trial.ts"
 
 /** The results of all checks. */
 export type Findings = {
   readonly trials: readonly Trial[]
+  readonly refutations: readonly Refutation[]
   readonly counts: readonly ActionCount[]
   /** Descriptions of the properties and actions for which `spec/vacuity.json` has no entry. */
   readonly missing: readonly string[]
@@ -33,7 +34,7 @@ export const problemsOf = ({ trials, counts, missing }: Findings): readonly stri
 
 /** The text of the report. */
 export const formatReport = (findings: Findings): string => {
-  const { trials, counts } = findings
+  const { trials, refutations, counts } = findings
   const of = (kind: Trial["kind"]): readonly Trial[] => trials.filter((trial) => trial.kind === kind)
   const violationTable = (kind: "invariant" | "step", head: string): string =>
     table(
@@ -55,17 +56,26 @@ export const formatReport = (findings: Findings): string => {
     "",
     "This page shows that the checks of the specification are not empty (*vacuous*):",
     "",
-    "- For each invariant there is a state that violates it, and for each step property a step that violates it. A property that nothing can violate would prove nothing.",
+    "- Each invariant and each step property is violated by a mutant, or else by a handwritten state or step. A property that nothing can violate would prove nothing.",
     "- Each action of the specification happens in some model. The proved cores have no models; [tests](proof.md) play their actions.",
     "- Each antecedent is reached in some model. An antecedent is the condition `P` in a property `P => Q`. If `P` were never true, the property would prove nothing.",
     "",
-    "`npm run report:vacuity` writes this page from `spec/vacuity.json`, and fails if one of these points is not true. [models.md](models.md) and [mutants.md](mutants.md) describe the models.",
+    "`npm run report:vacuity` writes this page from `spec/vacuity.json` and `spec/manifest.json`, and fails if one of these points is not true. [models.md](models.md) and [mutants.md](mutants.md) describe the models.",
     "",
-    "## Invariants",
+    "## Properties that a mutant violates",
+    "",
+    "`npm run check:model` checks these verdicts. The properties need no handwritten state or step.",
+    "",
+    table(
+      ["module", "property", "mutant", "model"],
+      refutations.map(({ module, property, mutant, model }) => [module, property, mutant, model]),
+    ),
+    "",
+    "## Other invariants",
     "",
     violationTable("invariant", "invariant"),
     "",
-    "## Step properties",
+    "## Other step properties",
     "",
     violationTable("step", "property"),
     "",

@@ -10,6 +10,8 @@ import {
   TlaError,
 } from "../../packages/tla/src/index.ts"
 import type { Plan } from "./plan.ts"
+import type { Model } from "../../src/cli/check-model/manifest.ts"
+import { modulesOf } from "../../src/cli/spec/dependencies.ts"
 import { inputOf } from "../../src/cli/spec/load.ts"
 
 /** The result of one entry. */
@@ -29,6 +31,13 @@ export type Trial = {
 export type ModelFiles = { readonly spec: string; readonly config: string }
 
 const modelKey = ({ spec, config }: ModelFiles): string => `${spec} ${config}`
+
+/** The module that defines an action or a property of a model. Several modules use the same names, such as Crash. */
+export const moduleOf = (model: ModelFiles, name: string): string => {
+  const { module, searchPath } = inputOf(model)
+  const definition = new RegExp(`^${name}(?:\\(.*\\))? +==`, "m")
+  return [...modulesOf(module, searchPath)].find(([, text]) => definition.test(text))?.[0] ?? model.spec
+}
 
 /** The models of the specification, each loaded once. */
 export class Specs {
@@ -144,7 +153,22 @@ const guarded = (base: Omit<Trial, "also" | "problem">, run: () => Trial): Trial
   }
 }
 
-type Model = ModelFiles & { readonly expected: { readonly property: string | null } }
+/** A property that needs no entry in the plan, because the model of a mutant violates it. */
+export type Refutation = { readonly module: string; readonly property: string; readonly mutant: string; readonly model: string }
+
+/** Finds the first such model for each property. `npm run check:model` checks their verdicts, but skips the deep ones. */
+export const refutationsIn = (models: readonly Model[]): readonly Refutation[] => {
+  const first = new Map<string, Refutation>()
+  for (const entry of models) {
+    const { model, mutant, profile } = entry
+    const { property } = entry.expected
+    if (mutant === null || property === null || profile === "deep") continue
+    const module = moduleOf(entry, property)
+    const key = `${module} ${property}`
+    if (!first.has(key)) first.set(key, { module, property, mutant, model })
+  }
+  return [...first.values()].toSorted((one, other) => one.module.localeCompare(other.module, "en"))
+}
 
 /** The number of steps of an action in a complete search of a model. */
 export type ActionCount = { readonly action: string; readonly config: string; readonly times: number }
@@ -161,14 +185,15 @@ export const missingEntries = async (specs: Specs, plan: Plan, models: readonly 
   const examined = new Set<string>()
   for (const model of models) {
     const { invariants, properties } = specs.config(model)
-    for (const { name } of invariants) if (!known.has(name)) missing.add(`no violating state for the invariant ${name} (${model.config})`)
+    for (const { name } of invariants)
+      if (!known.has(name)) missing.add(`no mutant and no state violates the invariant ${name} (${model.config})`)
     // The configuration does not show which properties are step properties, so the module must be loaded. Models with the same module and
     // properties are examined only once.
     const key = [model.spec, ...properties.map(({ name }) => name)].join(" ")
     if (examined.has(key) || properties.every(({ name }) => known.has(name))) continue
     examined.add(key)
     for (const name of (await specs.of(model)).stepProperties)
-      if (!known.has(name)) missing.add(`no violating step for the step property ${name} (${model.config})`)
+      if (!known.has(name)) missing.add(`no mutant and no step violates the step property ${name} (${model.config})`)
   }
   return [...missing]
 }
