@@ -17,17 +17,12 @@ import {
   UsageError,
   type Values,
 } from "../properties/engine/options.ts"
-import { benchAudit } from "./audit/bench.ts"
-import { benchLive } from "./audit/live.ts"
 import { benchCapacity, capacityRows, capacityRowsText } from "./capacity/bench.ts"
 import { benchClientPort } from "./client-port/bench.ts"
-import { benchElection, electionParts } from "./election/bench.ts"
-import { benchReal } from "./election/real.ts"
 import { benchExamples, benchWorkers } from "../packages/tla/bench/examples.ts"
 import { examples } from "../packages/tla/bench/example-models.ts"
 import { benchFailover, benchSchedules, failoverServers } from "./failover/bench.ts"
 import { rowNames, rowsText } from "./failover/rows.ts"
-import { benchLimit } from "./limit/bench.ts"
 import { benchRelease, releaseParts } from "./release/bench.ts"
 import { versions } from "./release/released.ts"
 import { benchService } from "./service/bench.ts"
@@ -38,8 +33,6 @@ import { measureMutants } from "./tla-mutants.ts"
 import { benchTla, parts } from "../packages/tla/bench/bench.ts"
 import { benchModels, largeModels } from "../packages/tla/bench/models.ts"
 import { withFormerNames } from "../properties/engine/former-names.ts"
-import { benchWire } from "./wire/bench.ts"
-import { benchZab } from "./zab/bench.ts"
 import { benchCampaigns } from "./zab/campaign.ts"
 
 const modelNames = benchModels.map((model) => model.name)
@@ -111,20 +104,7 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       return benchExamples({ folder: resolve(folder), models: values.model ?? exampleNames, rounds: values.rounds, json: values.json })
     },
   },
-  election: benchmark(
-    "exploration, simulation and trace validation of elections",
-    { part: someOf("parts", electionParts, "all"), rounds },
-    ({ part = electionParts, ...values }) => benchElection({ ...values, parts: part }),
-  ),
-  real: benchmark(
-    "elections of three server processes",
-    { rounds: roundsOf("rounds; in each, three servers start, the leader is killed, and it returns", 20) },
-    benchReal,
-  ),
   storage: benchmark("replay of a log, and load of a snapshot", { mib: mib("size of the log", 256), rounds }, benchStorage),
-  audit: benchmark("audit of three data directories", { mib: mib("size of all directories", 1024) }, benchAudit),
-  live: benchmark("checks of the histories of zoocheck audit live", { rounds }, benchLive),
-  zab: benchmark("exploration of Zab", { rounds }, benchZab),
   campaigns: benchmark(
     "simulated failovers of Zab per hour and thread",
     { runs: integer("runs of each campaign", 1, 1500) },
@@ -194,26 +174,6 @@ const benchmarks: Readonly<Record<string, Benchmark>> = {
       return benchCapacity({ ...values, rows: row, servers: server, sizesMib: values.mib === undefined ? [384, 1024] : [values.mib] })
     },
   ),
-  limit: benchmark(
-    "writes, new sessions and watch events in comparison with a bare server",
-    {
-      rounds: roundsOf("alternating measurements, of which the median is printed", 5),
-      requests: integer("writes and sessions of each kind in each measurement", 1, 1000),
-      write: flag(noTable),
-    },
-    (values) => {
-      if (values.write) process.stderr.write(`--write ${noTable}\n`)
-      return benchLimit(values)
-    },
-  ),
-  wire: benchmark(
-    "writes with and without the proxy of `zoocheck audit wire`",
-    {
-      rounds: roundsOf("alternating measurements with and without the proxy", 3),
-      requests: integer("writes in each measurement", 1, 100_000),
-    },
-    benchWire,
-  ),
 }
 
 const names = Object.keys(benchmarks)
@@ -226,8 +186,8 @@ ${Object.entries(benchmarks)
   .map(([name, { about, word = "", options }]) => `${`${name} ${word}`.trim()}: ${about}\n${optionLines(options)}`)
   .join("\n\n")}
 
-Exit code 0: measured; 1: the engines differ, a mutant is not found, an election took too long, a write is lost, a
-schedule or a capacity is worse than with Apache, or a figure is worse than in an earlier release; 2: nothing could be measured.
+Exit code 0: measured; 1: the engines differ, a mutant is not found, a write is lost, a schedule or a capacity is worse than
+with Apache, or a figure is worse than in an earlier release; 2: nothing could be measured.
 `
 
 const args = process.argv.slice(2)

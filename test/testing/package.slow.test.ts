@@ -144,7 +144,7 @@ describe("the published package", () => {
   })
 
   it("has types for other implementations of the protocol", () => {
-    const source = readFileSync(join(root, "bench/election/hosted-election.ts"), "utf8")
+    const source = readFileSync(join(root, "test/testing/hosted-election.ts"), "utf8")
     writeFileSync(join(folder, "subject.ts"), source.replace("../../src/protocol/index.ts", "zoocheck/protocol"))
     expect(compile("nodenext", "subject.ts")).toEqual({ status: 0, output: "" })
     const { status, output } = run(join(packageFolder, "bin", "zoocheck"), [

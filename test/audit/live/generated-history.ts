@@ -1,6 +1,6 @@
 /**
  * Generates the history of a perfect server: clients with watches send requests at the same time, and some lose their connection before the
- * reply. Used by tests and by `npm run bench -- live`.
+ * reply.
  */
 import type { Answered, Asked, Change, Entry, Node, Sight } from "../../../src/audit/live/clients/history.ts"
 import type { Recorded } from "../../../src/audit/live/judging/evidence.ts"

@@ -59,7 +59,7 @@ const startTimeoutMs = 300_000
  * CPU time in seconds, from the fields 14 and 15 of /proc/PID/stat. Splits the text after field 2, the name, which can contain
  * spaces.
  */
-export const cpuOf = (pid: number): number => {
+const cpuOf = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, "latin1").split(") ")[1]?.split(" ") ?? []
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }
