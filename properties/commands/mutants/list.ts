@@ -5,13 +5,22 @@ import { familyNames, mutantTable as simulatedTable } from "../../campaigns/serv
 import { diskMutantTable, storedKills } from "../../campaigns/disk/mutants.ts"
 import { election } from "./election.ts"
 import { stored } from "./mutated-protocol.ts"
-import { earlyCommitMutantTable, inputMutantTable, mutantTable, repairMutantTable, serverMutantTable } from "./table.ts"
+import {
+  answerMutantTable,
+  earlyCommitMutantTable,
+  inputMutantTable,
+  mutantTable,
+  repairMutantTable,
+  serverMutantTable,
+  treeMutantTable,
+} from "./table.ts"
 import { zab } from "./zab.ts"
 
 const help = helpOf({
   usage: "npm run campaign -- faults [NAME ...]",
   about: `Lists the mutants of the code, or those with these names. Many of them are historic bugs of ZooKeeper. Each one shows that a check works. The
-exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations injects one.`,
+exceptions are controls, which violate no property. The option --mutant NAME of campaigns and explorations injects one, except for those of
+the tree and of the answers to clients, which only tests inject.`,
   options: {},
   notes: "Exit codes: 0 listed; 2 invalid usage.",
 })
@@ -26,6 +35,8 @@ export const listings = (): readonly Listing[] => [
   earlyCommitMutantTable(),
   diskMutantTable(storedKills()),
   ...familyNames.map(simulatedTable),
+  treeMutantTable(),
+  answerMutantTable(),
 ]
 
 /** Runs the command, and returns its exit code. */

@@ -1,9 +1,11 @@
-/** Lists the mutants of elections, of Zab and of server state machines with their stored results. */
+/** Lists the mutants of elections, Zab, server state machines, the tree and the answers to clients, with the checks that find them. */
 import { counted } from "../../../src/base/plural.ts"
 import type { Model, MutantResult, MutatedProtocol, Stored } from "./mutated-protocol.ts"
 import { earlyCommitMutants } from "../../worlds/machine/mutants/early-commit.ts"
 import { inputMutants, repairMutants } from "../../worlds/machine/mutants/all.ts"
 import { serverMutantNamed, serverMutantNames } from "../../worlds/machine/mutants/server.ts"
+import { deviations } from "../../worlds/server/mutants/answers.ts"
+import { treeMutants } from "../../worlds/server/mutants/tree.ts"
 import type { Listing } from "../../engine/report/listing.ts"
 import { count } from "../../engine/report/table.ts"
 import { issuesText } from "../../engine/report/listing.ts"
@@ -81,4 +83,25 @@ export const earlyCommitMutantTable = (): Listing => ({
   about: "Early commits",
   titles: ["campaign"],
   rows: Object.entries(earlyCommitMutants).map(([name, { description }]) => [name, description, "machine"]),
+})
+
+export const treeMutantTable = (): Listing => ({
+  about: "The tree",
+  titles: ["reported as", "test"],
+  rows: Object.entries(treeMutants).map(([name, { description, issues }]) => [
+    name,
+    description,
+    issuesText(issues),
+    "test/store/tree/replay.test.ts",
+  ]),
+})
+
+export const answerMutantTable = (): Listing => ({
+  about: "The answers to clients",
+  titles: ["audit answers"],
+  rows: Object.entries(deviations).map(([name, { description, id }]) => [
+    name,
+    description,
+    id === "generated/" ? "generated conversations" : id,
+  ]),
 })
