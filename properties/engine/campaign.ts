@@ -13,9 +13,11 @@ import { type ViolatingRun, writeTrace } from "./corpus.ts"
 import type { Counters } from "./counters.ts"
 import { type Judgement, judgementOf, type NeededWork, rareSentence } from "./judgement.ts"
 import {
+  type Command,
   duration,
   exclude,
   flag,
+  helpOf,
   htmlFlag,
   integer,
   jsonFlag,
@@ -45,6 +47,9 @@ export type CampaignResult = {
   readonly violations: readonly { readonly property: string; readonly again: string }[]
   readonly [other: string]: unknown
 }
+
+/** The name of a campaign on the command line, and the parts of its `--help`. */
+export type Description = { readonly name: string } & Omit<Command, "usage">
 
 export type CampaignOptions = SearchOptions & {
   readonly mutant: string | undefined
@@ -144,6 +149,9 @@ const differingText = ({ action, again, lines }: DifferingStep): readonly string
   ...shortened(lines).map((line) => `  ${line}`),
 ]
 
+/** An expected action, fault or coverage point that never occurred. */
+export type Missing = string | { readonly kind: string; readonly name: string }
+
 type Violator = Omit<ViolatingRun, "events">
 
 type Picture = Pick<Run, "lanes" | "initial" | "steps" | "messages">
@@ -167,35 +175,37 @@ export const wantedViolation = (
 ): string =>
   `a violation of ${witness.property ?? "any property"} ${"mutant" in witness ? `with the mutant ${witness.mutant}` : `without the exemption ${witness.without}`}`
 
-/** A campaign: what a protocol adds to the search and to the report. */
-export type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = NeededWork & {
-  readonly help: string
-  readonly read: (args: readonly string[]) => Options
-  readonly nameOf: (options: Options) => string
-  readonly program: Search<Options, Tally, Finding>["program"]
-  /** The last line of a report without a violation, if it is not the sentence of the judgement. */
-  readonly passed?: string
-  readonly counters: Counters<Tally>
-  /** Further numbers for the progress line. */
-  readonly progressOf: (tally: Tally, seconds: number) => readonly string[]
-  /** The expected actions, faults and coverage points that never occurred. */
-  readonly missingIn: (tally: Tally, options: Options) => readonly (string | { readonly kind: string; readonly name: string })[]
-  /** The value of `neededSteps` for these options. */
-  readonly neededStepsOf?: (options: Options) => number
-  /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
-  readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
-  /** Repeats the run of `--replay`; undefined without this option. */
-  readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
-  /** Describes the runs that the search has noted. */
-  readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
-  /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
-  readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
-  /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
-  readonly keep: (finding: Finding) => string | undefined
-  readonly traceOf?: (finding: Finding) => string
-  readonly violationOf: (finding: Finding, options: Options) => RunReport | Promise<RunReport>
-  readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
-}
+/**
+ * The engine's view of a campaign. Authors write a `Definition` (scenarios/definition.ts) or a `Walk` (walk/walk.ts), from which the engine builds
+ * this. Only the campaign `invariants` builds it itself, because it combines several walks.
+ */
+type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = NeededWork &
+  Description & {
+    readonly read: (args: readonly string[]) => Options
+    /** The name in reports, if it depends on the options. */
+    readonly nameOf?: (options: Options) => string
+    readonly program: Search<Options, Tally, Finding>["program"]
+    /** The last line of a report without a violation, if it is not the sentence of the judgement. */
+    readonly passed?: string
+    readonly counters: Counters<Tally>
+    /** The expected actions, faults and coverage points that never occurred. */
+    readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
+    /** The value of `neededSteps` for these options. */
+    readonly neededStepsOf?: (options: Options) => number
+    /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
+    readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
+    /** Repeats the run of `--replay`; undefined without this option. */
+    readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
+    /** Describes the runs that the search has noted. */
+    readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
+    /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
+    readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
+    /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
+    readonly keep: (finding: Finding) => string | undefined
+    readonly traceOf?: (finding: Finding) => string
+    readonly violationOf: (finding: Finding, options: Options) => RunReport | Promise<RunReport>
+    readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
+  }
 
 /** The maximum number of printed lines of a list. The middle of a longer one is omitted. */
 const linesMax = 200
@@ -227,8 +237,6 @@ export const violationText = (
     },
     style,
   )
-
-type Missing = string | { readonly kind: string; readonly name: string }
 
 const nameOfMissing = (one: Missing): string => (typeof one === "string" ? one : `${one.kind} ${one.name}`)
 
@@ -325,7 +333,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   const summary = { ...own, lines, json: { ...own.json, validation: validationIn(coverage), coverage: ofChecks, features } }
   if (options.json) {
     const result = {
-      campaign: campaign.nameOf(options),
+      campaign: campaign.nameOf?.(options) ?? campaign.name,
       seed: repeated === undefined ? options.seed : (violations[0]?.violation.seed ?? Number.parseInt(repeated, 10)),
       threads: options.threads,
       mutant: options.mutant ?? null,
@@ -349,7 +357,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const [first] = violations
     const shown = first === undefined ? undefined : { property: first.finding.property, violation: first.violation }
     const tested = options.mutant === undefined ? (options.subject ?? "") : `mutant ${options.mutant}`
-    const title = `Campaign ${campaign.nameOf(options)}${tested === "" ? "" : `, ${tested}`}`
+    const title = `Campaign ${campaign.nameOf?.(options) ?? campaign.name}${tested === "" ? "" : `, ${tested}`}`
     process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
     return
   }
@@ -401,7 +409,7 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
       neededSteps: campaign.neededStepsOf?.(options),
     })
   const found = await search<Options, Tally, Finding>({
-    about: campaign.nameOf(options),
+    about: campaign.nameOf?.(options) ?? campaign.name,
     program: campaign.program,
     options,
     counters: campaign.counters,
@@ -417,7 +425,6 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
         `${count(sum.runs)} runs`,
         `${count(sum.steps)} steps`,
         `${count(rate(sum.steps, sum.cpuMs / 1000))} steps/s per thread`,
-        ...campaign.progressOf(sum, seconds),
       ].join("  "),
   })
   const judgement = judged(found.tally, found.findings.length)
@@ -440,4 +447,6 @@ const run = <Options extends CampaignOptions, Tally extends Basics, Finding exte
 export const campaignCommand =
   <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(campaign: Campaign<Options, Tally, Finding>) =>
   (args: readonly string[]): Promise<number> =>
-    runWithHelp(args, campaign.help, () => run(campaign, campaign.read(args)))
+    runWithHelp(args, helpOf({ ...campaign, usage: `npm run campaign -- ${campaign.name} [options]` }), () =>
+      run(campaign, campaign.read(args)),
+    )

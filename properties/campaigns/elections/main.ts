@@ -2,7 +2,7 @@
 import { validateOption } from "../../engine/conformance.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { serversMax } from "../../engine/walk/scenarios.ts"
-import { helpOf, integer, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import { integer, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
 import { missingIn } from "./coverage-points.ts"
 import { electionFormat } from "./stored.ts"
 import { electionWalk } from "./walk.ts"
@@ -39,14 +39,12 @@ export const readOptions = (args: readonly string[]) => {
 }
 
 export const elections = walkCommand(electionWalk, {
-  help: helpOf({
-    usage: "npm run campaign -- elections [options]",
-    about: `Runs elections with random events and faults, and checks every state, every step and the end of every run against the specification.
+  name: "elections",
+  about: `Runs elections with random events and faults, and checks every state, every step and the end of every run against the specification.
 The property safety stands for all except the liveness properties.`,
-    options,
-    notes: `Exit codes: 0 no violation; 1 a property is violated, or a coverage point was never reached; 2 too few runs to
+  options,
+  notes: `Exit codes: 0 no violation; 1 a property is violated, or a coverage point was never reached; 2 too few runs to
 decide, or invalid usage.`,
-  }),
   read: readOptions,
   program: new URL("worker.ts", import.meta.url),
   missingIn,

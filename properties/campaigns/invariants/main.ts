@@ -4,7 +4,6 @@ import { replayCommandOf } from "../../engine/replay.ts"
 import { violationIn } from "../../engine/walk/command.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
 import type { RunOptions, Walk, WalkTally } from "../../engine/walk/walk.ts"
-import { helpOf } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { propertyNames } from "./timed/judge.ts"
 import { timedWalk } from "./timed/walk.ts"
@@ -58,20 +57,16 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
 }
 
 export const invariantsCampaign = campaignCommand<Options, Tally, Finding | SiblingFinding>({
-  help: helpOf({
-    usage: "npm run campaign -- invariants [options]",
-    about: `Tests the four guarantees on ensembles of server state machines: one leader for each epoch, agreement on the committed log prefix,
+  name: "invariants",
+  about: `Tests the four guarantees on ensembles of server state machines: one leader for each epoch, agreement on the committed log prefix,
 recovery from snapshot and log, and progress. Unless --property names one guarantee, the supporting invariants are checked too, and the
 search includes the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
 step by step. Without --seconds and --minutes, the search continues after a minute until its result is decided.`,
-    options,
-    notes: "Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or invalid usage.",
-  }),
+  options,
+  notes: "Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or invalid usage.",
   read: optionsIn,
-  nameOf: () => "invariants",
   program: new URL("worker.ts", import.meta.url),
   counters,
-  progressOf: () => [],
   missingIn: (tally, given) => [
     ...pointsOf(given.names).filter((name) => tally.points[name] === 0),
     ...siblingNames.flatMap((name) => (hasSiblings(given) && tally.siblings[name] === 0 ? `runs of the campaign ${name}` : [])),
@@ -86,7 +81,6 @@ step by step. Without --seconds and --minutes, the search continues after a minu
     if (finding.disk !== undefined) return undefined
     return hasClock(finding) ? findingsOf(timedWalk).keep(finding) : findingsOf(machineWalk).keep(finding)
   },
-  traceOf: () => "",
   violationOf: (finding, given) => ("sibling" in finding ? siblings[finding.sibling].violationOf(finding) : violationOf(finding, given)),
   summaryOf: (tally, seconds, { threads, names, ...tested }) => ({
     lines: [

@@ -3,7 +3,7 @@ import { commonOptions } from "../../engine/campaign.ts"
 import { anySafety } from "../../engine/conformance.ts"
 import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { serversMax } from "../../engine/walk/scenarios.ts"
-import { helpOf, integer, readOptions } from "../../engine/options.ts"
+import { integer, readOptions } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { guarantees } from "../../worlds/log/guarantees.ts"
 import { logFormat } from "./stored.ts"
@@ -27,14 +27,12 @@ const options = {
 }
 
 export const logCampaign = walkCommand<World, Event, Constants, LogOptions & WalkOptions<Event, Constants>, LogTally>(logWalk, {
-  help: helpOf({
-    usage: "npm run campaign -- log [options]",
-    about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: the campaign checks only
+  name: "log",
+  about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: the campaign checks only
 the leaders, values and replies that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
 continues until it has them.`,
-    options,
-    notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
-  }),
+  options,
+  notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
   read: (args) => {
     const { servers, "progress-ms": progressMs, ...values } = readOptions(args, options)
     const awaitsDecision = values.subject !== undefined && values.seconds === undefined && values.minutes === undefined

@@ -1,7 +1,7 @@
 /** `npm run campaign -- zab`: random runs of Zab with faults, checked by the specification. */
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
-import { flag, helpOf, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import { flag, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
 import type { Event } from "../../worlds/zab/world/step.ts"
 import type { World } from "../../worlds/zab/world/world.ts"
 import { pairs as runPairs } from "./pairs.ts"
@@ -36,9 +36,8 @@ export const readOptions = (about: Options["about"], args: readonly string[]) =>
 
 export const zabCampaign = (about: Options["about"], args: readonly string[]): Promise<number> =>
   walkCommand<World, Event, Constants, ReturnType<typeof readOptions>, Tally>(zabWalk, {
-    help: helpOf({
-      usage: "npm run campaign -- zab [options]",
-      about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run. By default, the
+    name: "zab",
+    about: `Simulates discovery, synchronization and broadcast with faults, and checks every state and the end of every run. By default, the
 runs mix elections with faults and the first three of these variants:
 
   --with failover   leaders fail as soon as they serve
@@ -47,10 +46,9 @@ runs mix elections with faults and the first three of these variants:
   --with soak       long runs, in which phases with and without faults alternate
 
 The campaigns failover, catch-up, recovery and zab-soak are aliases of these variants.`,
-      options,
-      notes: `Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to
+    options,
+    notes: `Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to
 decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,
-    }),
     read: (given) => readOptions(about, given),
     program: new URL("worker.ts", import.meta.url),
     missingIn,

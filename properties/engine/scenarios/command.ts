@@ -1,17 +1,16 @@
 /** The command of a campaign with scenarios: its search, its replay, and its part of the report. */
 import { setImmediate as nextTurn } from "node:timers/promises"
-import { type Campaign, campaignCommand, wantedViolation } from "../campaign.ts"
+import { campaignCommand, wantedViolation } from "../campaign.ts"
 import { countersOf } from "../counters.ts"
 import type { Origin } from "../falsify.ts"
 import { countFeatures } from "../features.ts"
-import { helpOf } from "../options.ts"
 import { replayCommandOf } from "../replay.ts"
 import { runSeedOf } from "../run-seed.ts"
 import type { Find } from "../search.ts"
 import { textOf } from "../violation.ts"
 import { closeCode, openCode } from "./code.ts"
 import type { AnyCampaign, Explanation, Played, Totals } from "./definition.ts"
-import { commandOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
+import { descriptionOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
 import { type Player, withPlayer } from "./player.ts"
 import { type Failure, playSeed, scenarioAt } from "./runs.ts"
 import { fileOfFinding, missingIn, storeRun, testedFor, usualAttempts, type Wanted } from "./stored.ts"
@@ -42,7 +41,7 @@ const valuesOf = (property: string, { violations }: Played): readonly string[] =
   return more === 0 ? shown : [...shown, `… and ${more} more`]
 }
 
-const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Finding> => {
+const commandOf = (campaign: AnyCampaign) => {
   const { attempts, runsMin, neededSeconds } = campaign.limits
   const notes: string[] = []
   /** The violating or the replayed run. */
@@ -148,15 +147,13 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
       return { run: run.given, finding, picture, missing, needsViolation: witness !== undefined && !("reaches" in witness) }
     })
 
-  return {
-    help: helpOf(commandOf(campaign)),
+  return campaignCommand<ScenarioOptions, Tally, Finding>({
+    ...descriptionOf(campaign),
     read: (args) => readScenarioOptions(campaign, args),
-    nameOf: () => campaign.name,
     program: find,
     counters,
     neededSeconds,
     passed: "no violation",
-    progressOf: () => [],
     missingIn: ({ reached }, { own }) => own.required.filter((point) => (reached[point] ?? 0) === 0),
     instead: (options) => options.own.instead(options),
     replay: (options, tally) => options.replay && replay(options, options.replay, tally),
@@ -217,9 +214,9 @@ const engineOf = (campaign: AnyCampaign): Campaign<ScenarioOptions, Tally, Findi
         },
       }
     },
-  }
+  })
 }
 
 /** Runs a campaign with these arguments, and returns the exit code. */
 export const runScenarios = (campaign: AnyCampaign, args: readonly string[]): Promise<number> =>
-  campaignCommand(engineOf(campaign))(args).finally(campaign.close)
+  commandOf(campaign)(args).finally(campaign.close)

@@ -1,8 +1,8 @@
 /** The command line of campaigns with scenarios. */
 import * as Schema from "effect/Schema"
-import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../campaign.ts"
+import { type CampaignOptions, campaignOptionsIn, commonOptions, type Description } from "../campaign.ts"
 import { isRunFile, OtherRun, storedIn } from "../corpus.ts"
-import { type Command, integer, mutantOption, readOptions, secondsOf, shellWord, text, UsageError } from "../options.ts"
+import { integer, mutantOption, readOptions, secondsOf, shellWord, text, UsageError } from "../options.ts"
 import { pathOption } from "../replay.ts"
 import { validated } from "../validation.ts"
 import type { AnyCampaign, Configured } from "./definition.ts"
@@ -40,8 +40,8 @@ const engineOptions = (campaign: AnyCampaign) => {
   }
 }
 
-export const commandOf = (campaign: AnyCampaign): Command => ({
-  usage: `npm run campaign -- ${campaign.name} [options]`,
+export const descriptionOf = (campaign: AnyCampaign): Description => ({
+  name: campaign.name,
   about: campaign.about,
   options: { ...engineOptions(campaign), ...campaign.options },
   notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or

@@ -1,11 +1,12 @@
 /** The commands of random walks: options, repetition of runs, and the report. */
 import {
-  type Campaign,
   campaignCommand,
   type CampaignOptions,
   campaignOptionsIn,
   commonOptions,
+  type Description,
   type DifferingStep,
+  type Missing,
   subjectOption,
   type RunReport,
   wantedViolation,
@@ -14,6 +15,7 @@ import { counted } from "../../../src/base/plural.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
 import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { isRunFile, storedIn } from "../corpus.ts"
+import type { NeededWork } from "../judgement.ts"
 import { pathOption } from "../replay.ts"
 import { startTimekeeper } from "../shrinking.ts"
 import { flag, integer, mutantOption, option, seedOption, text, UsageError, type Values } from "../options.ts"
@@ -151,11 +153,23 @@ const withProgress = async <T>(shorten: (show: (line: string) => void) => Promis
   return shorten((line) => progress.show(line, (performance.now() - begun) / 1000)).finally(progress.end)
 }
 
-/** The command of a campaign. `program` is the module that calls `serveWalk` in each thread. */
+/** The command line of a walk. */
+type WalkCommand<Options, Tally> = Description &
+  Pick<NeededWork, "neededRuns"> & {
+    /** Reads the command line. @throws UsageError if it is invalid */
+    readonly read: (args: readonly string[]) => Options
+    /** The module that calls `serveWalk` in each thread. */
+    readonly program: URL
+    /** The expected actions, faults and coverage points that never occurred. */
+    readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
+    /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
+    readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
+  }
+
+/** The command of a campaign. */
 export const walkCommand = <World, Event, Constants, Options extends WalkOptions<Event, Constants>, Tally extends WalkTally>(
   walk: Walk<World, Event, Constants, Options, Tally>,
-  command: Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "help" | "read" | "program" | "missingIn"> &
-    Partial<Pick<Campaign<Options, Tally, Finding<Event, Constants>>, "instead" | "progressOf" | "neededRuns">>,
+  command: WalkCommand<Options, Tally>,
 ) => {
   const { report } = walk
   const { beginningOf, keep, repeated } = findingsOf(walk)
@@ -198,7 +212,6 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
   }
 
   return campaignCommand<Options, Tally, Finding<Event, Constants>>({
-    progressOf: () => [],
     ...command,
     read: (args) => {
       const options = command.read(args)

@@ -35,6 +35,10 @@ it("no simulated campaign prints, runs a command line, starts threads or writes 
   expect(matching(["engine/campaign.ts", "engine/search.ts"], engineWork)).toHaveLength(2)
 })
 
+it("campaigns are definitions or walks, except the one that combines several walks", () => {
+  expect(matching(simulations, /\bcampaignCommand\b/)).toEqual(["campaigns/invariants/main.ts"])
+})
+
 /** A search in a message, or in a line, a note or an entry of a log. The words for these are the same in all checks. */
 const parsing =
   /\b(?:message|what|line|note|entry\.text)\.(?:includes|startsWith|endsWith|match|matchAll|indexOf|search)\(|\.(?:test|exec)\((?:\w+\.)*(?:message|what|note)\)|\b(?:log|ensemble\.entries)(?:\[|\.(?:find|filter|some|every|flatMap|join)\w*\(|\.slice\(\w*\)\.)/
