@@ -67,7 +67,18 @@ describe("npm run campaign -- elections", () => {
       )
       expect(found.code).toBe(1)
       const json = JSON.parse(found.out) as Json
-      for (const key of ["seed", "runs", "steps", "events", "stepsPerSecond", "actions", "points", "missing", "verdict", "validatedSteps"])
+      for (const key of [
+        "seed",
+        "runs",
+        "steps",
+        "events",
+        "stepsPerSecond",
+        "actions",
+        "sometimes",
+        "missing",
+        "verdict",
+        "validatedSteps",
+      ])
         expect(json).toHaveProperty(key)
       const [violation] = json.violations
       expect(violation).toMatchObject({ property: expect.any(String), mutant: "MarkerEarly", seed: expect.any(Number) })
