@@ -57,6 +57,8 @@ const kindOf = ({ action, lanes, from, text }: StoryRow): string =>
 
 const isWrite = (effect: Effect): boolean => "output" in effect && ["Write", "Append", "Delete"].includes(effect.output._tag)
 
+const isSend = (effect: Effect): boolean => "output" in effect && effect.output._tag === "Send"
+
 const isResult = (effect: Effect): boolean =>
   "reply" in effect ||
   "failed" in effect ||
@@ -64,6 +66,9 @@ const isResult = (effect: Effect): boolean =>
 
 /** The other steps only exchange messages. */
 const isNotable = ({ after: { logged, effects } }: Step): boolean => logged.length > 0 || effects.some(isWrite) || effects.some(isResult)
+
+/** True if a server gets a message, and has no output. */
+const isIgnored = (step: Step): boolean => step.event._tag === "Receive" && !isNotable(step) && !step.after.effects.some(isSend)
 
 /**
  * Messages are opaque, so any step that shrinking has kept can be the cause: a run of up to `whole` steps is never folded. In a longer one,
@@ -136,13 +141,18 @@ const weighed = (rows: readonly StoryRow[], steps: readonly Step[]): readonly St
   // The report of a stall counts only the last steps, so it would miss a request that a library retries ever more rarely.
   const backedOff = round.filter((at) => alike(at).filter((one) => one >= rows.length - stall.steps).length <= limits.rare)
   const relapses = new Map(round.flatMap((at) => relapseIn(alike(at), rows, steps)).slice(-2))
-  const causes = isStall ? [...novel.slice(0, limits.shown), ...round] : [...novel.slice(-limits.shown), ...causesIn(rows, steps)]
+  // A request that its receiver ignores can cause a stall, however rarely it is sent. Its sender shows the occasion.
+  const ignored = acting.filter((at) => isIgnored(steps[at]!) && alike(at).at(-1) === at && !round.includes(at)).slice(-limits.shown)
+  const unanswered = ignored.flatMap((at) => [rows[at]!.sentIn ?? at, at])
+  const causes = isStall
+    ? [...novel.slice(0, limits.shown), ...round, ...unanswered]
+    : [...novel.slice(-limits.shown), ...causesIn(rows, steps)]
   const decisive = new Set([...results.slice(-limits.shown), ...causes])
   return rows.map((row, at) => ({
     ...row,
     text: backedOff.includes(at) ? `(${alike(at).length} times in all) ${row.text}` : row.text,
     notes: relapses.get(at),
-    weight: decisive.has(at) ? weights.decisive : novel.includes(at) ? weights.value : 0,
+    weight: decisive.has(at) ? weights.decisive : novel.includes(at) || ignored.includes(at) ? weights.value : 0,
   }))
 }
 

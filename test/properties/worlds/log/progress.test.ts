@@ -1,6 +1,7 @@
 // Each stage of Progress fails for the fault that it is about, and passes without it.
 import { describe, expect, it } from "vitest"
 import { repetitions } from "../../../../properties/campaigns/log/report.ts"
+import { story } from "../../../../properties/campaigns/log/story.ts"
 import { logWalk } from "../../../../properties/campaigns/log/walk.ts"
 import { checkedPart, type RawPart } from "../../../../properties/engine/subject/checked-part.ts"
 import { declaredIn } from "../../../../properties/engine/subject/declared.ts"
@@ -9,13 +10,14 @@ import { runFaultFreePhase, type Step } from "../../../../properties/engine/walk
 import { firstWorld, take } from "../../../../properties/worlds/log/step.ts"
 import type { Event, World } from "../../../../properties/worlds/log/world.ts"
 import { Random } from "../../../../src/base/random.ts"
+import { weights } from "../../../../src/cli/report/story.ts"
 import type { LogInput, LogOutput } from "../../../../src/protocol/log-part.ts"
 
-type Fault = "no repetition" | "endless refusals" | "needs server 2" | "crash"
+type Fault = "no repetition" | "endless refusals" | "needs server 2" | "crash" | "ignored request"
 
 /** Server 1 always leads, and sends all its values with each proposal and each tick. */
 const worldOf = (fault?: Fault): World => {
-  const tick: LogOutput = { _tag: "SetTimer", timer: "tick", afterMs: 500 }
+  const tick: LogOutput = { _tag: "SetTimer", timer: "tick", afterMs: fault === "ignored request" ? 200 : 500 }
   const copy = (values: readonly number[], to: number): LogOutput => ({ _tag: "Send", to, message: JSON.stringify(values), text: "Copy" })
   const lead = (values: readonly number[], input: LogInput) => {
     if (input._tag === "TimerEnded")
@@ -25,10 +27,11 @@ const worldOf = (fault?: Fault): World => {
     if (fault === "crash" && values.length === 2) throw new Error("the log is full")
     const state = [...values, input.value]
     const copies = fault === "needs server 2" ? [copy(state, 2)] : [copy(state, 2), copy(state, 3)]
-    return { state, outputs: [{ _tag: "Deliver", value: input.value }, ...copies] }
+    const request: readonly LogOutput[] = fault === "ignored request" ? [{ _tag: "Send", to: 3, message: "Vote" }] : []
+    return { state, outputs: [{ _tag: "Deliver", value: input.value }, ...copies, ...request] }
   }
   const follow = (self: number, input: LogInput): readonly LogOutput[] => {
-    if (input._tag !== "Received") return []
+    if (input._tag !== "Received" || (fault === "ignored request" && self === 3)) return []
     if (fault === "endless refusals" && self === 3) return [{ _tag: "Send", to: 1, message: "Refused" }]
     const restore: LogOutput = { _tag: "Restore", values: JSON.parse(input.message) as number[] }
     if (fault !== "needs server 2") return [restore]
@@ -64,6 +67,13 @@ describe("Progress", () => {
       [],
       [],
     ])
+  })
+
+  it("is violated by an ignored request, which the diagram does not fold although it is rare", () => {
+    const { violated, steps } = settled("ignored request", [])
+    const { rows } = story(steps[0]!.before, steps)
+    expect([violated, rows.some(({ weight }) => weight === 0)]).toEqual([["Progress"], true])
+    expect(rows.findLast(({ text }) => text === "gets Vote")?.weight).toBe(weights.decisive)
   })
 
   it("is violated by endless messages, which the report shows", () => {
