@@ -51,6 +51,8 @@ export type Campaign = {
   readonly keeps?: true
   /** True if it has a page of its own for `--html`. */
   readonly hasPage?: boolean
+  /** True if it has no result of its own for `--json`, which then prints its log. */
+  readonly hasOnlyLog?: true
   /** Loads the definition of a campaign with scenarios. */
   readonly load?: () => Promise<AnyCampaign>
   readonly run: Run
@@ -143,6 +145,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   },
   applications: {
     group: "real",
+    hasOnlyLog: true,
     about: "Kafka and other applications, while the leader is killed",
     run: async (args) => (await import("../../campaigns/processes/applications/main.ts")).runApplications(args),
   },
@@ -153,11 +156,13 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   },
   answers: {
     group: "real",
+    hasOnlyLog: true,
     about: "the same random requests to Apache ZooKeeper and to zoocheck: all replies must be equal",
     run: async (args) => (await import("../../campaigns/processes/answers/main.ts")).answers(args),
   },
   mutants: {
     group: "selfTest",
+    hasOnlyLog: true,
     argument: "NAME",
     about:
       "each mutant of elections, zab, server, service, members or recipes, until a campaign finds it;\nthe name renew replaces the regression cases that miss their witness",
@@ -165,6 +170,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   },
   faults: {
     group: "selfTest",
+    hasOnlyLog: true,
     about: "lists the mutants, with the results of the checks that find them",
     run: async (args) => (await import("../mutants/list.ts")).listFaults(args),
   },
@@ -196,16 +202,19 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   },
   differential: {
     group: "selfTest",
+    hasOnlyLog: true,
     about: "the TLA+ evaluator compared with TLC",
     run: async (args) => (await import("../../campaigns/tla/differential.ts")).differential(args),
   },
   prover: {
     group: "selfTest",
+    hasOnlyLog: true,
     about: "the prover for TLA+ compared with the checker",
     run: async (args) => (await import("../../campaigns/tla/own-campaigns.ts")).proverCampaign(args),
   },
   sets: {
     group: "selfTest",
+    hasOnlyLog: true,
     about: "the checker's symbolic sets compared with the lists of their elements",
     run: async (args) => (await import("../../campaigns/tla/own-campaigns.ts")).setsCampaign(args),
   },
@@ -214,9 +223,9 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
   "catch-up": { ...storing, run: zab("catch-up") },
   recovery: { ...storing, run: zab("recovery") },
   "zab-soak": { ...storing, run: zab("soak") },
-  "zab-mutants": { run: mutantsOf.zab },
-  "server-mutants": { run: mutantsOf.server },
-  "service-mutants": { run: mutantsOf.service },
-  "members-mutants": { run: mutantsOf.members },
-  "recipes-mutants": { run: mutantsOf.recipes },
+  "zab-mutants": { hasOnlyLog: true, run: mutantsOf.zab },
+  "server-mutants": { hasOnlyLog: true, run: mutantsOf.server },
+  "service-mutants": { hasOnlyLog: true, run: mutantsOf.service },
+  "members-mutants": { hasOnlyLog: true, run: mutantsOf.members },
+  "recipes-mutants": { hasOnlyLog: true, run: mutantsOf.recipes },
 }

@@ -3,7 +3,7 @@ import { type Campaign, campaigns } from "./campaigns.ts"
 import { withStoredCampaign } from "./stored-runs.ts"
 import { hasEditedCopies } from "../edited-copies.ts"
 import { withWorld } from "../subject-worlds.ts"
-import { known, runWithHelp } from "../../engine/options.ts"
+import { exclude, known, runWithHelp } from "../../engine/options.ts"
 
 const nameWidth = 18
 
@@ -24,7 +24,7 @@ Runs random tests with faults. Without a name, runs invariants. The main campaig
 ${linesOf("main")}
 
 --subject FILE tests another implementation of the protocol (docs/implementations.md), in the campaign for the parts that it has.
-NAME --help lists the options of a campaign. With --html, every campaign prints its result as a page for a browser.
+NAME --help lists the options of a campaign. Every campaign prints its result as a page with --html, or as data with --json.
 With --no-keep, no campaign adds a violation to the corpus.`
 
 const otherNames = `Further simulations:
@@ -45,13 +45,12 @@ const run = async (name: string, given: readonly string[]): Promise<number> => {
   const campaign = campaigns[known("campaign", name, Object.keys(campaigns))]!
   // Campaigns that add nothing to the corpus accept the option, so that one command line fits every campaign.
   const args = campaign.keeps === true ? given : given.filter((arg) => arg !== "--no-keep")
-  if (campaign.hasPage === true || !args.includes("--html")) return campaign.run(args)
-  const { printLogPage } = await import("../../engine/report/log-page.ts")
-  return printLogPage(
-    process.argv[1] ?? "",
-    name,
-    args.filter((arg) => arg !== "--html"),
-  )
+  const lacksPage = campaign.hasPage !== true && args.includes("--html")
+  const lacksJson = campaign.hasOnlyLog === true && args.includes("--json")
+  if (!lacksPage && !lacksJson) return campaign.run(args)
+  exclude({ json: lacksJson, html: lacksPage }, "json", "html")
+  const { printLog } = await import("../../engine/report/log-page.ts")
+  return printLog(process.argv[1] ?? "", name, args, lacksPage ? "--html" : "--json")
 }
 
 const args = process.argv.slice(2)

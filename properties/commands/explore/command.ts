@@ -28,7 +28,7 @@ const explorations = { elections, zab, machine, service, election: elections, se
 
 const isName = (word: string): word is keyof typeof explorations => Object.hasOwn(explorations, word)
 
-const help = `npm run explore [-- --changed] [--json]
+const help = `npm run explore [-- --changed] [--json | --html]
 npm run explore -- NAME [options]
 npm run explore -- --subject FILE [options]
 

@@ -20,6 +20,7 @@ import {
 import { count } from "../../engine/report/table.ts"
 import { bounds, type Choice, quickBounds, sequenceOf, taskNames } from "../../worlds/disk/bounds.ts"
 import { type Finding, searchBound, type Thread } from "../../worlds/disk/search.ts"
+import { formatOptions, outputOf, type Print } from "./output.ts"
 
 const options = {
   bound: oneOf("the set of sequences (default: the quick ones)", Object.keys(bounds)),
@@ -27,6 +28,7 @@ const options = {
   tasks: someOf("the tasks of that sequence", taskNames),
   seed: integer("the timing of that sequence (default: the first seed of the bound)", 0, undefined),
   mutant: mutantOption("injects a bug", diskMutantNames),
+  ...formatOptions,
   verbose: verboseFlag,
 }
 
@@ -73,7 +75,7 @@ const report = async (thread: Thread, name: string, finding: Finding, search: Di
 }
 
 /** Returns the exit code. */
-export const exploreDisk = async (search: DiskSearch = {}, print: (line: string) => void = console.log): Promise<number> => {
+export const exploreDisk = async (search: DiskSearch, print: Print): Promise<number> => {
   const { names = Object.keys(quickBounds), only, mutant } = search
   const thread = simulator(mutant)
   let [allPoints, allImages, incomplete] = [0, 0, 0]
@@ -81,13 +83,14 @@ export const exploreDisk = async (search: DiskSearch = {}, print: (line: string)
     for (const name of names) {
       const begunMs = performance.now()
       const { finding, sequences, images, ...found } = await searchBound(thread, bounds[name]!, only && [only])
-      if (finding !== undefined) return (print((await report(thread, name, finding, search)).join("\n")), 1)
+      if (finding !== undefined) return (print((await report(thread, name, finding, search)).join("\n"), { violated: finding.property }), 1)
       allImages += images
       allPoints += found.points
       incomplete += found.incomplete
-      const seconds = ((performance.now() - begunMs) / 1000).toFixed(1)
+      const seconds = (performance.now() - begunMs) / 1000
       print(
-        `${`disk --bound ${name}`.padEnd(38)}${count(images).padStart(9)} disks${seconds.padStart(7)} s  ${counted(sequences, "sequence")}`,
+        `${`disk --bound ${name}`.padEnd(38)}${count(images).padStart(9)} disks${seconds.toFixed(1).padStart(7)} s  ${counted(sequences, "sequence")}`,
+        { passed: { bound: `disk --bound ${name}`, disks: images, crashPoints: found.points, sequences, seconds } },
       )
     }
   } finally {
@@ -99,12 +102,13 @@ export const exploreDisk = async (search: DiskSearch = {}, print: (line: string)
 }
 
 export const diskCommand = (args: readonly string[]): Promise<number> =>
-  runWithHelp(args, help, () => {
-    const { bound, opening, tasks, seed, ...search } = readOptions(args, options)
+  runWithHelp(args, help, async () => {
+    const { bound, opening, tasks, seed, mutant, verbose, ...format } = readOptions(args, options)
+    const { print, end } = outputOf(["disk", ...args], format)
     if ([opening, tasks, seed].every((value) => value === undefined))
-      return exploreDisk({ ...search, names: bound === undefined ? undefined : [bound] })
+      return end(await exploreDisk({ mutant, verbose, names: bound === undefined ? undefined : [bound] }, print))
     if (bound === undefined || opening === undefined) throw new UsageError("a single sequence needs --bound and --opening")
     const { openings, seeds } = bounds[bound]!
     const only = { opening: known("--opening", opening, Object.keys(openings)), tasks: tasks ?? [], seed: seed ?? seeds[0]! }
-    return exploreDisk({ ...search, names: [bound], only })
+    return end(await exploreDisk({ mutant, verbose, names: [bound], only }, print))
   })

@@ -13,13 +13,13 @@ import type { Recovery } from "../../worlds/failover/recovery.ts"
 import { disturbances, type Situation, situationOf, starts, states, textOf } from "../../worlds/failover/situation.ts"
 import { disturbedVerdicts, type Judge, type Verdict, verdictOf } from "../../worlds/failover/verdict.ts"
 import { machineExploration } from "./machine.ts"
-
-type Print = (line: string) => void
+import { formatOptions, outputOf, type Print } from "./output.ts"
 
 const options = {
   bound: oneOf("the set of situations (default: the quick ones)", Object.keys(bounds)),
   situation: text("TEXT", 'runs one situation and prints its log, as in --situation "failure current,behind,down/leader 1-2"'),
   mutant: mutantOption("injects a bug", machineExploration.mutants),
+  ...formatOptions,
 }
 
 const help = `npm run explore -- failover [options]
@@ -73,6 +73,12 @@ const reportOf = (verdict: Verdict, { mutant }: Judge): string =>
     `Repeat with: npm run explore -- failover --situation ${shellWord(textOf(verdict.situation))}${mutant === undefined ? "" : ` --mutant ${mutant}`}`,
   ].join("\n")
 
+/** Returns the exit code. */
+const printVerdict = (verdict: Verdict, judge: Judge, print: Print): number => {
+  print(reportOf(verdict, judge), verdict._tag === "Violated" ? { violated: verdict.property } : {})
+  return verdict._tag === "Violated" ? 1 : 0
+}
+
 function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
   const bound = bounds[name]!
   for (const situation of situationsOf(bound)) {
@@ -85,23 +91,25 @@ function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
 
 /** Returns the exit code. */
 export const exploreFailover = async (
-  names: readonly string[] = Object.keys(quickBounds),
-  mutant?: string,
-  print: Print = console.log,
+  names: readonly string[] | undefined,
+  mutant: string | undefined,
+  print: Print,
   passed = ({ bound, states: all, seconds }: Passed): void =>
-    print(`${bound.padEnd(38)}${count(all).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`),
+    print(`${bound.padEnd(38)}${count(all).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`, {
+      passed: { bound, situations: all, seconds },
+    }),
 ): Promise<number> => {
   const judge = { oracle: await loadOracle(), mutant }
   const waits = new Map<Outage, number>()
   let served = 0
-  for (const name of names) {
+  for (const name of names ?? Object.keys(quickBounds)) {
     const begunMs = performance.now()
     const hash = createHash("sha1")
     let situations = 0
     for (const verdict of verdictsOf(judge, name)) {
       situations += 1
       hash.update(`${verdict._tag} ${verdict.recovery?.servedMs} ${verdict.recovery?.moments.map(({ action }) => action).join()}\n`)
-      if (verdict._tag === "Violated") return (print(reportOf(verdict, judge)), 1)
+      if (verdict._tag === "Violated") return printVerdict(verdict, judge, print)
       if (verdict._tag === "Serves") served += 1
       else waits.set(verdict.outage, (waits.get(verdict.outage) ?? 0) + 1)
     }
@@ -119,9 +127,9 @@ export const failoverCommand = (args: readonly string[]): Promise<number> =>
   runWithHelp(args, help, async () => {
     const values = readOptions(args, options)
     exclude(values, "bound", "situation")
-    if (values.situation === undefined) return exploreFailover(values.bound === undefined ? undefined : [values.bound], values.mutant)
-    const judge = { oracle: await loadOracle(), mutant: values.mutant }
-    const verdict = verdictOf(judge, situationOf(values.situation))
-    console.log(reportOf(verdict, judge))
-    return verdict._tag === "Violated" ? 1 : 0
+    const { bound, situation, mutant } = values
+    const { print, end } = outputOf(["failover", ...args], values)
+    if (situation === undefined) return end(await exploreFailover(bound === undefined ? undefined : [bound], mutant, print))
+    const judge = { oracle: await loadOracle(), mutant }
+    return end(printVerdict(verdictOf(judge, situationOf(situation)), judge, print))
   })

@@ -5,7 +5,7 @@
 import { Coverage } from "./coverage.ts"
 
 const args = process.argv.slice(2)
-const isQuick = args.every((arg) => arg === "--changed" || arg === "--json")
+const isQuick = args.every((arg) => ["--changed", "--json", "--html"].includes(arg))
 // The measurement more than doubles the time, and must begin before the server's modules are loaded.
 const coverage = isQuick && args.includes("--changed") && import.meta.url.endsWith(".ts") ? new Coverage() : undefined
 

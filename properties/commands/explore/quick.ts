@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises"
 import { counted } from "../../../src/base/plural.ts"
 import { type Exploration, explorationCommand } from "../../engine/explorer/command.ts"
-import { flag, jsonFlag, readOptions, UsageError } from "../../engine/options.ts"
+import { flag, readOptions, UsageError } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { actionNames } from "../../worlds/machine/default/actions.ts"
 import { quickBounds } from "../../worlds/machine/default/bounds.ts"
@@ -12,10 +12,11 @@ import type { Coverage } from "./coverage.ts"
 import { exploreDisk } from "./disk.ts"
 import { exploreFailover } from "./failover.ts"
 import { machineExploration } from "./machine.ts"
+import { type Format, formatOptions, outputOf, type Print } from "./output.ts"
 import { serviceExploration } from "./service.ts"
 
 /** A part of the run. It reports each bound that holds, and returns an exit code. Only a violation and the summary are printed. */
-export type Part = (print: (line: string) => void, passed: (bound: Passed) => void) => Promise<number>
+export type Part = (print: Print, passed: (bound: Passed) => void) => Promise<number>
 
 const unlimited = { maxStates: Number.POSITIVE_INFINITY, timeoutSeconds: Number.POSITIVE_INFINITY }
 
@@ -23,14 +24,23 @@ const silent = { nowMs: () => performance.now(), pause: setImmediate, report: ()
 
 /** The bounds of an exploration, which together must take these actions. */
 export const partOf =
-  (exploration: Exploration<string, string>, bounds: readonly string[], actions: readonly string[], isJson = false): Part =>
+  (
+    exploration: Exploration<string, string>,
+    bounds: readonly string[],
+    actions: readonly string[],
+    { json, html }: Partial<Format> = {},
+  ): Part =>
   async (print, passed) => {
     const missing = new Set(actions)
     for (const bound of bounds) {
       const found = await exploration.explore({ bound, mutant: undefined, properties: undefined }, unlimited, silent, 1)
       const { outcome, distinct: states, generated, fingerprint, seconds } = found
       if (outcome._tag !== "Holds")
-        return explorationCommand({ ...exploration, explore: async () => found }, ["--bound", bound, ...(isJson ? ["--json"] : [])])
+        return explorationCommand({ ...exploration, explore: async () => found }, [
+          "--bound",
+          bound,
+          ...(json === true ? ["--json"] : html === true ? ["--html"] : []),
+        ])
       passed({ bound: `${exploration.name} --bound ${bound}`, states, fingerprint: `${generated} ${fingerprint}`, seconds })
       for (const action of found.actions.keys()) missing.delete(action)
     }
@@ -38,48 +48,54 @@ export const partOf =
     return missing.size > 0 ? 1 : 0
   }
 
-const partsOf = (isJson: boolean): readonly Part[] => [
-  partOf(machineExploration as Exploration<string, string>, Object.keys(quickBounds), actionNames, isJson),
+const partsOf = (format: Format): readonly Part[] => [
+  partOf(machineExploration as Exploration<string, string>, Object.keys(quickBounds), actionNames, format),
   partOf(
     serviceExploration as Exploration<string, string>,
     Service.boundNames.filter((name) => Service.bounds[name].isQuick),
     Service.requiredActions,
-    isJson,
+    format,
   ),
   (print, passed) => exploreFailover(undefined, undefined, print, passed),
   (print) => exploreDisk({}, print),
 ]
 
-const options = { changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"), json: jsonFlag }
+const options = { changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"), ...formatOptions }
 
 /** `coverage` is undefined without `--changed`, and in a package, which has no sources. Returns the exit code. @throws UsageError */
 export const quickCommand = async (args: readonly string[], coverage: Coverage | undefined, parts = partsOf): Promise<number> => {
-  const { changed, json } = readOptions(args, options)
+  const { changed, ...format } = readOptions(args, options)
+  const output = outputOf(args, format)
+  const { print } = output
   if (changed && coverage === undefined) throw new UsageError("--changed needs the sources; run npm run explore in a clone")
   const edits = changed ? uncommittedEdits() : undefined
   if (edits?.size === 0) throw new UsageError("no file in src differs from the last commit; check:model --changed checks edits of spec")
   const end = new AbortController()
   const before = edits && committedResults(end.signal)
-  const [bounds, near, lines]: [Passed[], Passed[], string[]] = [[], [], []]
-  const print = (line: string): void => (json ? void lines.push(line) : console.log(line))
+  const [bounds, near]: [Passed[], Passed[]] = [[], []]
   const passed = (one: Passed): void => {
     bounds.push(one)
     if (edits !== undefined && touches(edits, coverage!.take())) near.push(one)
-    if (!json) console.log(`${one.bound.padEnd(46)}${count(one.states).padStart(9)} states${one.seconds.toFixed(1).padStart(7)} s`)
+    if (!format.json) print(`${one.bound.padEnd(46)}${count(one.states).padStart(9)} states${one.seconds.toFixed(1).padStart(7)} s`)
   }
   coverage?.take()
-  for (const part of parts(json)) {
-    const code = await part(print, passed)
+  for (const part of parts(format)) {
+    let hasPrinted = false
+    const code = await part((...line) => {
+      hasPrinted = true
+      print(...line)
+    }, passed)
     if (code === 0) continue
     end.abort()
     await before
-    if (lines.length > 0) console.log(JSON.stringify({ verdict: "violated", report: lines.join("\n") }))
-    return code
+    // A part without lines has printed its whole report in the chosen format.
+    return hasPrinted ? output.end(code) : code
   }
   const states = bounds.reduce((sum, one) => sum + one.states, 0)
   print(`\n${machineExploration.caveat}\n\nAll properties hold in the ${count(states)} states of ${counted(bounds.length, "bound")}.`)
   const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near)
   for (const line of effect === undefined ? [] : effectLines(effect)) print(line)
-  if (json) console.log(JSON.stringify({ verdict: "holds", bounds, ...(effect && { changes: effect }) }))
+  if (!format.json) return output.end(0)
+  console.log(JSON.stringify({ verdict: "holds", bounds, ...(effect && { changes: effect }) }))
   return 0
 }

@@ -1,4 +1,4 @@
-/** Runs a campaign that prints text, and shows this text as a page. */
+/** Runs a campaign that prints text, and shows this text as a page or as JSON. */
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { violationsOf } from "../../../src/page/manual.ts"
@@ -9,11 +9,13 @@ import { asData, type LogLine, readLogLine } from "./log-line.ts"
 /** The number of findings that the top of the page lists. The log contains all. */
 const listedMax = 5
 
+const violatedIn = (lines: readonly LogLine[]): readonly string[] => [...new Set(lines.flatMap(({ violated = [] }) => violated))]
+
 /** The page of a campaign that has printed these lines, and ended with this exit code. */
 export const logPage = (name: string, lines: readonly LogLine[], exitCode: number): Omit<Run, "command"> => {
   const events = lines.filter(({ line }) => line.trim() !== "").map(({ line, parts }) => parts ?? (["", line.trim()] as const))
   const found = lines.flatMap(({ line, violated }) => (violated === undefined ? [] : line.trim()))
-  const properties = [...new Set(lines.flatMap(({ violated = [] }) => violated))]
+  const properties = violatedIn(lines)
   return {
     title: `Campaign ${name}`,
     summary: found.length > 0 ? found.slice(0, listedMax) : events.slice(-1).map(([, text]) => text),
@@ -27,8 +29,9 @@ export const logPage = (name: string, lines: readonly LogLine[], exitCode: numbe
   }
 }
 
-/** Runs the campaign as a process without `--html`. Its lines also appear on the standard error, to show the progress. Returns its exit code. */
-export const printLogPage = async (program: string, name: string, args: readonly string[]): Promise<number> => {
+/** Runs the campaign as a process without the option `format`. Its lines also appear on the standard error, to show the progress. Returns its exit code. */
+export const printLog = async (program: string, name: string, given: readonly string[], format: "--html" | "--json"): Promise<number> => {
+  const args = given.filter((arg) => arg !== format)
   const child = spawn(process.execPath, [...process.execArgv, program, name, ...args], {
     stdio: ["inherit", "pipe", "inherit"],
     env: { ...process.env, [asData]: "yes" },
@@ -50,7 +53,10 @@ export const printLogPage = async (program: string, name: string, args: readonly
   const isUsage = exitCode === 2 && lines.length === 0
   if (!isUsage && !args.includes("--help")) {
     const command = ["npx zoocheck campaign", name, ...args].join(" ")
-    process.stdout.write(pageOf({ ...logPage(name, lines, exitCode), command }, pageParts()))
+    const result = { campaign: name, exitCode, properties: violatedIn(lines), log: lines.map(({ line }) => line) }
+    process.stdout.write(
+      format === "--json" ? `${JSON.stringify(result)}\n` : pageOf({ ...logPage(name, lines, exitCode), command }, pageParts()),
+    )
   }
   return exitCode
 }

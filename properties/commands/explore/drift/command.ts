@@ -3,9 +3,24 @@ import { TlaError } from "../../../../packages/tla/src/index.ts"
 import { mutantNames } from "../../../worlds/elections/mutants/election.ts"
 import { serverMutantNames } from "../../../worlds/machine/mutants/server.ts"
 import { zabMutantNames } from "../../../worlds/zab/mutants/zab.ts"
-import { flag, helpOf, integer, jsonFlag, known, listIn, readWords, runWithHelp, say, text, UsageError } from "../../../engine/options.ts"
+import {
+  exclude,
+  flag,
+  helpOf,
+  htmlFlag,
+  integer,
+  jsonFlag,
+  known,
+  listIn,
+  readWords,
+  runWithHelp,
+  say,
+  text,
+  UsageError,
+} from "../../../engine/options.ts"
 import { boundNames as zabBounds } from "../../../worlds/zab/explorer/bounds.ts"
 import { count } from "../../../engine/report/table.ts"
+import { outputOf } from "../output.ts"
 import { compare, type Comparison, type Sides } from "./compare.ts"
 import { electionBounds, electionSides } from "./elections.ts"
 import { machineModels, machineSides } from "./machine.ts"
@@ -54,6 +69,7 @@ const options = {
   "max-states": integer("limit of distinct states for each bound", 1, 300_000),
   verbose: flag("prints all steps before a difference"),
   json: { ...jsonFlag, help: "prints one JSON object for each bound instead of text" },
+  html: htmlFlag,
 }
 
 const help = helpOf({
@@ -68,7 +84,9 @@ ${partNames.map((name) => `  ${name.padEnd(11)}${parts[name].usual.join(", ")}`)
 
 const run = async (args: readonly string[]): Promise<number> => {
   const { values, words } = readWords(args, options)
-  const { mutant, json } = values
+  const { mutant, json, html } = values
+  exclude(values, "json", "html")
+  const { print, end } = outputOf(["drift", ...args], { json: false, html })
   if ((values.bound ?? mutant) !== undefined && words.length !== 1)
     throw new UsageError(`--bound and --mutant need the name of one part: ${partNames.join(", ")}`)
   const searches = (words.length === 0 ? partNames : words.map((word) => known("part", word, partNames))).flatMap((part) =>
@@ -87,11 +105,12 @@ const run = async (args: readonly string[]): Promise<number> => {
       different: `code and specification differ\n\n${driftText(drift, { command: again, mutant }, styleOf(values))}`,
       "not decided": `not decided: there are more than ${count(states)} states (--max-states)`,
     }
-    say(json ? JSON.stringify({ part, bound, verdict, states, steps, drift: drift ?? null }) : `${part} ${bound}: ${texts[verdict]}`)
-    if (verdict !== "equal") return isDecided ? 1 : 2
+    if (json) say(JSON.stringify({ part, bound, verdict, states, steps, drift: drift ?? null }))
+    else print(`${part} ${bound}: ${texts[verdict]}`, drift && { violated: "Next" })
+    if (verdict !== "equal") return end(isDecided ? 1 : 2)
   }
-  if (!json) say("Code and specification take the same steps in these bounds.")
-  return 0
+  if (!json) print("Code and specification take the same steps in these bounds.")
+  return end(0)
 }
 
 /** Runs the command, and returns its exit code. */
