@@ -1,7 +1,9 @@
 // The reports of all commands, for stored runs and shortest counterexamples, so that no generator changes them. `vitest run -u` renews the files.
 import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
+import type { Run } from "../../packages/viewer/run.ts"
 
 const programs = {
   campaign: "properties/commands/campaign/main.ts",
@@ -62,6 +64,51 @@ it.each([
   expect(output).toMatch(/^\nVIOLATED: .*\n {2}Property: [^]*\nLegend: [^]*\nRepeat with: .*\n$/)
   expect(output).toMatch(step)
   expect(output.split("\n").length).toBeLessThanOrEqual(80)
+})
+
+it("prints each line of the violation in the README", () => {
+  const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8")
+  const [, command = "", excerpt = ""] = /^\$ npx zoocheck (explore .*)\n([^`]*)```/m.exec(readme) ?? []
+  expect(excerpt).toMatch(/ 9 {2}HearDiff .*\n.*! server 3: processed is 1\.2; correct would be 1\.1\n/)
+  const report = reportOf(command)
+  for (const line of excerpt.split("\n")) expect(report).toContain(line.replace(/ *…$/, ""))
+})
+
+it.each([
+  ["machine --mutant StandaloneIgnored", /AskStandalone .*\n.*! server \d: nominee.isChecked is true; correct would be false\n/],
+  [
+    "service --mutant WriteNotRepeated",
+    /in HearClient: `.*client\.unsent.*` is false[^]*! server 2: the reaction to Serve is \[…, .*; correct would be \[…, sends REQUEST/,
+  ],
+])("explore %s marks the first wrong step", (args, step) => {
+  expect(reportOf(`explore ${args}`)).toMatch(step)
+})
+
+/** The data of a page. */
+const runIn = (page: string): Run => JSON.parse(/id="run">(.*)<\/script>/.exec(page)?.[1] ?? "") as Run
+
+it("marks the first wrong step on the page of an exploration", () => {
+  expect(runIn(outputOf("explore zab --mutant HeaderAdvances --html")).steps[8]?.differences).toEqual([
+    { what: "server 3: processed", here: "1.2", correct: "1.1" },
+  ])
+})
+
+it.each([
+  ["disk --bound removal --mutant TruncateOldestFirst", { verdict: "violated", properties: ["Restartable"] }, ["Restartable"]],
+  ["disk --bound new-server", { verdict: "holds", bounds: [{ bound: "disk --bound new-server" }] }, []],
+  ["drift elections --bound weighted --mutant StaleVoteEpoch", { verdict: "different" }, ["Next"]],
+])("explore %s prints JSON and a page", (args, json, violated) => {
+  expect(JSON.parse(outputOf(`explore ${args} --json`))).toMatchObject(json)
+  const { violations, command } = runIn(outputOf(`explore ${args} --html`))
+  expect([violations.map(({ property }) => property), command]).toEqual([violated, `npm run explore -- ${args}`])
+})
+
+it.each(["", " failover", " disk", " drift"])("explore%s knows both formats, and takes only one", (name) => {
+  expect(outputOf(`explore${name} --json --html`)).toMatch(/^--json and --html exclude each other/)
+})
+
+it("prints the log of a campaign that has no other result as JSON", () => {
+  expect(JSON.parse(outputOf("campaign sets --runs 3 --seed 1 --json"))).toMatchObject({ campaign: "sets", exitCode: 0, properties: [] })
 })
 
 it("shows the definitions of a LET whose body is false", () => {

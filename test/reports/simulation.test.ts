@@ -70,7 +70,7 @@ const events = (text: string) =>
 
 it.each([
   ["write@1 ack@2 next@9", "write@1 sync@2 ack@5 next@9", "omits an action: correct would be: sync"],
-  ["write@1 twice@2 ack@2 next@9", "write@1 ack@2 next@9", "twice: correct would be not to do this here"],
+  ["write@1 twice@2 ack@2 next@9", "write@1 ack@2 next@9", "twice: correct would be not to take this step"],
   ["write@1 close@900", "write@1 close@500", "(at 0.900 s) close: correct would be the same at 0.500 s"],
   ["b@2 a@3", "a@2 b@3", "b; then a: correct would be: a; then b (only the order or the time differs, which can be chance)"],
   ["a@1 b@2.1 c@400 d@500", "a@1 b@2 c@400 e@500", undefined],

@@ -1,5 +1,6 @@
 /** Shows the operations of a server's database with their file operations, up to the crash, the damage or the step that violates a property. */
 import type { Row } from "../../../packages/viewer/diagram.ts"
+import { deviationNotes } from "../../../src/cli/report/deviation.ts"
 import type { Term } from "../../../src/cli/report/layout.ts"
 import { type Story, weights } from "../../../src/cli/report/story.ts"
 import { plainText } from "../../../src/cli/report/words.ts"
@@ -45,7 +46,6 @@ const effectOf = (operation: Operation, before: readonly string[], after: readon
 }
 
 const terms: readonly Term[] = [
-  [/correct would/, "correct would be: the first difference from the run without the mutant"],
   [/→ /, "→ the changes of the disk, and the reports of the database"],
   [/changes left/, "(…): one sign for each unsynced change, - if it is lost"],
 ]
@@ -69,10 +69,8 @@ const effectIn = (own: readonly DiskEvent[], correct: readonly DiskEvent[]) => {
   if (operation === Infinity) return undefined
   const rest = correct.slice(at).flatMap((event) => (event.operation === operation ? event.text : []))
   const place = own[at]?.operation === operation ? `from "${own[at]!.text}" on` : "in addition"
-  return {
-    operation,
-    note: `correct would be, ${place}: ${rest.slice(0, correctMax).join("; ") || "nothing"}${rest.length > correctMax ? " …" : ""}`,
-  }
+  const events = `${rest.slice(0, correctMax).join("; ") || "nothing"}${rest.length > correctMax ? " …" : ""}`
+  return { operation, notes: deviationNotes({ _tag: "Events", place, events }) }
 }
 
 const rowsOf = (script: readonly Operation[], process: Process, effect: ReturnType<typeof effectIn>): readonly Row[] => {
@@ -95,7 +93,7 @@ const rowsOf = (script: readonly Operation[], process: Process, effect: ReturnTy
     )
     const step = operation === undefined ? {} : { label: String(at + 1), action: operationText(operation) }
     const all = [rowOf(text, Math.max(weight, weights.direct), step), ...changes]
-    return isEffect ? all.with(all.length - 1, { ...all.at(-1)!, notes: [effect.note] }) : all
+    return isEffect ? all.with(all.length - 1, { ...all.at(-1)!, notes: effect.notes }) : all
   })
   return crash === undefined ? rows : [...rows, rowOf(crash, weights.decisive, { isFault: true })]
 }
@@ -118,7 +116,7 @@ export const reportOf = (
   const last = rows.at(-1)!
   const notes = [
     ...(last.notes ?? []),
-    ...(isSameStart ? [] : [`correct would be that it ${plainText(correct.start ?? "")}`]),
+    ...(isSameStart ? [] : deviationNotes({ _tag: "Events", events: `it ${plainText(correct.start ?? "")}` })),
     `${property} is violated here`,
   ]
   const [lost, changed] = [files.filter((file) => !left.includes(file)), left.filter((file) => !files.includes(file))]

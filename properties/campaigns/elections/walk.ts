@@ -23,7 +23,7 @@ import { causeOf, historyChecks } from "../../worlds/elections/checks/specificat
 import { checkedText, electionIn, rulesOf, uncheckedIn } from "../../worlds/elections/implementation.ts"
 import { lines, placesOf } from "../../worlds/elections/report/lines.ts"
 import { electionRun } from "../../worlds/elections/report/picture.ts"
-import { standingText } from "../../worlds/elections/report/words.ts"
+import { view } from "../../worlds/elections/report/view.ts"
 import { deliveries, enabled, mayLeave, otherEvents, take } from "../../worlds/elections/world/enabled.ts"
 import type { Disk } from "../../worlds/elections/world/quorum-peer.ts"
 import { applyEvent, type Event } from "../../worlds/elections/world/step.ts"
@@ -271,12 +271,7 @@ export const electionWalk: Walk<World, Event, Constants, Options, Tally> = {
   report: {
     about: ({ members }) => membersText(members),
     causeOf,
-    view: (world) => ({
-      ids: world.stage.ensemble.members.map(({ id }) => id),
-      server: (at) => world.servers[at],
-      messages: (from, to) => world.wires[from * world.stage.count + to],
-      text: (at) => standingText(world, at),
-    }),
+    view,
     picture: (first, steps) => electionRun(first, steps, true),
     trace: ({ stage }, events, about) => traceOf(stage, events, about),
     summary: ({ events, actions: taken, points: seen }, { subject, only }) => ({

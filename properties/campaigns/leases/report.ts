@@ -2,9 +2,8 @@
 import { dataOf } from "../../../packages/tla/report/value-text.ts"
 import { numberOf } from "../../../src/audit/live/clients/history.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
-import { falseLines } from "../../../src/cli/report/evidence.ts"
+import { conditionLines } from "../../../src/cli/report/evidence.ts"
 import { weights } from "../../../src/cli/report/story.ts"
-import { shortValues } from "../../../src/cli/spec/short-values.ts"
 import type { FailOverEvent } from "../../../src/server/tracing/failover-event.ts"
 import { briefText, isComposite } from "../../engine/report/brief-text.ts"
 import type { Explanation } from "../../engine/scenarios/definition.ts"
@@ -141,12 +140,8 @@ const located = (verdict: Verdict, recording: Recording): Violation => {
   }
 }
 
-const rejectionLines = async ({ trace }: NonNullable<Verdict["rejected"]>): Promise<readonly string[]> => {
-  const conditions = await falseConditionsOf(openFailOverTrace("trace", Buffer.from(trace)))
-  return conditions.length === 0
-    ? []
-    : ["The specification requires a condition that is false:", ...falseLines(conditions, shortValues([]))]
-}
+const rejectionLines = async ({ trace }: NonNullable<Verdict["rejected"]>): Promise<readonly string[]> =>
+  conditionLines(await falseConditionsOf(openFailOverTrace("trace", Buffer.from(trace))))
 
 /** Formulas name transactions by their positions in the log. */
 const logLines = ({ history = [] }: Recording, { zxids = [] }: Violation): readonly string[] => {

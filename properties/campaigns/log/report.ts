@@ -1,7 +1,7 @@
 /** Shows the runs of a replicated log, as text and on a page. */
 import { stripVTControlCharacters } from "node:util"
 import { standing } from "../../../packages/viewer/run.ts"
-import type { View } from "../../engine/walk/explanation.ts"
+import type { View } from "../../engine/report/state-deviation.ts"
 import type { Step as WalkStep } from "../../engine/walk/walk.ts"
 import { linesOf } from "../../../packages/viewer/lines.ts"
 import { runOf } from "../../engine/report/picture.ts"

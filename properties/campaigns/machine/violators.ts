@@ -4,8 +4,9 @@ import { briefText } from "../../engine/report/brief-text.ts"
 import { readingsOf } from "../../engine/report/readings.ts"
 import { ofServers, servesAtRest } from "../../worlds/machine/invariants.ts"
 import { readerOf } from "../../worlds/machine/running.ts"
+import { timersOf } from "../../worlds/machine/view.ts"
 import { serverText } from "../../worlds/machine/words.ts"
-import { partOf, type Server, timerBits, type World } from "../../worlds/machine/world.ts"
+import { partOf, type Server, type World } from "../../worlds/machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import { CoreRun, isRule } from "../../worlds/zab/checks/core.ts"
 
@@ -15,9 +16,6 @@ const serversOf = (world: World): readonly Server[] =>
 const idOf = ({ stage }: World, at: number): number | undefined => stage.ensemble.members[at]?.id
 
 /** The names of the timers that are set. */
-export const timersOf = ({ timers }: Server): readonly string[] =>
-  Object.entries(timerBits).flatMap(([name, bit]) => ((timers & bit) === 0 ? [] : name))
-
 const ofSingleServer = (holds: (server: Server) => boolean, world: World): readonly string[] =>
   serversOf(world).flatMap((server, at) => {
     if (holds(server)) return []

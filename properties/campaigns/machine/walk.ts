@@ -18,18 +18,19 @@ import { invariantNames, twins, twinsCaveat } from "../../worlds/zab/checks/inva
 import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { unbounded, type World as ZabWorld } from "../../worlds/zab/world/world.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
-import { runOf, serverText } from "../../worlds/machine/words.ts"
-import { anyRound, codeOf, type Event, isFault, type Tag, tags } from "../../worlds/machine/events.ts"
+import { runOf } from "../../worlds/machine/words.ts"
+import { anyRound, type Event, isFault, type Tag, tags } from "../../worlds/machine/events.ts"
 import { beginningIn } from "../../worlds/machine/exploration.ts"
 import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
 import { ofServers, serverProperties, servesAtRest } from "../../worlds/machine/invariants.ts"
 import { canContinue, isIntact, isLost, limitOfRepair } from "../../worlds/machine/loss.ts"
-import { after, possible, readerOf } from "../../worlds/machine/running.ts"
+import { after, readerOf, take } from "../../worlds/machine/running.ts"
+import { view } from "../../worlds/machine/view.ts"
 import { otherTimers, partOf, type World } from "../../worlds/machine/world.ts"
 import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import { Choice } from "./choice.ts"
 import { compare } from "./traces.ts"
-import { timersOf, violatorsIn } from "./violators.ts"
+import { violatorsIn } from "./violators.ts"
 
 /** The property that a run violates if its ensemble does not serve again after all faults. */
 const liveness = "ServesAtRest"
@@ -327,10 +328,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     return holds ? [] : [liveness]
   },
   liveness: [liveness],
-  take: (world, event) => {
-    const code = codeOf(event)
-    return possible(world).some((one) => codeOf(one) === code) ? after(world, event).world : undefined
-  },
+  take,
   placesOf: ({ _tag, server, other }) =>
     ["Deliver", "Notify", "Connect", "LoseLearner", "Cut", "Heal", "Ping", "Request"].includes(_tag) ? [server, other] : [server],
   compare,
@@ -346,18 +344,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   lines: (steps) => shown(steps).lines,
   report: {
     about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
-    view: (world) => {
-      const { ensemble, layout } = world.stage
-      return {
-        ids: ensemble.members.map(({ id }) => id),
-        server: (at) => {
-          const server = partOf(world, layout.server(at))
-          return { ...server, timers: timersOf(server) }
-        },
-        messages: (from, to) => ({ packets: partOf(world, layout.channel(from, to)), notification: partOf(world, layout.wire(from, to)) }),
-        text: (at) => serverText(partOf(world, layout.server(at))),
-      }
-    },
+    view,
     causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
     violators: async (property, first, steps) => violatorsIn(property, [first, ...steps.map((step) => step.after)]),
     isCommand: isFault,

@@ -178,11 +178,7 @@ export const storyOf = (run: Told, correct?: Told): { readonly lines: readonly s
     lines: [...(atMs === undefined ? [] : [stateLine(run, atMs)]), ...unseen],
     diagram: {
       ...story,
-      terms: [
-        [/correct would/, "correct would be: the first difference from the run without the mutant"],
-        [/, decides /, "on X, decides Y: an input and an output of the state machine"],
-        ...(story.terms ?? []),
-      ],
+      terms: [[/, decides /, "on X, decides Y: an input and an output of the state machine"], ...(story.terms ?? [])],
     },
   }
 }

@@ -27,7 +27,8 @@ import { causeOf, judgeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden, mutantsIn, rulesFor } from "../../worlds/zab/hosting/hosting.ts"
 import { lines, stepsOf } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
-import { placesOf, standingText } from "../../worlds/zab/report/words.ts"
+import { view } from "../../worlds/zab/report/view.ts"
+import { placesOf } from "../../worlds/zab/report/words.ts"
 import { candidates, take } from "../../worlds/zab/world/enabled.ts"
 import { type Event, applyEvent } from "../../worlds/zab/world/step.ts"
 import {
@@ -343,12 +344,7 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
         `commits are applied ${commitThread ? "by a separate thread" : "at once"}`,
       ].join("; "),
     causeOf,
-    view: (world) => ({
-      ids: world.stage.ensemble.members.map(({ id }) => id),
-      server: (at) => world.servers[at],
-      messages: (from, to) => world.channels[from * world.stage.count + to],
-      text: (at) => standingText(world, at),
-    }),
+    view,
     picture: (initial, steps) => zabRun(initial, steps, true),
     trace: ({ stage }, events, about) => traceOfRun(stage, events, about),
     summary: (tally, { subject, only, validate, formulas }) => ({

@@ -7,7 +7,10 @@ import { lines } from "../../worlds/elections/report/lines.ts"
 import { causeOf } from "../../worlds/elections/checks/specification.ts"
 import { checkedText, electionIn } from "../../worlds/elections/implementation.ts"
 import { electionRun } from "../../worlds/elections/report/picture.ts"
+import { view } from "../../worlds/elections/report/view.ts"
+import { take } from "../../worlds/elections/world/enabled.ts"
 import { membersText } from "../../engine/report/members.ts"
+import { stateDeviationOf } from "../../engine/report/state-deviation.ts"
 
 export const electionsExploration: Exploration<BoundName, MutantName> = {
   name: "elections",
@@ -32,6 +35,7 @@ specification in each state.`,
       trace: steps.map(({ event, action }) => ({ event, action })),
       picture: () => electionRun(initial, steps, true),
       causeOf: async (property) => last && causeOf(property, last.before, last.after),
+      compare: async () => stateDeviationOf(steps, { first: taskOf({ ...task, mutant: undefined }).first, take, view }),
     }
   },
   goal: { actions: ["Finalize", "HearDecision"], missing: "no server has completed an election" },

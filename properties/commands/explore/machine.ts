@@ -8,11 +8,14 @@ import { boundNames } from "../../worlds/machine/bounds.ts"
 import { boundsOfMutants, defaultBoundNames, defaultBounds } from "../../worlds/machine/default/bounds.ts"
 import type { DefaultBound } from "../../worlds/machine/default/openings.ts"
 import { decisionProperties } from "../../worlds/machine/default/judge.ts"
-import { explore, objectionAfter, replay, type Task } from "../../worlds/machine/exploration.ts"
+import { beginningOf, explore, objectionAfter, replay, type Task } from "../../worlds/machine/exploration.ts"
 import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
 import { serverProperties } from "../../worlds/machine/invariants.ts"
+import { take } from "../../worlds/machine/running.ts"
+import { view } from "../../worlds/machine/view.ts"
 import { runOf } from "../../worlds/machine/words.ts"
 import { membersText } from "../../engine/report/members.ts"
+import { stateDeviationOf } from "../../engine/report/state-deviation.ts"
 
 const featureLines = [...new Set(Object.values<DefaultBound>(defaultBounds).flatMap(({ features }) => features))].map(
   (feature) =>
@@ -45,6 +48,11 @@ ${featureLines.join("\n")}`,
     return {
       ...runOf(steps),
       objection: () => objectionAfter(task, path),
+      compare: async () =>
+        stateDeviationOf(
+          steps.map(({ world: after, ...step }) => ({ ...step, after })),
+          { first: beginningOf({ ...task, mutant: undefined }), take, view },
+        ),
       ...(last && { about: membersText(last.world.stage.ensemble.members) }),
     }
   },

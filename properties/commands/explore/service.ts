@@ -73,5 +73,8 @@ Leases, Confirmation and EarlyReads.`,
     replayLast = (path) => replay(scenarios, checks, path)
     return explore(scenarios, checks, limits, callbacks)
   },
-  replay: (_task, path) => runOf(replayLast(path)),
+  replay: ({ bound }, path) => ({
+    ...runOf(replayLast(path)),
+    compare: async () => (await import("../../worlds/service/deviation.ts")).deviationOf({ bound, path }),
+  }),
 }

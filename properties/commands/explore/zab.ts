@@ -9,7 +9,10 @@ import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden } from "../../worlds/zab/hosting/hosting.ts"
 import { lines } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
+import { view } from "../../worlds/zab/report/view.ts"
+import { take } from "../../worlds/zab/world/enabled.ts"
 import { membersText } from "../../engine/report/members.ts"
+import { stateDeviationOf } from "../../engine/report/state-deviation.ts"
 
 export const zabExploration: Exploration<BoundName, ZabMutantName> = {
   name: "zab",
@@ -36,6 +39,7 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
       trace: steps.map(({ event, action }) => ({ event, action })),
       picture: () => zabRun(worldOf(task), steps, true),
       causeOf: async (property) => last && causeOf(property, last.before, last.after),
+      compare: async () => stateDeviationOf(steps, { first: worldOf({ ...task, mutant: undefined }), take, view }),
     }
   },
 }

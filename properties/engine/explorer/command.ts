@@ -20,6 +20,7 @@ import {
 import { collisionProbability } from "./visited.ts"
 import { count } from "../report/table.ts"
 import { causeText, type Explained as Cause, withCause } from "../../../src/cli/spec/cause.ts"
+import { type DeviatingStep, stepsWithDeviation, withDeviation } from "../../../src/cli/report/deviation.ts"
 import { reportLines, styleOf, testedBy } from "../../../src/cli/report/layout.ts"
 import { explainedBy, worldStory } from "../report/story.ts"
 
@@ -34,10 +35,16 @@ export type Run = {
   readonly causeOf?: (property: string) => Promise<Cause | null | undefined>
   /** The reason for the violation, if it is a single decision. */
   readonly objection?: () => Promise<readonly string[]>
+  /** Compares the run of a mutant with the same run without it. */
+  readonly compare?: () => Promise<DeviatingStep | undefined>
 }
 
 /** A counterexample, with the cause for each violated property. */
-type Explained = Run & { readonly causes: readonly (Cause | null | undefined)[]; readonly reasons: readonly string[] }
+type Explained = Run & {
+  readonly causes: readonly (Cause | null | undefined)[]
+  readonly reasons: readonly string[]
+  readonly deviation: DeviatingStep | undefined
+}
 
 /** An exploration: the search of one simulated world, and the texts of its report. */
 export type Exploration<B extends string, M extends string> = ExplorationNames<B, M> & {
@@ -116,6 +123,7 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
       isUndecided: outcome._tag === "Limit",
       command: commandOf(name, options),
       ...picture,
+      steps: stepsWithDeviation(picture.steps, run?.deviation),
       explanations: explanationsOf(picture.steps),
       tables: [{ title: "Steps", rows: [["action", "number"], ...rows] }],
     },
@@ -143,7 +151,7 @@ const asText = (
   const [result, command] = [verdict(found, options.limits, goal), commandOf(name, options)]
   if (found.outcome._tag !== "Violated" || run === undefined) return [result, ...statistics, `Repeat with: ${command}`, ""].join("\n")
   const [property = ""] = found.outcome.properties
-  const { values, diagram } = explainedBy(run.causes[0], worldStory(run.picture()))
+  const { values, diagram } = explainedBy(run.causes[0], withDeviation(worldStory(run.picture()), run.deviation))
   const report = {
     property,
     by: testedBy(options.task),
@@ -233,7 +241,8 @@ const run = async <B extends string, M extends string>(
   const explained = async (path: readonly number[], properties: readonly string[]): Promise<Explained> => {
     const shortest = exploration.replay(task, path)
     const causes = await Promise.all(properties.map(async (name) => shortest.causeOf?.(name)))
-    return { ...shortest, causes, reasons: (await shortest.objection?.()) ?? [] }
+    const deviation = task.mutant === undefined ? undefined : await shortest.compare?.()
+    return { ...shortest, causes, reasons: (await shortest.objection?.()) ?? [], deviation }
   }
   const shown = outcome._tag === "Violated" ? await explained(outcome.path, outcome.properties) : undefined
   const names = exploration as unknown as Reported

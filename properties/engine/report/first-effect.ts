@@ -1,4 +1,5 @@
 /** Finds the first difference between two simulated runs of one scenario, with and without a mutant. */
+import { type Deviation, deviationNotes } from "../../../src/cli/report/deviation.ts"
 
 /** An event of a server or a client, which `place` names. */
 export type Compared = { readonly atMs: number; readonly place: string; readonly text: string }
@@ -98,22 +99,21 @@ const contrasted = (one: string, other: string): readonly [string, string] => {
   return [reduced(own), reduced(its)]
 }
 
-const textsOf = ({ extra, missing, isShifted, mayBeChance }: Effect<Compared>): { readonly text: string; readonly note: string } => {
+/** The text of the step, and its replacement in the run without the mutant. */
+const deviationOf = ({ extra, missing, isShifted, mayBeChance }: Effect<Compared>): readonly [string, Deviation] => {
   const listed = (events: readonly Compared[]): string => [...new Set(events.map(({ text }) => text))].slice(0, eventsMax).join("; then ")
-  if (isShifted) {
-    const [own, other] = [extra[0]!.atMs, missing[0]!.atMs].map((atMs) => `${(atMs / 1000).toFixed(3)} s`)
-    return { text: `(at ${own}) ${listed(extra)}`, note: `correct would be the same at ${other}` }
-  }
+  const timeOf = ({ atMs }: Compared): string => `${(atMs / 1000).toFixed(3)} s`
+  if (isShifted) return [`(at ${timeOf(extra[0]!)}) ${listed(extra)}`, { _tag: "Time", time: timeOf(missing[0]!) }]
   if (extra.length === 0)
-    return { text: mayBeChance === true ? "postpones an action" : "omits an action", note: `correct would be: ${listed(missing)}` }
-  if (missing.length === 0) return { text: listed(extra), note: "correct would be not to do this here" }
+    return [mayBeChance === true ? "postpones an action" : "omits an action", { _tag: "Events", events: listed(missing) }]
+  if (missing.length === 0) return [listed(extra), { _tag: "NoStep" }]
   const [own, other] = contrasted(extra[0]!.text, missing[0]!.text)
-  if (own !== extra[0]!.text) return { text: own, note: `correct would be: ${other}` }
-  return { text: listed(extra), note: `correct would be: ${listed(missing)}` }
+  return own === extra[0]!.text ? [listed(extra), { _tag: "Events", events: listed(missing) }] : [own, { _tag: "Events", events: other }]
 }
 
 /** The text of the step, and its note. */
-export const effectTexts = (effect: Effect<Compared>): ReturnType<typeof textsOf> => {
-  const { text, note } = textsOf(effect)
-  return { text, note: effect.mayBeChance === true ? `${note} (only the order or the time differs, which can be chance)` : note }
+export const effectTexts = (effect: Effect<Compared>): { readonly text: string; readonly note: string } => {
+  const [text, deviation] = deviationOf(effect)
+  const doubt = effect.mayBeChance === true ? ["(only the order or the time differs, which can be chance)"] : []
+  return { text, note: [...deviationNotes(deviation), ...doubt].join(" ") }
 }

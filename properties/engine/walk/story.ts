@@ -1,7 +1,9 @@
 /** The diagram of a violating walk: its faults and commands, the first effect of a mutant, and the steps that repeat if the ensemble makes no progress. */
+import { withDeviation } from "../../../src/cli/report/deviation.ts"
 import { type Story, type StoryRow, weights, withNotes } from "../../../src/cli/report/story.ts"
+import { stateDeviationOf } from "../report/state-deviation.ts"
 import { worldStory } from "../report/story.ts"
-import { type ExplainedRun, mutantNotes } from "./explanation.ts"
+import type { ExplainedRun } from "./explanation.ts"
 import type { Step, Walk } from "./walk.ts"
 
 type Shown<World, Event> = Pick<Walk<World, Event, never, never, never>, "take" | "report" | "faultFree">
@@ -40,28 +42,6 @@ const withCommands = <World, Event>(
   return rows.map((row, at) => (isDecisive(row, at) ? { ...row, weight: weights.decisive } : row))
 }
 
-/** Marks the first step after which the state differs from that of the correct code with the same events. */
-const withFirstEffect = <World, Event>(
-  { take, report }: Shown<World, Event>,
-  story: Story,
-  steps: readonly Step<World, Event>[],
-  correct: World,
-): Story => {
-  const { view, moments = (some) => some } = report
-  let [before, index] = [correct, 0]
-  for (const step of steps) {
-    const after = take(before, step.event)
-    const others = after === undefined ? [] : moments([{ ...step, before, after }])
-    before = after ?? before
-    for (const [at, moment] of moments([step]).entries()) {
-      const notes = mutantNotes(view(moment.after), view(others[at]?.after ?? before))
-      if (notes.length > 0) return withNotes(story, index, notes)
-      index += 1
-    }
-  }
-  return story
-}
-
 export const walkStory = <World, Event>(
   walk: Shown<World, Event>,
   first: World,
@@ -75,12 +55,9 @@ export const walkStory = <World, Event>(
   const folded: Story = {
     ...plain,
     rows: [...withCommands(walk, plain.rows.slice(0, faulty), steps), ...withRepetitions(plain.rows.slice(faulty))],
-    terms: [
-      [/correct would/, "! the first difference from the run without the mutant"],
-      [/\d×\)/, `(9×) a step of the round that repeats, with its count in the last ${stall.steps} steps`],
-      ...(plain.terms ?? []),
-    ],
+    terms: [[/\d×\)/, `(9×) a step of the round that repeats, with its count in the last ${stall.steps} steps`], ...(plain.terms ?? [])],
   }
   const story = isAtRest ? withNotes(folded, plain.rows.length - 1, ["no further step is possible without another fault"]) : folded
-  return correct === undefined ? story : withFirstEffect(walk, story, all, correct)
+  const { view, moments } = walk.report
+  return correct === undefined ? story : withDeviation(story, stateDeviationOf(all, { first: correct, take: walk.take, view, moments }))
 }

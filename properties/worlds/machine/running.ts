@@ -7,6 +7,7 @@ import { portListings } from "./default/port.ts"
 import { applyEvent as applyToDefault } from "./default/step.ts"
 import { hasHeartbeats, isDefault } from "./default/world.ts"
 import {
+  codeOf,
   type Event,
   isFault,
   type Listing,
@@ -92,6 +93,12 @@ const arriving = ({ stage, parts }: World): readonly Event[] => listed(listingsO
 
 /** All possible events. Some may change nothing. */
 export const possible = ({ stage, parts }: World): readonly Event[] => listed(allListings(stage), parts)
+
+/** The state after an event; undefined if the event is impossible. */
+export const take = (world: World, event: Event): World | undefined => {
+  const code = codeOf(event)
+  return possible(world).some((one) => codeOf(one) === code) ? after(world, event).world : undefined
+}
 
 /** One step of a run. */
 export type Step = { readonly before: World; readonly event: Event; readonly action: string; readonly world: World }

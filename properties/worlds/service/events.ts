@@ -3,9 +3,10 @@ import { violation } from "../../engine/violation.ts"
 import { zxidText } from "../../engine/report/zxid-text.ts"
 import { call } from "./calls.ts"
 import * as Clients from "./clients.ts"
+import type { Histories } from "./histories.ts"
 import type { Packet } from "./messages.ts"
 import type { Action, Choice, Pace, Part, Scenario } from "./script.ts"
-import { type Draft, memberOf, type World } from "./world.ts"
+import { copyOf, type Draft, emptyWorld, memberOf, type World } from "./world.ts"
 import * as Zab from "./zab.ts"
 
 export type Event =
@@ -166,18 +167,32 @@ const perform = (draft: Draft, event: Event): void => {
 }
 
 /** Changes the world of a draft by an event, and by all that follows at once. */
-export const take = (draft: Draft, event: Event): void => {
+const take = (draft: Draft, event: Event): void => {
   perform(draft, event)
   settle(draft)
 }
 
 /** Starts the servers of an empty world, and plays the setup. */
-export const begin = (draft: Draft): void => {
+const begin = (draft: Draft): void => {
   const { members } = draft.world
   for (const member of members) Zab.restart(draft, member)
   play(draft, [{ _tag: "Elect", quorum: [1, 2] }, ...members.slice(2).map(({ id }) => ({ _tag: "Rejoin", server: id }) as const)])
   playFirst(draft, draft.scenario.setup)
 }
+
+/** The world after a step. A violation ends its run, also if it is not checked. */
+export type Reached = Pick<Draft, "world" | "violation">
+
+/** Returns a function that takes a step in a scenario. Without a world, it plays the setup. */
+export const stepperOf =
+  (scenario: Scenario, histories: Histories, count: Draft["count"], note?: Draft["note"]) =>
+  (from?: World, event?: Event): Reached => {
+    const world = from === undefined ? emptyWorld(scenario) : copyOf(from)
+    const draft: Draft = { world, scenario, histories, count, note, violation: undefined }
+    if (event === undefined) begin(draft)
+    else take(draft, event)
+    return draft
+  }
 
 const packetText = (packet: Packet): string => {
   if ("txn" in packet) return `${packet._tag} ${zxidText(packet.txn.zxid)}`

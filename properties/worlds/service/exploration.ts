@@ -3,13 +3,14 @@
  * After a violation, it searches only for shorter runs.
  */
 import type { Found, Limits, Outcome, SearchCallbacks } from "../../engine/explorer/search.ts"
-import { begin, describe, type Event, eventsIn, take } from "./events.ts"
+import { describe, type Event, eventsIn, type Reached, stepperOf } from "./events.ts"
 import { fingerprintOf } from "./fingerprint.ts"
 import { historiesOf } from "./histories.ts"
-import { type Judge, loadJudge, type Verdict } from "./judge.ts"
+import { type Judge, loadJudge } from "./judge.ts"
 import { loadRules, type Rules } from "./rules.ts"
 import type { Scenario } from "./script.ts"
-import { copyOf, type Draft, emptyWorld, type World } from "./world.ts"
+import type { Verdict } from "./verdict.ts"
+import type { World } from "./world.ts"
 
 export type Checks = { readonly rules: Rules; readonly judge: Judge; readonly isChecked: (property: string) => boolean }
 
@@ -21,21 +22,6 @@ export const loadChecks = async (properties?: readonly string[]): Promise<Checks
     rules: isChecked("FailOverTrace") ? rules : { ...rules, follow: (state) => ({ state }) },
     judge: await loadJudge(isChecked),
     isChecked,
-  }
-}
-
-/** The world after a step. A violation ends its run, also if it is not checked. */
-type Reached = Pick<Draft, "world" | "violation">
-
-/** Returns a function that takes a step in a scenario. Without a world, it plays the setup. */
-const stepperOf = (scenario: Scenario, { rules }: Checks, count: Draft["count"], note?: Draft["note"]) => {
-  const histories = historiesOf(scenario, rules)
-  return (from?: World, event?: Event): Reached => {
-    const world = from === undefined ? emptyWorld(scenario) : copyOf(from)
-    const draft: Draft = { world, scenario, histories, count, note, violation: undefined }
-    if (event === undefined) begin(draft)
-    else take(draft, event)
-    return draft
   }
 }
 
@@ -59,7 +45,7 @@ export const explore = async (
   let limit: Extract<Outcome, { _tag: "Limit" }>["limit"] | undefined
 
   for (const [index, scenario] of scenarios.entries()) {
-    const step = stepperOf(scenario, checks, count)
+    const step = stepperOf(scenario, historiesOf(scenario, checks.rules), count)
     const depths = new Map<bigint, number>()
     const stack: { readonly from?: World; readonly event?: Event; readonly path: readonly number[] }[] = [{ path: [index] }]
     for (let next = stack.pop(); next !== undefined && limit === undefined; next = stack.pop()) {
@@ -103,7 +89,7 @@ export const replay = (scenarios: readonly Scenario[], checks: Checks, [index = 
   const notes: string[] = []
   const step = stepperOf(
     scenario,
-    checks,
+    historiesOf(scenario, checks.rules),
     () => undefined,
     (text) => notes.push(text),
   )

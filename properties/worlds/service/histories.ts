@@ -3,12 +3,13 @@
  * *history*, stands for its state. The histories of a server form a tree that remembers each reaction. A new branch repeats the calls before
  * it in a new service.
  */
-import { type Violation, violation } from "../../engine/violation.ts"
+import { violation } from "../../engine/violation.ts"
 import { hashOf } from "./fingerprint.ts"
 import type { Call, Output } from "./messages.ts"
 import type { Rules, RuleState } from "./rules.ts"
 import type { Scenario } from "./script.ts"
 import { type Server, startServer } from "./server.ts"
+import type { Verdict } from "./verdict.ts"
 
 export type History = {
   readonly key: number
@@ -17,7 +18,7 @@ export type History = {
   readonly call: Call
   /** The reaction to the last call. */
   readonly outputs: readonly Output[]
-  readonly violation: Violation | undefined
+  readonly violation: Verdict | undefined
   readonly ruleState: RuleState
   next: Map<number, History> | undefined
   /** A service that has had exactly these calls. */
@@ -57,8 +58,11 @@ export const historiesOf = (scenario: Scenario, rules: Rules): Histories => {
       return { ...history, outputs: [], violation: failure, ruleState: from, server: undefined }
     }
     const { state, rejected } = rules.follow(from, reaction.trace, call.nowMs)
-    const broken = rejected && violation("FailOverTrace", `Module FailOverTrace does not allow this step of server ${id}: ${rejected}`)
-    return { ...history, outputs: reaction.outputs, violation: broken || undefined, ruleState: state, server }
+    const broken = rejected && {
+      ...violation("FailOverTrace", `Module FailOverTrace does not allow this step of server ${id}: ${rejected.line}`),
+      conditions: rejected.conditions,
+    }
+    return { ...history, outputs: reaction.outputs, violation: broken, ruleState: state, server }
   }
 
   return (id, before, call) => {

@@ -1,6 +1,6 @@
 /** Lets module ServiceOutcomes judge what the connections of each session have observed. */
 import { loadFiles, type PlainData, type PlainState } from "../../../packages/tla/src/index.ts"
-import { causeIn, type Explained } from "../../../src/cli/spec/cause.ts"
+import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { specFolder, specSearchPath } from "../../../src/cli/spec/files.ts"
 import type { Request } from "../../../src/request/request.ts"
 import type { SubTxn, Txn as Change } from "../../../src/store/tree/txn.ts"
@@ -9,10 +9,8 @@ import { connectionNamed, sessionOf } from "./clients.ts"
 import { hashOf } from "./fingerprint.ts"
 import type { Txn } from "./messages.ts"
 import type { Scenario } from "./script.ts"
+import type { Verdict } from "./verdict.ts"
 import { type Connection, memberOf, positionIn, type Reply, type World } from "./world.ts"
-
-/** A violation, with the false part of its formula if it has one. */
-export type Verdict = Violation & { readonly cause?: () => Explained | null }
 
 const setOf = (elements: readonly PlainData[]): PlainData => ({ "#set": elements })
 

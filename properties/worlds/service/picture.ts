@@ -1,5 +1,6 @@
 /** Converts a run to the steps of a report. */
 import type { Change } from "../../../packages/viewer/run.ts"
+import { conditionLines } from "../../../src/cli/report/evidence.ts"
 import type { Run } from "../../engine/explorer/command.ts"
 import { zxidText } from "../../engine/report/zxid-text.ts"
 import type { Replayed, Step } from "./exploration.ts"
@@ -18,6 +19,7 @@ export const runOf = ({ scenario, steps, verdict }: Replayed): Run => ({
   about: [verdict?.message || [], `Scenario: ${scenario.about}`].flat().join(" "),
   trace: steps.map((step) => ({ action: step.action, event: detailOf(step) })),
   causeOf: async () => verdict?.cause?.(),
+  objection: async () => conditionLines(verdict?.conditions?.() ?? []),
   picture: () => ({
     lanes: steps[0]!.world.members.map(({ id }) => ({ name: `server ${id}` })),
     initial: [],

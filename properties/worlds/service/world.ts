@@ -1,10 +1,10 @@
 /** The state of an ensemble with its clients. A step changes a copy in place, but replaces all lists. */
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { Request } from "../../../src/request/request.ts"
-import type { Violation } from "../../engine/violation.ts"
 import type { Histories, History } from "./histories.ts"
 import type { Packet, Txn } from "./messages.ts"
 import type { Part, Scenario } from "./script.ts"
+import type { Verdict } from "./verdict.ts"
 
 /** A server. The numbers of transactions are positions in its log. */
 export type Member = {
@@ -108,7 +108,7 @@ export type Draft = {
   readonly count: (action: string) => void
   /** Gets the description of the step, in a replay. */
   readonly note: ((text: string) => void) | undefined
-  violation: Violation | undefined
+  violation: Verdict | undefined
 }
 
 export const memberOf = ({ members }: World, id: number): Member => members[id - 1]!

@@ -12,16 +12,17 @@ import { traceStory } from "../spec/story.ts"
 import { counterLimitIn, shortValues } from "../spec/short-values.ts"
 import { evidenceOf } from "../../../packages/tla/report/evidence.ts"
 import { violationsOf } from "../../page/manual.ts"
+import { withDeviation } from "../report/deviation.ts"
 import { evidenceLines } from "../report/evidence.ts"
 import { reportLines, type Style, testedBy } from "../report/layout.ts"
 import { endLines, focused } from "../report/story.ts"
-import { type Deviation, deviationOf, withDeviation } from "./deviation.ts"
+import { deviationOf, shortened, type SpecDeviation } from "./deviation.ts"
 import { type Standstill, standstillLines, standstillOf } from "./standstill.ts"
 import { specFolder } from "../spec/files.ts"
 import { variableTerms } from "../spec/variable-terms.ts"
 
 /** A result with the first effect of its mutant, and the reason why its run makes no progress. */
-export type Explained = RunResult & { readonly deviation?: Deviation | undefined; readonly standstill?: Standstill }
+export type Explained = RunResult & { readonly deviation?: SpecDeviation | undefined; readonly standstill?: Standstill }
 
 const filesOf = ({ specDirectory, model, library, configText, moduleTexts }: Job) => ({
   module: join(specDirectory, model.spec),
@@ -70,7 +71,10 @@ export const counterexampleLines = (job: Job, result: Explained, command: string
   const { module, searchPath, configText } = filesOf(job)
   const modules = [...modulesOf(module, searchPath).values()]
   const short = shortValues(trace, counterLimitIn(modules, configText))
-  const story = withDeviation(traceStory(trace, short, variableTerms(modules), standstill?.closing), deviation, short)
+  const story = withDeviation(
+    traceStory(trace, short, variableTerms(modules), standstill?.closing),
+    deviation && shortened(deviation, short),
+  )
   const stall = standstill === undefined ? [] : standstillLines(standstill, short)
   const values = evidence == null ? [...causeText(cause), ...stall, ...endLines(story)] : evidenceLines(evidence, short)
   // A refinement reads all variables, so those of its last step say more.

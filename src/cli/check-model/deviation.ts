@@ -4,7 +4,7 @@ import { type FalseFormula, fileOfDefinition, textsOf } from "../../../packages/
 import type { Step } from "../../../packages/tla/report/steps.ts"
 import { type Difference, differences } from "../../../packages/tla/report/value-text.ts"
 import { loadFiles, type PlainState, type Spec, TlaError } from "../../../packages/tla/src/index.ts"
-import { type Story, withNotes } from "../report/story.ts"
+import type { DeviatingStep } from "../report/deviation.ts"
 import type { Short } from "../spec/short-values.ts"
 import { pictureOf } from "../spec/story.ts"
 import { blockedIn, conditionText, stepsFrom, stutters, textOf } from "./standstill.ts"
@@ -13,7 +13,7 @@ import { blockedIn, conditionText, stepsFrom, stutters, textOf } from "./standst
  * `step` counts from 0. Without the mutant, it has other values, or false conditions disable it, or `further` steps are enabled after it.
  * A difference has the correct value as `after`.
  */
-export type Deviation = { readonly step: number } & (
+export type SpecDeviation = { readonly step: number } & (
   | { readonly values: readonly Difference[] }
   | { readonly conditions: readonly FalseFormula[] }
   | { readonly further: readonly string[] }
@@ -36,7 +36,7 @@ const firstDeviation = async (
   mutant: string | null,
   trace: readonly Step[],
   states: readonly PlainState[],
-): Promise<Deviation | undefined> => {
+): Promise<SpecDeviation | undefined> => {
   const correct = mutant === null ? undefined : await withoutMutant(spec, files, mutant)
   if (correct === undefined) return undefined
   const { oracle, variables } = correct
@@ -69,25 +69,13 @@ const firstDeviation = async (
 export const deviationOf: typeof firstDeviation = (...args) =>
   firstDeviation(...args).catch((error: unknown) => (error instanceof TlaError ? undefined : Promise.reject(error)))
 
-const notesMax = 3
-
-const notesOf = (deviation: Deviation, short: Short): readonly string[] => {
-  if ("further" in deviation) return [`correct would be that ${deviation.further.join(", ")} can follow`]
-  if ("values" in deviation)
-    return deviation.values
-      .slice(0, notesMax)
-      .map(({ path, before, after }) => `${path} is ${short(before)}; correct would be ${short(after)}`)
+/** A deviation in the notation of its report. */
+export const shortened = ({ step, ...deviation }: SpecDeviation, short: Short): DeviatingStep => {
+  if ("further" in deviation) return { _tag: "Further", step, steps: deviation.further }
+  if ("values" in deviation) {
+    const values = deviation.values.map(({ path, before, after }) => ({ what: path, here: short(before), correct: short(after) }))
+    return { _tag: "Values", step, values }
+  }
   const { conditions } = deviation
-  return [`correct would be not to take this step${conditions.length === 0 ? "" : `: ${conditionText(conditions, short)}`}`]
+  return { _tag: "NoStep", step, condition: conditions.length === 0 ? undefined : conditionText(conditions, short) }
 }
-
-export const withDeviation = (story: Story, deviation: Deviation | undefined, short: Short): Story =>
-  deviation === undefined
-    ? story
-    : {
-        ...withNotes(story, Math.max(0, deviation.step), notesOf(deviation, short)),
-        terms: [
-          [/correct would/, "correct would be: the first difference from the specification without the mutant"],
-          ...(story.terms ?? []),
-        ],
-      }

@@ -3,7 +3,7 @@ import { basename } from "node:path"
 import type { Evidence, FalseFormula, Refinement } from "../../../packages/tla/report/evidence.ts"
 import { type Difference, differences, partsOf } from "../../../packages/tla/report/value-text.ts"
 import type { NamedValue } from "../../../packages/tla/src/index.ts"
-import type { Short } from "../spec/short-values.ts"
+import { type Short, shortValues } from "../spec/short-values.ts"
 
 const operators: Readonly<Record<string, string>> = {
   "/\\": "and",
@@ -137,3 +137,7 @@ export const falseLines = (formulas: readonly FalseFormula[], short: Short): rea
       ...(definition === undefined ? [] : [`  ${formulaText(definition)}`]),
     ]
   })
+
+/** The false condition of a step that the specification rejects. */
+export const conditionLines = (conditions: readonly FalseFormula[]): readonly string[] =>
+  conditions.length === 0 ? [] : ["The specification requires a condition that is false:", ...falseLines(conditions, shortValues([]))]

@@ -44,6 +44,8 @@ const zxidTerm: Term = [/(?<![\w.])\d+\.\d+(?![\w.]| s\b)/, "2.1 is a zxid: epoc
 
 const primeTerm: Term = [/\w'(?:\[| =)/, "x' is x after the last step"]
 
+const deviationTerm: Term = [/correct would/, "correct would be: the first difference from the run without the mutant"]
+
 const leaveTerm: Term = [/\bLeaveOffice\b/, "LeaveOffice: a leader's role ends"]
 
 /** The first sentence of a description, or all of them. */
@@ -80,7 +82,7 @@ export const reportLines = (report: Report, { verbose, width = usualWidth }: Sty
   ]
   const withSteps = (most?: number): readonly string[] => {
     const { lines = [], legend = [] } = diagram === undefined || diagram.rows.length === 0 ? {} : drawn(diagram, width, most)
-    const terms = [...(diagram?.hasZxids === false ? [] : [zxidTerm]), primeTerm, leaveTerm, ...(diagram?.terms ?? [])]
+    const terms = [...(diagram?.hasZxids === false ? [] : [zxidTerm]), primeTerm, leaveTerm, deviationTerm, ...(diagram?.terms ?? [])]
     const meanings = [...legend, ...meaningsOf(terms, [...values, ...lines.toReversed()], verbose ? Number.POSITIVE_INFINITY : legendMax)]
     const body = [...head, ...lines, ...(meanings.length === 0 ? [] : wrapped("Legend: ", meanings.join(" · "), width, 2))]
     return [...body, ...(body.at(-1) === "" ? [] : [""]), ...remarks, `Repeat with: ${command}`]
