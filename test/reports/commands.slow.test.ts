@@ -111,6 +111,12 @@ it("prints the log of a campaign that has no other result as JSON", () => {
   expect(JSON.parse(outputOf("campaign sets --runs 3 --seed 1 --json"))).toMatchObject({ campaign: "sets", exitCode: 0, properties: [] })
 })
 
+it("shows the end of a long value, and a mutant that changes no step", () => {
+  expect(reportOf(model("mutant-recovery-replay-fatal"))).toMatch(
+    /image = [^]*label\s+1\.1[^]*REPLAY_FAILED[^]*! correct would be that this state satisfies Restartable/,
+  )
+})
+
 it("shows the definitions of a LET whose body is false", () => {
   expect(reportOf(model("mutant-sync-window-skips-sync"))).toMatch(/Formula NoGaps .*: LET ends == /)
 })

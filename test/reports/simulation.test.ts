@@ -58,6 +58,13 @@ it("shows the replies that contradict each other, long before the end of the run
   expect(reportOf({ ...run, wrong, histories: [{ client: "c1", entries }] })).toMatch(/created \/n3\n[^]*created \/n60\n.*! WatchesInOrder/)
 })
 
+it("shows a lost connection of the violating client, long before the violation", () => {
+  const told = Array.from({ length: 100 }, (_, at) => ({ _tag: "told", event: "created", path: `/n${at}`, atMs: 200 + at }) as const)
+  const entries = [{ _tag: "lost", atMs: 100, unanswered: [], sentMs: [] } as const, ...told]
+  const wrong = [violation("CachesCatchUp", "a cache is stale", { clients: ["c1"] })]
+  expect(reportOf({ ...run, wrong, histories: [{ client: "c1", entries }] })).toMatch(/c1: the connection is lost/)
+})
+
 it("gives a violation the time at which it is found, only while a run is recorded", () => {
   timeViolations(() => 7)
   const times = [violation("A", ""), violation("A", "", { atMs: 3 })].map(({ atMs }) => atMs)
@@ -77,4 +84,13 @@ it.each([
 ])("compares %s with %s", (own, correct, expected) => {
   const effect = firstEffectOf(events(own), events(correct))
   expect(effect && Object.values(effectTexts(effect)).join(": ")).toBe(expected)
+})
+
+it("reduces each long event to the values that differ", () => {
+  const eventsWith = (id: number) =>
+    [`stores ${id}`, `beats, ${"equal, ".repeat(12)}id ${id}`].map((text) => ({ place: "1", text, atMs: 1 }))
+  expect(effectTexts(firstEffectOf(eventsWith(7), eventsWith(0))!)).toEqual({
+    text: "stores 7; then beats … id 7",
+    note: "correct would be: stores 0; then beats … id 0",
+  })
 })

@@ -6,6 +6,7 @@ export const sentences: Readonly<Record<string, string>> = {
   ServersKeepRunning: "No server ends by itself",
   FailOverTrace: "The specification of leases, held connections and sync allows each step of a server",
   RequestsAreAnswered: "After the last fault, all servers serve, and all requests get a reply",
+  IdAwaitsVoters: "A leader draws the ensemble ID only when all voters are connected to it",
   ReadPrecedesWrite: "A read does not show a write that its client has sent after it",
   SyncIsLatest: "After a sync, a client sees every transaction that any client had seen before the sync was sent",
 }

@@ -17,6 +17,8 @@ export type Moment = Pick<LogRecord, "atMs" | "text" | "fault" | "violation" | "
     readonly from?: number
     /** The index of a client's entry in its history, and for a reply, its request with the time at which it was sent. */
     readonly index?: number
+    /** True if a client loses its connection. */
+    readonly isLoss?: boolean
     readonly asked?: { readonly atMs: number; readonly text: string }
   }
 
@@ -49,7 +51,7 @@ const momentsOfClient = (history: History): readonly Moment[] =>
     const { client } = history
     const shown = evidenceOf({ guarantee: "ValidReplies", what: "", evidence: [{ client, index }] }, [history])
     return shown.map(({ from, to = from, request, reply }, at): Moment => {
-      const moment = { ...involvedIn(entry, at), atMs: to, client, index, text: request }
+      const moment = { ...involvedIn(entry, at), atMs: to, client, index, text: request, ...(entry._tag === "lost" && { isLoss: true }) }
       return reply === "" ? moment : { ...moment, text: `${request} ⇒ ${reply}`, asked: { atMs: from, text: `sends ${request}` } }
     })
   })

@@ -118,7 +118,9 @@ const scaleFor = ({ wrong, moments, histories }: Told, first: Violation, endMs: 
     const kind = `${isNamed ? place : client === undefined} ${topic?.name}`
     const ofTopic = topic === undefined ? 0 : limited(kind, most.ofTopic, isNamed ? weights.direct : weights.value)
     if (!isNamed) return ofTopic
-    if (client !== undefined) return Math.max(ofTopic, limited(place, most.ofClient, weights.value))
+    // A client can miss a change while it is disconnected, long before this shows.
+    const ofLoss = moment.isLoss === true ? limited(`losses of ${place}`, most.ofTopic, weights.direct) : 0
+    if (client !== undefined) return Math.max(ofTopic, ofLoss, limited(place, most.ofClient, weights.value))
     const isRecent = packet !== undefined && atMs >= endMs - recent.actionMs
     return Math.max(ofTopic, isRecent ? limited(`packets of ${place}`, most.packets, weights.variable) : 0)
   }

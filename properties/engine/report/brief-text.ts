@@ -2,6 +2,7 @@
 import { extensionOf } from "../../../src/protocol/extensions/messages.ts"
 import type { Zxid } from "../../../src/base/zxid.ts"
 import { withNobody } from "./nobody-text.ts"
+import { zxidText } from "./zxid-text.ts"
 
 export const isComposite = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null
 
@@ -20,7 +21,7 @@ export const briefText = (value: unknown): string => {
   if (Array.isArray(value)) return `[${value.map(briefText).join(", ")}]`
   if (value instanceof Uint8Array) return `${value.length} bytes`
   if (value instanceof Set || value instanceof Map) return briefText([...value])
-  if ("counter" in value && "epoch" in value) return `${briefText(value["epoch"])}.${briefText(value["counter"])}`
+  if ("counter" in value && "epoch" in value) return zxidText(value as Zxid)
   if ("electionEpoch" in value && "state" in value)
     return `${briefText(value["state"])} ${briefText(value["leader"])} in round ${briefText(value["electionEpoch"])}`
   if ("payload" in value && "zxid" in value) return briefText(value["zxid"])

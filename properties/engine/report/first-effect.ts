@@ -91,12 +91,11 @@ export const firstEffectOf = <Event extends Compared>(faulty: readonly Event[], 
 /** A text is shown whole up to this length. */
 const shortText = 70
 
-/** Two long texts that differ only in some of their parts, reduced to their beginning and these parts. */
-const contrasted = (one: string, other: string): readonly [string, string] => {
+/** Reduces a long text to its beginning and the parts in which it differs from a similar one. */
+const contrasted = (one: string, other: string): string => {
   const [own, its] = [one.split(", "), other.split(", ")]
-  if (one.length <= shortText || own.length !== its.length) return [one, other]
-  const reduced = (parts: readonly string[]): string => parts.filter((_, at) => at === 0 || own[at] !== its[at]).join(" … ")
-  return [reduced(own), reduced(its)]
+  if (one.length <= shortText || own.length !== its.length) return one
+  return own.filter((_, at) => at === 0 || own[at] !== its[at]).join(" … ")
 }
 
 /** The text of the step, and its replacement in the run without the mutant. */
@@ -107,8 +106,10 @@ const deviationOf = ({ extra, missing, isShifted, mayBeChance }: Effect<Compared
   if (extra.length === 0)
     return [mayBeChance === true ? "postpones an action" : "omits an action", { _tag: "Events", events: listed(missing) }]
   if (missing.length === 0) return [listed(extra), { _tag: "NoStep" }]
-  const [own, other] = contrasted(extra[0]!.text, missing[0]!.text)
-  return own === extra[0]!.text ? [listed(extra), { _tag: "Events", events: listed(missing) }] : [own, { _tag: "Events", events: other }]
+  // Later events often repeat the first different value among many equal ones.
+  const reduced = (events: readonly Compared[], others: readonly Compared[]): string =>
+    listed(events.map((event, at) => ({ ...event, text: contrasted(event.text, others[at]?.text ?? "") })))
+  return [reduced(extra, missing), { _tag: "Events", events: reduced(missing, extra) }]
 }
 
 /** The text of the step, and its note. */

@@ -10,13 +10,15 @@ import { pictureOf } from "../spec/story.ts"
 import { blockedIn, conditionText, stepsFrom, stutters, textOf } from "./standstill.ts"
 
 /**
- * `step` counts from 0. Without the mutant, it has other values, or false conditions disable it, or `further` steps are enabled after it.
+ * `step` counts from 0. Without the mutant, it has other values, or false conditions disable it, or `further` steps are enabled after it,
+ * or the state after it satisfies the `holding` invariants.
  * A difference has the correct value as `after`.
  */
 export type SpecDeviation = { readonly step: number } & (
   | { readonly values: readonly Difference[] }
   | { readonly conditions: readonly FalseFormula[] }
   | { readonly further: readonly string[] }
+  | { readonly holding: readonly string[] }
 )
 
 type Files = Parameters<typeof loadFiles>[0] & { readonly configText: string }
@@ -54,7 +56,11 @@ const firstDeviation = async (
       action === taken.action && args.join() === taken.parameters.map(({ value }) => value).join()
     return { step, conditions: blockedIn(correct, before, isTaken)[0]?.conditions ?? [] }
   }
-  if (trace.length === states.length) return undefined
+  if (trace.length === states.length) {
+    const [own = [], others = []] = [spec.oracle, oracle].map((one) => one.violated(one.state(states.at(-1)!)))
+    const holding = own.filter((name) => !others.includes(name))
+    return holding.length === 0 ? undefined : { step: states.length - 2, holding }
+  }
   // A mutant can also take steps away. Only those in the part that repeats forever could have ended the stall.
   const first = stutters(trace) ? states.length - 1 : (pictureOf(trace).repeatsFrom ?? 0) + 1
   for (let at = states.length - 1; at >= first; at--) {
@@ -72,6 +78,7 @@ export const deviationOf: typeof firstDeviation = (...args) =>
 /** A deviation in the notation of its report. */
 export const shortened = ({ step, ...deviation }: SpecDeviation, short: Short): DeviatingStep => {
   if ("further" in deviation) return { _tag: "Further", step, steps: deviation.further }
+  if ("holding" in deviation) return { _tag: "Holds", step, properties: deviation.holding }
   if ("values" in deviation) {
     const values = deviation.values.map(({ path, before, after }) => ({ what: path, here: short(before), correct: short(after) }))
     return { _tag: "Values", step, values }

@@ -14,6 +14,8 @@ export type Deviation =
   | { readonly _tag: "NoStep"; readonly condition?: string | undefined }
   /** Further steps are possible afterwards. */
   | { readonly _tag: "Further"; readonly steps: readonly string[] }
+  /** The state is the same, but these properties hold in it, because the mutant changes a definition that they use. */
+  | { readonly _tag: "Holds"; readonly properties: readonly string[] }
 
 /** A deviation with the index of its step, which is -1 if the runs already begin differently. */
 export type DeviatingStep = Deviation & { readonly step: number }
@@ -32,6 +34,8 @@ export const deviationNotes = (deviation: Deviation): readonly string[] => {
       return [`correct would be not to take this step${deviation.condition === undefined ? "" : `: ${deviation.condition}`}`]
     case "Further":
       return [`correct would be that ${deviation.steps.join(", ")} can follow`]
+    case "Holds":
+      return [`correct would be that this state satisfies ${deviation.properties.join(", ")}, whose meaning the mutant changes`]
   }
 }
 

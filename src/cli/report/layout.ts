@@ -38,7 +38,9 @@ export const styleOf = ({ verbose = false }: { readonly verbose?: boolean | unde
 /** The usual limit of a report's lines, and the fewest lines for its steps. */
 const height = { report: 70, steps: 36 }
 
-const valueLinesMax = 3
+/** A long value keeps its end too, because the newest elements of its lists are there. */
+const withoutMiddle = (lines: readonly string[]): readonly string[] =>
+  lines.length <= 4 ? lines : [lines[0]!, `${lines[1]} …`, ...lines.slice(-2)]
 
 const zxidTerm: Term = [/(?<![\w.])\d+\.\d+(?![\w.]| s\b)/, "2.1 is a zxid: epoch 2, counter 1"]
 
@@ -70,8 +72,8 @@ export const reportLines = (report: Report, { verbose, width = usualWidth }: Sty
   const { property, by, sentence, values, about, diagram, remarks = [], command } = report
   const indented = (line: string): readonly string[] => {
     const indent = " ".repeat(2 + line.length - line.trimStart().length)
-    const most = verbose ? Number.POSITIVE_INFINITY : valueLinesMax
-    return clipped(line.trim(), width - indent.length - 2, most, 4).map((part) => indent + part)
+    const parts = clipped(line.trim(), width - indent.length - 2, Number.POSITIVE_INFINITY, 4)
+    return (verbose ? parts : withoutMiddle(parts)).map((part) => indent + part)
   }
   const head = [
     `VIOLATED: ${property}${by === undefined ? "" : ` by ${by}`}`,
