@@ -14,8 +14,8 @@ export type Print = (text: string, facts?: Facts) => void
 
 type Output = {
   readonly print: Print
-  /** Prints the JSON object or the page, and returns the exit code. */
-  readonly end: (code: number) => number
+  /** Prints the JSON object or the page, and returns the exit code. `passed` replaces the bounds of the printed lines. */
+  readonly end: (code: number, passed?: readonly object[]) => number
 }
 
 const verdicts = ["holds", "violated", "not decided"]
@@ -45,8 +45,8 @@ export const outputOf = (words: readonly string[], format: Format): Output => {
       if (violated !== undefined) properties.push(violated)
       if (passed !== undefined) bounds.push(passed)
     },
-    end: (code) => {
-      if (format.json) console.log(JSON.stringify({ verdict: verdicts[code], properties, bounds, report: lines.join("\n") }))
+    end: (code, passed = bounds) => {
+      if (format.json) console.log(JSON.stringify({ verdict: verdicts[code], properties, bounds: passed, report: lines.join("\n") }))
       if (format.html) console.log(page(code))
       return code
     },

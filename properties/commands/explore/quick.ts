@@ -89,7 +89,7 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
     end.abort()
     await before
     // A part without lines has printed its whole report in the chosen format.
-    return hasPrinted ? output.end(code) : code
+    return hasPrinted ? output.end(code, bounds) : code
   }
   const states = bounds.reduce((sum, one) => sum + one.states, 0)
   print(`\n${machineExploration.caveat}\n\nAll properties hold in the ${count(states)} states of ${counted(bounds.length, "bound")}.`)
