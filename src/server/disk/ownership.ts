@@ -2,7 +2,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { FilesRefused } from "./database.ts"
+import { FilesRefused } from "./recovered-files.ts"
 import type { Folders } from "./file-steps.ts"
 import { type Owned, ownerText, type Taken, takeFolders } from "./folder-owner.ts"
 import type { Log } from "../log/log.ts"

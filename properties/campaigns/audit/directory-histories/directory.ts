@@ -1,7 +1,8 @@
 /** A data directory with the transactions that its servers have acknowledged. Starts a server on the directory, and checks the result. */
 import { usualSizes } from "../../../../src/base/sizes.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
-import { type DatabaseOptions, FilesRefused, openDatabase } from "../../../../src/server/disk/database.ts"
+import { type DatabaseOptions, openDatabase } from "../../../../src/server/disk/database.ts"
+import { FilesRefused } from "../../../../src/server/disk/recovered-files.ts"
 import { type LogName, logsIn, readFiles, type SnapshotName, snapshotsIn } from "../../../../src/store/storage/directory.ts"
 import { headerBytes, readMark, zxidOf } from "../../../../src/store/storage/log-entry.ts"
 import type { ReplayedTree } from "../../../../src/store/storage/replica.ts"

@@ -28,7 +28,7 @@ server/disk/file-steps.ts
 +        void datasync(files, handle).catch(() => undefined)
 +        return undefined`,
   MainThreadUnsynced: mutant("a server with little to do does not sync its log", { conditions: ["amounts"] })`
-server/disk/database.ts
+server/disk/transaction-log.ts
 -disk.flush(plan.steps)
 +disk.flush(txns.length === 1 ? plan.steps.filter(({ _tag }) => _tag !== "Datasync") : plan.steps)`,
   FailedSyncTrusted: mutant("a start does not write the transactions again whose sync may have failed", { conditions: [] })`
@@ -83,16 +83,16 @@ server/disk/snapshots.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {`,
   EpochNotAwaited: mutant("an epoch counts as written before it is on the disk")`
-server/disk/database.ts
+server/disk/history.ts
 -await storeEpoch("currentEpoch", task.epoch)
 +void storeEpoch("currentEpoch", task.epoch)`,
   WriterKeptAfterSnapshot: mutant("after a snapshot from the leader, new transactions are appended to the old log")`
-server/disk/database.ts
+server/disk/history.ts
 -    state = received
--    writer = logWriter(zxid, logSettings, sizes)
+-    log.continueAfter(zxid)
 +    state = received`,
   TreeKeptAfterTruncation: mutant("after a truncation, the tree still contains the truncated transactions")`
-server/disk/database.ts
+server/disk/history.ts
 -    state = left.state
 -    lastSnapshot
 +    lastSnapshot`,

@@ -107,7 +107,7 @@ store/storage/recovery-rules.ts
 +  follows: () => true,
 +  isLinked: () => true,`,
   NewestLogUnrecorded: mutant("the loss of the newest log is not noticed", { isInApache: true, kind: "damage" })`
-server/disk/database.ts
+server/disk/transaction-log.ts
 -if (writer.open === undefined) await record(
 +if (writer.open === null) await record(`,
   RecordUnsynced: mutant("transactions are acknowledged before the record of their log is durable", { kind: "damage" })`
@@ -115,7 +115,7 @@ store/storage/log-record.ts
 -durably(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))
 +(first === undefined ? durably : (steps: readonly FileStep[]) => steps)(renewRecord(recordsIn(names).map(recordName), first && recordName(first)))`,
   RecordBeforeLog: mutant("a log is recorded before it has a durable transaction")`
-server/disk/database.ts
+server/disk/transaction-log.ts
 -    const begunAtMs = clock.now()
 +    const begunAtMs = clock.now()
 +    if (writer.open === undefined) await record((present) => recordLog(present, txns[0]?.zxid))`,
@@ -132,7 +132,7 @@ store/storage/epoch-record.ts
 -return Number(recordedAccepted) > accepted || Number(recordedCurrent) > current
 +return recordedAccepted === "" || recordedCurrent === ""`,
   EpochsWrittenUnderLoss: mutant("a server under repair writes its epoch files, and looks intact after a restart")`
-server/disk/database.ts
+server/disk/history.ts
 -    if (repair.isNeeded()) return`,
   EpochFilesKeptUnderLoss: mutant("a server under repair keeps its old epoch files while its data changes")`
 server/disk/repair.ts
@@ -188,7 +188,7 @@ store/storage/purge.ts
 -usable.at(-1)
 +usable.at(-2)`,
   OwnSnapshotGoesOn: mutant("a periodic snapshot continues while that of the leader is installed")`
-server/disk/database.ts
+server/disk/history.ts
 -    await snapshots.abandon()
 -    const own =
 +    const own =`,
