@@ -3,19 +3,15 @@
  * one on request, when restarts have added logs. (Apache: SyncRequestProcessor, which starts the snapshots, and ZooKeeperServer.takeSnapshot.)
  */
 import * as Zxid from "../../base/zxid.ts"
-import { snapshotName, temporaryName } from "../../store/storage/directory.ts"
-import { inData, unlink } from "../../store/storage/file-step.ts"
 import { entryFrameBytes } from "../../store/storage/log-entry.ts"
 import type { LogWriter } from "../../store/storage/log-writer.ts"
 import { neededInSnapshot } from "../../store/storage/purge.ts"
-import { beginSnapshot, continueSnapshot, endSnapshot } from "../../store/storage/snapshot-writing.ts"
-import { digestOf, lastZxid } from "../../store/tree/apply.ts"
-import { beginSnapshot as beginTree, CopiesOverflow, freeze } from "../../store/tree/snapshot.ts"
+import { lastZxid } from "../../store/tree/apply.ts"
 import type { Tree } from "../../store/tree/tree.ts"
-import { digestVersion } from "../../store/tree/txn.ts"
 import type { System } from "../system/system.ts"
-import { diskOver, type Folders, type FreeSpace, isFull } from "./file-steps.ts"
+import type { Folders, FreeSpace } from "./file-steps.ts"
 import type { FileWaits } from "./file-waits.ts"
+import { type Shortage, snapshotFileWriterOf } from "./snapshot-file.ts"
 
 /** The distance to the next snapshot, which starts after this number of transactions or after this number of logged bytes. */
 export type SnapshotInterval = { readonly txns: number; readonly bytes: number }
@@ -76,34 +72,15 @@ export type Snapshots = {
 }
 
 /** A snapshot that is being written. */
-type Current = {
-  abandoned: boolean
-  /** The error if the disk or the memory has no space for this snapshot. */
-  full: string | undefined
-  lacksMemory?: boolean
-}
+type Current = Shortage & { abandoned: boolean }
 
-/** Creates the writer of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
-export const snapshotsOf = ({
-  system,
-  folders,
-  waits,
-  freeSpace,
-  interval,
-  partBytes,
-  tree,
-  roll,
-  log,
-  newest,
-  taken,
-  omitted,
-  failed,
-}: SnapshotsOptions): Snapshots => {
-  const disk = diskOver(folders, system, waits, false, freeSpace)
+/** Creates the schedule of periodic snapshots. (Spec: TakeSnapshot in module Recovery.) */
+export const snapshotsOf = (options: SnapshotsOptions): Snapshots => {
+  const { system, interval, tree, newest, taken, omitted, failed } = options
+  const writer = snapshotFileWriterOf(options)
   let { txns: txnsLeft, bytes: bytesLeft } = interval()
   let closed = false
   let current: (Current & { readonly ended: Promise<Zxid.Zxid | undefined> }) | undefined
-  let wake = (): void => undefined
   let logs: readonly Zxid.Zxid[] = []
   /** The transaction that a requested snapshot must contain. */
   let requested: Zxid.Zxid | undefined
@@ -112,91 +89,13 @@ export const snapshotsOf = ({
   /** True if the last snapshot has failed. Requests then wait for a periodic one, so that a full disk causes no endless attempts. */
   let isFailing = false
 
-  /** Waits until `condition` returns true. Checks the condition again after each `wake`. Returns false if the snapshot was abandoned. */
-  const until = async (condition: () => boolean, isAbandoned: () => boolean): Promise<boolean> => {
-    while (!isAbandoned() && !condition())
-      await new Promise<void>((resolve) => {
-        wake = resolve
-      })
-    return !isAbandoned()
-  }
-
-  const remove = (label: Zxid.Zxid): Promise<void> => disk.run([unlink(inData(temporaryName(snapshotName(label))))])
-
-  /** Writes a snapshot of a tree. Returns its zxid, or undefined if it was abandoned. */
-  const writeTree = async (
-    source: Tree,
-    label: Zxid.Zxid,
-    chunks: Iterator<Uint8Array>,
-    isAbandoned: () => boolean,
-  ): Promise<Zxid.Zxid | undefined> => {
-    const begun = beginSnapshot(label)
-    let { writer } = begun
-    await disk.run(begun.steps)
-    for (let part = isAbandoned() ? undefined : chunks.next(); part?.done === false; part = isAbandoned() ? undefined : chunks.next()) {
-      const plan = continueSnapshot(writer, part.value, system.sizes.store.storage)
-      await disk.run(plan.steps)
-      writer = plan.writer
-    }
-    // The snapshot may contain effects of all transactions up to `through`, the last one that was applied. If a crash removed some of these
-    // transactions from the log, the snapshot would be wrong. So the snapshot is completed only when all of them are durable.
-    const through = lastZxid(source)
-    const digest = { zxid: through, version: digestVersion, value: digestOf(source) }
-    if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
-      await disk.run(endSnapshot(writer, through, digest, log()))
-      return label
-    }
-    await remove(label)
-    return undefined
-  }
-
-  /**
-   * Writes a snapshot. Returns its zxid, or undefined if there is none. On a full disk, the server continues without it: the log still
-   * contains all transactions, and the removal of the incomplete file leaves space for more.
-   */
-  const write = async (one: Current, endsLog: boolean): Promise<Zxid.Zxid | undefined> => {
-    const isAbandoned = (): boolean => one.abandoned || closed
-    let isRolled = false
-    roll(() => {
-      isRolled = true
-      wake()
-    }, endsLog)
-    if (!(await until(() => isRolled, isAbandoned))) return undefined
-    const source = tree()
-    let label = lastZxid(source)
-    try {
-      if (!source.hasUnlistedDeletions) {
-        const written = await writeTree(
-          source,
-          label,
-          beginTree(source, partBytes).chunks,
-          () => isAbandoned() || source.hasUnlistedDeletions,
-        )
-        if (written !== undefined || isAbandoned()) return written
-      }
-      // A replay cannot find unlisted nodes that the snapshot already lacks (ZOOKEEPER-3145). So this snapshot shows a single moment.
-      const frozen = freeze(source, partBytes)
-      label = frozen.zxid
-      return await writeTree(source, label, frozen, isAbandoned).finally(frozen.return)
-    } catch (error) {
-      one.lacksMemory = error instanceof CopiesOverflow
-      if (!(error instanceof CopiesOverflow || isFull(error))) throw error
-      // If the file could not even be created, there is nothing to remove.
-      if ((error as NodeJS.ErrnoException).syscall !== "open")
-        await remove(label).catch(() => {
-          throw error
-        })
-      one.full ??= error.message
-      return undefined
-    }
-  }
-
   /** A requested snapshot begins no log, because each attempt that is abandoned would add one. */
   const begin = ({ isRequested = false } = {}): void => {
     if (!isRequested) ({ txns: txnsLeft, bytes: bytesLeft } = interval())
     const one: Current = { abandoned: false, full: undefined }
     const begunAtMs = system.clock.now()
-    const ended = write(one, !isRequested)
+    const ended = writer
+      .write(one, !isRequested, () => one.abandoned || closed)
       .then((label) => {
         isFailing = label === undefined && (isFailing || one.full !== undefined)
         if (label !== undefined && requested !== undefined && Zxid.compare(label, requested) >= 0) requested = undefined
@@ -225,7 +124,7 @@ export const snapshotsOf = ({
     isTreeCommitted = false
     if (current === undefined) return
     current.abandoned = true
-    wake()
+    writer.wake()
     await current.ended
   }
 
@@ -251,7 +150,7 @@ export const snapshotsOf = ({
       if (current === undefined && !closed) begin()
       return current?.ended
     },
-    flushed: () => wake(),
+    flushed: writer.wake,
     abandon,
     makeSpace: async (why) => {
       if (current !== undefined) current.full ??= why
@@ -260,7 +159,7 @@ export const snapshotsOf = ({
     close: async () => {
       closed = true
       await abandon()
-      await disk.close()
+      await writer.close()
     },
   }
 }

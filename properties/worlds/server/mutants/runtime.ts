@@ -79,7 +79,7 @@ server/replication/zab-host.ts
 -turnBytes: sizes.appliedTurnBytes
 +turnBytes: Infinity`,
   SnapshotAhead: mutant("a snapshot is completed before the log is flushed up to the snapshot's last transaction")`
-server/disk/snapshots.ts
+server/disk/snapshot-file.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {`,
   EpochNotAwaited: mutant("an epoch counts as written before it is on the disk")`

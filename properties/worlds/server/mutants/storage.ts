@@ -58,12 +58,12 @@ server/disk/file-steps.ts
 +      case "Datasync": {
 +        if (step.file.name.startsWith("snapshot")) return undefined`,
   SnapshotWithoutFlush: mutant("a snapshot is completed before its transactions are flushed; an assertion in the storage then fails")`
-server/disk/snapshots.ts
+server/disk/snapshot-file.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {`,
   // Without the zxid in the digest, recovery does not notice that the log lacks transactions of the snapshot.
   SnapshotAheadOfLog: mutant("a snapshot contains transactions that the log has not flushed")`
-server/disk/snapshots.ts
+server/disk/snapshot-file.ts
 -if (await until(() => Zxid.compare(log().flushed, through) >= 0, isAbandoned)) {
 +if (!isAbandoned()) {
 store/storage/snapshot-writing.ts
