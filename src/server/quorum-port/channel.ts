@@ -4,19 +4,19 @@
  */
 import type { Socket } from "node:net"
 import { assert } from "../../base/assert.ts"
-import * as Zxid from "../../base/zxid.ts"
 import { unpooledCopy } from "../../platform/buffers.ts"
 import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
 import { clear, writeBytes, writerOf, written } from "../../wire/jute-writer.ts"
-import { type Arrival, packetStream } from "../../wire/packet-stream.ts"
+import type { Arrival } from "../../wire/packet-stream.ts"
 import { isSentBy, type PacketLimits, type PacketSender } from "../../wire/quorum-packet.ts"
 import { encodePacket, type WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { TxnBytes } from "../../wire/quorum-packet-data.ts"
-import { plain } from "../../wire/quorum-packet-reading.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { System } from "../system/system.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
+import { packetReaderOf } from "./packet-reader.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
+import { silenceTimerOf } from "./silence-timer.ts"
 
 export type ChannelOptions = {
   readonly system: System
@@ -74,21 +74,6 @@ export type Channel = {
   readonly close: (ending: Ending) => void
 }
 
-/**
- * The time after which a channel lets heartbeats and other connections have their turn, in ms. One read can bring thousands of requests, and
- * Node.js reads a busy socket many times in a row.
- */
-const turnMs = 20
-
-/** Reading the clock takes as long as a small packet, so a channel reads it only after this number of them. */
-const packetsPerReading = 8
-
-/** A channel measures the time of each request or transaction of this size, because one read brings only a few of them. */
-const timedBytesMin = 2048
-
-/** The same for a request with this number of identities, which multiply the entries of its access control lists. */
-const timedIdentitiesMin = 16
-
 /** The last packet that a channel has sent, and its bytes. A leader sends the same packet to several learners, and encodes it once. */
 const last: { packet: WirePacket | undefined; bytes: Uint8Array } = { packet: undefined, bytes: new Uint8Array(0) }
 const encoded = writerOf(1024)
@@ -121,19 +106,10 @@ export const channelOver = ({
   ended,
 }: ChannelOptions): Channel => {
   const { clock, sizes } = system
-  const stream = packetStream({ from, ...limits }, sizes.store.wire)
   const speaker = from === "leader" ? "learner" : "leader"
   const traffic: Traffic = { establishedAtMs: clock.wallMs(), packetsReceived: 0, packetsSent: 0, requests: 0 }
   let allowedMs = silenceMs
   let closed = false
-  let pauses = 0
-  let delivering = false
-  let finished = false
-  /** The time for packets in this turn of the event loop, in ms. */
-  let usedMs = 0
-  let silence: NodeJS.Timeout | undefined
-  /** The number of signs of life from the other side. */
-  let signs = 0
   /**
    * The size of the synchronization that was sent or received. While the learner writes it to its disk, later packets wait in the queue. So
    * the queue may exceed its limit by this many bytes until the learner has caught up.
@@ -155,13 +131,10 @@ export const channelOver = ({
   /** True after NEWLEADER is acknowledged. */
   let isSynchronized = false
 
-  const stopSilenceTimer = (): void => {
-    clock.clearTimeout(silence)
-    silence = undefined
-  }
   const stop = (reason: EndingReason): void => {
     closed = true
-    stopSilenceTimer()
+    reader.close()
+    silence.stop()
     counters.ended[reason] += 1
     queue.close()
     socket.destroy()
@@ -189,83 +162,30 @@ export const channelOver = ({
     failed: (why) => end("snapshot-failed", `cannot read the snapshot to send: ${why instanceof Error ? why.message : String(why)}`),
   })
 
-  const startSilenceTimer = (): void => {
-    stopSilenceTimer()
+  const silenceLimitMs = (): number | undefined => {
     // A synchronized learner pauses while its disk is behind, and serves clients meanwhile. So its time limit continues.
-    if (closed || (pauses > 0 && !isSynchronized)) return
+    if (closed || (reader.isPaused() && !isSynchronized)) return undefined
     // A learner is silent while it writes the leader's snapshot, or while it reads its own files again after TRUNC.
-    const limitMs = isSynchronized ? allowedMs : allowedMs + Math.ceil(synchronizationBytes / diskBytesPerMs)
-    const why = (): string => `received nothing for ${limitMs} ms${pauses > 0 ? ", because the disk is behind" : ""}`
-    silence = clock.setTimeout(() => {
-      // If this process was suspended, data from the other side may still be unread. So the event loop reads the socket once more.
-      const before = signs
-      clock.setImmediate(() => {
-        if (signs === before && silence !== undefined) end("silent", why(), { silentMs: limitMs })
-      })
-    }, limitMs)
+    return isSynchronized ? allowedMs : allowedMs + Math.ceil(synchronizationBytes / diskBytesPerMs)
   }
+  const silence = silenceTimerOf(clock, silenceLimitMs, (silentMs) =>
+    end("silent", `received nothing for ${silentMs} ms${reader.isPaused() ? ", because the disk is behind" : ""}`, { silentMs }),
+  )
   /** Records a sign of life from the other side. */
-  const recordSign = (): void => {
-    signs += 1
-    if (isSynchronized) silence?.refresh()
-    else startSilenceTimer()
-  }
+  const recordSign = (): void => (isSynchronized ? silence.refresh() : silence.restart())
 
   const catchingUpBytes = (): number => (isCatchingUp ? Math.min(Math.max(synchronizationBytes, treeBytes()), catchUpBytesMax()) : 0)
 
-  const take = (): ReturnType<typeof stream.next> => (closed || pauses > 0 || usedMs >= turnMs ? null : stream.next())
-
-  let lastLargeZxid: Zxid.Zxid | undefined
-  /** True for a large packet, and for a COMMIT that may apply one. */
-  const mayTakeLong = (packet: WirePacket): boolean => {
-    const { _tag } = packet
-    if (_tag === "REQUEST") return packet.body.request.length >= timedBytesMin || (packet.body.authinfo?.length ?? 0) >= timedIdentitiesMin
-    if (_tag === "COMMIT") return lastLargeZxid !== undefined && Zxid.compare(packet.zxid, lastLargeZxid) <= 0
-    if ((_tag !== "PROPOSAL" && _tag !== "INFORM") || packet.txn.payload.length < timedBytesMin) return false
-    lastLargeZxid = packet.txn.zxid
-    return true
-  }
-
-  /** Passes on received packets until none is left, or the channel is paused or closed. */
-  const deliver = (): void => {
-    if (delivering || usedMs >= turnMs) return
-    delivering = true
-    let count = 0
-    let readAtMs: number | undefined
-    for (let next = take(); next !== null; next = take()) {
-      if (next._tag === "Violated") {
-        end(next.reason, `${next.detail} (${next.field} at byte ${next.offset})`)
-        break
-      }
-      if (next._tag === "Packet") {
-        counters.packetsReceived += 1
-        traffic.packetsReceived += 1
-        if (next.packet._tag === "REQUEST") traffic.requests += 1
-        if (next.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
-      }
-      const isTimed = next._tag === "Packet" && mayTakeLong(next.packet)
-      if (isTimed) readAtMs ??= clock.now()
-      receive(next)
-      count += 1
-      if (!isTimed && count % packetsPerReading !== 0) continue
-      const nowMs = clock.now()
-      const tookMs = nowMs - (readAtMs ?? nowMs)
-      // A sum over several turns would interrupt short batches, and each part would need a flush of its own.
-      if (usedMs === 0 && tookMs > 0) clock.setImmediate(nextTurn)
-      usedMs += tookMs
-      readAtMs = nowMs
+  const received = (arrival: Arrival): void => {
+    if (arrival._tag === "Packet") {
+      counters.packetsReceived += 1
+      traffic.packetsReceived += 1
+      if (arrival.packet._tag === "REQUEST") traffic.requests += 1
+      if (arrival.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
     }
-    delivering = false
-    if (closed || pauses > 0 || usedMs >= turnMs) return
-    if (finished) {
-      if (stream.atBoundary()) end("ended", "the other side closed the connection")
-      else end("truncated", "the other side closed the connection within a packet or a snapshot")
-    } else socket.resume()
+    receive(arrival)
   }
-  const nextTurn = (): void => {
-    usedMs = 0
-    deliver()
-  }
+  const reader = packetReaderOf({ system, socket, from, limits, receive: received, end })
 
   socket.on("data", (bytes: Uint8Array) => {
     if (closed) return
@@ -273,21 +193,15 @@ export const channelOver = ({
     recordSign()
     counters.bytesReceived += bytes.length
     system.machine.noteTraffic(bytes.length)
-    stream.push(plain(bytes))
-    deliver()
-    // Further data stays in the system's buffer until this data is processed.
-    if (pauses > 0 || usedMs >= turnMs) socket.pause()
+    reader.arrived(bytes)
   })
-  socket.on("end", () => {
-    finished = true
-    deliver()
-  })
+  socket.on("end", reader.finish)
   socket.on("error", (error: NodeJS.ErrnoException) => end("broken", `connection failed: ${error.code ?? error.message}`))
   socket.once("close", () => {
-    // After a regular end, received packets may still wait for `resume`. `deliver` then ends the connection.
-    if (!finished) end("broken", "the connection was closed")
+    // After a regular end, received packets may still wait for `resume`. The reader then ends the connection.
+    if (!reader.isFinished()) end("broken", "the connection was closed")
   })
-  startSilenceTimer()
+  silence.restart()
   socket.resume()
 
   function* historyPieces(txns: readonly TxnBytes[]): Generator<Uint8Array, void, undefined> {
@@ -333,25 +247,21 @@ export const channelOver = ({
     queued: () => queue.length() + historyBytes,
     copiedBytes: () => Math.max(queue.copiedBytes() - Math.max(catchingUpBytes(), 0), 0),
     endSlow: (detail) => end("slow", detail),
-    limit: stream.limit,
+    limit: reader.limit,
     flush: queue.flush,
     synchronized: (milliseconds) => {
       isSynchronized = true
       allowedMs = milliseconds
-      signs += 1
-      startSilenceTimer()
+      silence.restart()
     },
     pause: () => {
-      pauses += 1
-      if (!isSynchronized) stopSilenceTimer()
+      reader.pause()
+      if (!isSynchronized) silence.stop()
     },
     resume: () => {
-      if (pauses === 0 || closed) return
-      pauses -= 1
-      if (pauses > 0) return
-      signs += 1
-      startSilenceTimer()
-      clock.setImmediate(deliver)
+      if (!reader.resume()) return
+      silence.restart()
+      clock.setImmediate(reader.deliver)
     },
     close: ({ reason }) => {
       if (!closed) stop(reason)

@@ -119,9 +119,9 @@ server/client-port/secure-arrivals.ts
 -    if (waiting.size > 0) nextTurn(beginNext)
 +    if (waiting.size > 1) nextTurn(beginNext)`,
   SilenceIgnored: mutant("a server does not close a quorum connection on which it receives nothing")`
-server/quorum-port/channel.ts
--if (signs === before && silence !== undefined) end("silent", why(), { silentMs: limitMs })
-+if (signs === before && silence !== undefined) startSilenceTimer()`,
+server/quorum-port/silence-timer.ts
+-if (signs === before && timer !== undefined) expired(limitMs)
++if (signs === before && timer !== undefined) restart()`,
   LearnerNotLost: mutant("a leader counts acknowledgements of learners whose connection has ended", withoutHeartbeats())`
 protocol/zookeeper/peer/peer.ts
 -!input.isReplaced && !leaving ? learnerLost(step, input.other)
