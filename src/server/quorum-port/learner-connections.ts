@@ -1,14 +1,14 @@
 /**
  * The incoming connections of the quorum port. They come from learners, and only a leader reads from them. The first packet, FOLLOWERINFO
- * or OBSERVERINFO, contains the learner's id. (Apache: Leader.LearnerCnxAcceptor, LearnerHandler.)
+ * or OBSERVERINFO, contains the learner's id. Accepted connections belong to learners.ts. (Apache: Leader.LearnerCnxAcceptor.)
  */
 import type { Socket } from "node:net"
 import type { ServerId } from "../../base/ensemble.ts"
 import type { Arrival } from "../../wire/packet-stream.ts"
 import { learnerInfoBytesMax } from "../../wire/quorum-packet-data.ts"
-import { extensionOf } from "../../protocol/extensions/messages.ts"
 import { type Channel, channelOver, remoteOf } from "./channel.ts"
 import type { ChannelCounters, Connection, ConnectionEvent, Ending, EndingReason } from "./connection.ts"
+import { type Learner, type Learners, learnersOf } from "./learners.ts"
 import type { Settings } from "./settings.ts"
 
 /** The current role of this server. */
@@ -57,13 +57,6 @@ type Caller = {
   learner: Learner | undefined
 }
 
-type Learner = {
-  readonly connection: Connection
-  readonly channel: Channel
-  /** Runs while the learner must send a packet, because a caller has the same id. */
-  probe: NodeJS.Timeout | undefined
-}
-
 const isIntroduction = (arrival: Arrival): arrival is { readonly _tag: "Packet"; readonly packet: Introduction } =>
   arrival._tag === "Packet" && (arrival.packet._tag === "FOLLOWERINFO" || arrival.packet._tag === "OBSERVERINFO")
 
@@ -71,14 +64,14 @@ const isIntroduction = (arrival: Arrival): arrival is { readonly _tag: "Packet";
 const introductionLimits = { dataBytesMax: learnerInfoBytesMax, authinfoBytesMax: 0, snapshotBytesMax: 0 }
 
 /** Creates the learner connections of a server that looks for a leader. */
-export const learnerConnections = ({ self, isMember, settings, counters, newId, on }: LearnerConnectionsOptions): LearnerConnections => {
+export const learnerConnections = (options: LearnerConnectionsOptions): LearnerConnections => {
+  const { self, isMember, settings, counters, on } = options
   const { system } = settings
   const { clock } = system
   let role: PortRole = "looking"
   let callerWaitMs = settings.firstCallerWaitMs
   /** The callers in order of arrival. */
   const callers = new Set<Caller>()
-  const learners = new Map<ServerId, Learner>()
 
   const reject = (caller: Caller, reason: EndingReason, detail: string): void => {
     callers.delete(caller)
@@ -96,83 +89,16 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
 
   const claimantsOf = (sid: ServerId): readonly Caller[] => [...callers].filter(({ claim }) => claim?.serverId === sid)
 
-  const forget = (learner: Learner): void => {
-    clock.clearTimeout(learner.probe)
-    learners.delete(learner.connection.peer)
-  }
-
-  /** Accepts the oldest caller with this id, if the learner's former connection has ended. */
-  const admitNext = (sid: ServerId): void => {
-    const [next] = claimantsOf(sid)
-    if (!learners.has(sid) && next?.channel !== undefined && next.claim !== undefined) admit(next, next.channel, next.claim)
-  }
-
-  /** Reports the end of a learner's connection. If the learner has reconnected, accepts its new connection. */
-  const leave = (learner: Learner, ending: Ending): void => {
-    const { connection } = learner
-    const { peer } = connection
-    forget(learner)
-    const [next] = claimantsOf(peer)
-    if (next?.channel === undefined) return on({ _tag: "Disconnected", connection, ending })
-    const detail = `server ${peer} has reconnected from ${next.channel.remote}; former connection from ${connection.remote()}: ${ending.detail}`
-    on({ _tag: "Disconnected", connection, ending: { reason: "replaced", detail } })
-    admitNext(peer)
-  }
-
-  /**
-   * Decides between a learner and the callers with the same id. If the learner sends a packet within `answerMs`, the callers are rejected.
-   * Otherwise, the learner has reconnected after a power or network failure, and its former connection is closed.
-   */
-  const probe = (learner: Learner): void => {
-    const { connection, channel } = learner
-    const { peer } = connection
-    if (learner.probe !== undefined || claimantsOf(peer).length === 0) return
-    const before = channel.traffic.packetsReceived
-    const decide = (): void => {
-      learner.probe = undefined
-      // If the callers have left, nothing replaces the learner, and the usual timeout applies. With the reason `replaced`, this leader would wait
-      // for a new connection, and lead on without a quorum.
-      if (learners.get(peer) !== learner || claimantsOf(peer).length === 0) return
-      if (channel.traffic.packetsReceived === before) {
-        const ending: Ending = { reason: "replaced", detail: `no answer within ${settings.answerMs} ms` }
-        channel.close(ending)
-        return leave(learner, ending)
-      }
-      const detail = `server ${peer} is connected from ${channel.remote} and answers there; each server needs a myid of its own`
-      for (const claimant of claimantsOf(peer)) reject(claimant, "duplicate-id", detail)
-    }
-    // If this process was suspended, the answer may still be unread. So the event loop reads the sockets once more.
-    learner.probe = clock.setTimeout(() => clock.setImmediate(decide), settings.answerMs)
-  }
-
-  const learnerOver = (channel: Channel, peer: ServerId): Learner => {
-    const connection: Connection = {
-      id: newId(),
-      peer,
-      remote: () => channel.remote,
-      traffic: () => channel.traffic,
-      send: (packet) => {
-        channel.send(packet)
-        // A learner does not answer every extension.
-        if (packet._tag === "PING" && extensionOf(packet.zxid) === undefined) probe(learner)
-      },
-      sendSnapshot: channel.sendSnapshot,
-      sendHistory: channel.sendHistory,
-      queued: channel.queued,
-      synchronized: () => channel.synchronized(settings.syncLimitMs),
-      flush: channel.flush,
-      pause: channel.pause,
-      resume: channel.resume,
-      close: (ending) => {
-        channel.close(ending)
-        if (learners.get(peer) !== learner) return
-        forget(learner)
-        clock.setImmediate(() => admitNext(peer))
-      },
-    }
-    const learner: Learner = { connection, channel, probe: undefined }
-    return learner
-  }
+  const learners: Learners = learnersOf(options, {
+    oldest: (sid) => claimantsOf(sid)[0]?.channel,
+    admitNext: (sid) => {
+      const [next] = claimantsOf(sid)
+      if (!learners.byId.has(sid) && next?.channel !== undefined && next.claim !== undefined) admit(next, next.channel, next.claim)
+    },
+    rejectAll: (sid, detail) => {
+      for (const claimant of claimantsOf(sid)) reject(claimant, "duplicate-id", detail)
+    },
+  })
 
   /** Accepts the caller as a learner. */
   const admit = (caller: Caller, channel: Channel, packet: Introduction): void => {
@@ -180,32 +106,31 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     clock.clearTimeout(caller.deadline)
     counters.introduced += 1
     channel.limit(settings.limits)
-    const learner = learnerOver(channel, packet.serverId)
+    const learner = learners.add(channel, packet.serverId)
     const { connection } = learner
     caller.learner = learner
-    learners.set(packet.serverId, learner)
     on({ _tag: "Connected", connection, role: packet._tag === "OBSERVERINFO" ? "observer" : "participant" })
     // The event handler may have closed the connection.
-    if (learners.get(packet.serverId) === learner) on({ _tag: "PacketReceived", connection, packet })
-    if (learners.get(packet.serverId) === learner) probe(learner)
+    if (learners.isPresent(learner)) on({ _tag: "PacketReceived", connection, packet })
+    if (learners.isPresent(learner)) learners.probe(learner)
   }
 
   /** Handles the first packet of a caller. */
   const introduce = (caller: Caller, channel: Channel, packet: Introduction): void => {
     const sid = packet.serverId
     if (sid === self) return reject(caller, "own-id", `the caller claims to be server ${sid}, which is this server`)
-    const nonMembers = [...learners.keys()].filter((id) => id !== sid && !isMember(id)).length
+    const nonMembers = [...learners.byId.keys()].filter((id) => id !== sid && !isMember(id)).length
     if (!isMember(sid) && nonMembers >= settings.nonMembersMax) {
       const others = nonMembers > 0 ? `, and ${nonMembers} other such servers are connected already` : ""
       return reject(caller, "stranger", `server ${sid} is not in the configuration${others}`)
     }
-    const present = learners.get(sid)
+    const present = learners.byId.get(sid)
     if (present === undefined) return admit(caller, channel, packet)
     clock.clearTimeout(caller.deadline)
     caller.claim = packet
     // A learner that has sent only its first packet is probed now. Any other learner may be busy with its synchronization, and is probed
     // with the next PING.
-    if (present.channel.traffic.packetsReceived <= 1) probe(present)
+    if (present.channel.traffic.packetsReceived <= 1) learners.probe(present)
   }
 
   /** Starts to read from a caller. */
@@ -237,7 +162,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
       ended: (ending) => {
         const { learner } = caller
         if (learner !== undefined) {
-          if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
+          if (learners.isPresent(learner)) learners.leave(learner, ending)
         } else if (callers.delete(caller)) {
           clock.clearTimeout(caller.deadline)
           on({ _tag: "Rejected", ending, remote: channel.remote })
@@ -280,7 +205,7 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     const before = role
     role = next
     const left: Ending = { reason: "left", detail: "this server changed its role" }
-    for (const { connection } of learners.values()) connection.close(left)
+    for (const { connection } of learners.byId.values()) connection.close(left)
     // If the role stays the same, callers continue to wait until their deadlines.
     if (next === before) return
     for (const caller of callers) {
@@ -296,17 +221,5 @@ export const learnerConnections = ({ self, isMember, settings, counters, newId, 
     callerWaitMs = settings.callerWaitMs
   }
 
-  const limitQueues = (uncommittedBytes: number): void => {
-    let sum = 0
-    let slowest: Channel | undefined
-    for (const { channel } of learners.values()) {
-      sum += Math.max(channel.copiedBytes() - uncommittedBytes, 0)
-      if (channel.copiedBytes() > (slowest?.copiedBytes() ?? uncommittedBytes)) slowest = channel
-    }
-    if (slowest === undefined) return
-    const bytesMax = settings.allQueuesBytesMax()
-    if (sum > bytesMax) slowest.endSlow(`more than ${bytesMax} bytes wait for all learners, and most of them for this one`)
-  }
-
-  return { accept, setRole, established, limitQueues, of: (sid) => learners.get(sid)?.connection }
+  return { accept, setRole, established, limitQueues: learners.limitQueues, of: (sid) => learners.byId.get(sid)?.connection }
 }

@@ -131,8 +131,8 @@ server/quorum-port/learner-connections.ts
 -if (present === undefined) return admit(caller, channel, packet)
 +if (present !== undefined || caller.claim === undefined) return admit(caller, channel, packet)
 server/quorum-port/learner-connections.ts
--if (learners.get(learner.connection.peer) === learner) leave(learner, ending)
-+leave(learner, ending)`,
+-if (learners.isPresent(learner)) learners.leave(learner, ending)
++learners.leave(learner, ending)`,
   TruncationStopsReading: mutant("after a truncation, a learner reads no further packets of its leader", { conditions: ["aimed"] })`
 server/replication/incoming.ts
 -      connection.resume()
