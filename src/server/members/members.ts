@@ -94,3 +94,7 @@ export const reachableServers = ({ inFiles, inTree, last, borrowed, foundWith }:
     .sort((a, b) => (a.version < b.version ? -1 : Number(a.version > b.version)))
   return [...new Map(oldestFirst.flatMap(({ servers }) => servers).map((line) => [line.id, line])).values()]
 }
+
+/** Lists the ids of the members for the log. */
+export const idsText = ({ servers }: Membership): string =>
+  servers.map(({ id, role }) => (role === "observer" ? `${id} (observer)` : id)).join(", ")

@@ -1,6 +1,6 @@
 /**
- * Reconfiguration: a leader converts `reconfig` requests to configurations, and every server adopts those that are committed. (Apache:
- * PrepRequestProcessor, case reconfig; QuorumPeer.processReconfig.)
+ * Reconfiguration: a leader converts `reconfig` requests to configurations (reconfig-requests.ts), and every server adopts those that are
+ * committed. (Apache: QuorumPeer.processReconfig.)
  */
 import type { Zxid } from "../../base/zxid.ts"
 import type { Files } from "../../platform/files.ts"
@@ -12,23 +12,21 @@ import {
   newest,
   type VersionedConfiguration,
 } from "../../protocol/zookeeper/reconfiguration/membership.ts"
-import { nextMembers, observersAmong, turnOf } from "../../protocol/zookeeper/reconfiguration/plan.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
 import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
-import type { ReconfigRequest, Reconfigure } from "../../request/prepare/draft.ts"
+import type { Reconfigure } from "../../request/prepare/draft.ts"
 import { isStep } from "../../request/prepare/reconfiguring.ts"
-import { errorCode } from "../../request/error-code.ts"
 import { setConfiguration, type Tree } from "../../store/tree/tree.ts"
 import { isWildcard } from "../../wire/address.ts"
 import type { ServerConfig } from "../config/load.ts"
 import { writeMembers } from "../config/member-files.ts"
-import { configurationText, lengthProblem, type Membership } from "../config/membership.ts"
-import { membersAfter, membersBetween } from "../config/reconfiguring.ts"
+import type { Membership } from "../config/membership.ts"
 import type { Address, ServerLine } from "../config/server-line.ts"
 import type { Log } from "../log/log.ts"
 import {
   committedMembers,
   configurationOf,
+  idsText,
   lastMembers,
   membershipAfter,
   membershipIn,
@@ -38,6 +36,7 @@ import {
   haveSameAddresses,
   withVersion,
 } from "./members.ts"
+import { reconfigureOf } from "./reconfig-requests.ts"
 
 export type ReconfigurationOptions = {
   readonly files: Files
@@ -79,17 +78,6 @@ export type Reconfiguration = {
 }
 
 const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
-const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
-
-const idsText = ({ servers }: Membership): string =>
-  servers.map(({ id, role }) => (role === "observer" ? `${id} (observer)` : id)).join(", ")
-
-/** The remedy if a leader has no quorum of the requested members. */
-const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
-  const observers = observersAmong(leader, ensemble)
-  if (observers.length === 0) return "start more of these servers first"
-  return `observers cannot acknowledge this change: remove server ${observers.join(", ")}, and then repeat the request`
-}
 
 /** Creates the part of a server that handles reconfigurations. */
 export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownNow, moved }: ReconfigurationOptions): Reconfiguration => {
@@ -140,55 +128,6 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
     )
   }
   warnOfNewerMembers(membershipOfTree(tree()))
-
-  /**
-   * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts). `from` contains the members before the
-   * request. `version` is the version of the last configuration that was proposed.
-   */
-  let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined
-
-  const reconfigure: Reconfigure = (request, zxid, isPermitted) => {
-    const leader = zab()
-    const before = members()
-    const turn = turnOf(request, leader, before.version, unfinished, (txn) => membershipAfter(txn) !== undefined)
-    const continues = turn === "next"
-    const refuse = (code: number, why: string): number => {
-      const what = continues ? `a reconfiguration ended halfway, with the members ${idsText(before)}` : "refused a reconfiguration"
-      if (isPermitted) log("WARN", `${what}: ${why}`)
-      if (continues) unfinished = undefined
-      return code
-    }
-    if (turn === "blocked") return refuse(errorCode.reconfigInProgress, "the previous one is not committed yet")
-    if (!continues && request.curConfigId !== -1n && request.curConfigId !== before.version) {
-      const [current, expected] = [before.version, request.curConfigId].map((version) => version.toString(16))
-      return refuse(
-        errorCode.badVersion,
-        `the request is for version ${expected} of the configuration, but the current version is ${current}`,
-      )
-    }
-    const from = continues ? (unfinished?.from ?? before) : before
-    const after = membersAfter(from, request, versionOf(zxid))
-    if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
-    const participantsMin = settings.standaloneEnabled ? 2 : 1
-    const next = nextMembers(leader, { before: before.ensemble, after: after.ensemble, participantsMin })
-    switch (next) {
-      case "too few":
-        return refuse(errorCode.badArguments, `the ensemble needs at least ${participantsMin} participants`)
-      case "disjoint quorums":
-        return refuse(errorCode.badArguments, "the weights change too much for one request; use smaller weights with the same ratios")
-      case "no quorum":
-        return refuse(errorCode.newConfigNoQuorum, `no quorum of ${idsText(after)} follows this leader; ${quorumRemedy(leader, after)}`)
-      default: {
-        const isLast = next === after.ensemble
-        const proposed = isLast ? after : membersBetween(before, after, next)
-        const tooLong = lengthProblem(proposed)
-        if (tooLong !== undefined) return refuse(errorCode.badArguments, tooLong)
-        unfinished = isLast ? undefined : { request, from, version: after.version }
-        const text = Buffer.from(configurationText(proposed))
-        return isLast ? text : { step: text }
-      }
-    }
-  }
 
   let writing: Promise<void> = Promise.resolve()
   const write = async (membership: Membership): Promise<void> => {
@@ -255,7 +194,7 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       const line = lineIn(members())
       return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
     },
-    reconfigure: reconfigEnabled ? reconfigure : undefined,
+    reconfigure: reconfigEnabled ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, zab, members, log }) : undefined,
     begins: (timeMs) => {
       const { inFiles } = known()
       const written = inTree()
