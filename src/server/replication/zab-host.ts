@@ -21,15 +21,15 @@ import { awaitsUptodate, isFollowing } from "../../protocol/zookeeper/zab/learne
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
 import { upTo } from "../../protocol/zookeeper/zab/state.ts"
 import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
-import { deliveriesOf } from "../extensions/holds/deliveries.ts"
+import { type Deliveries, deliveriesOf } from "../extensions/holds/deliveries.ts"
 import type { Database, DatabaseOptions } from "../disk/database.ts"
 import { type Connections, type ConnectionsOptions, open as openConnections, type QuorumPortError } from "../quorum-port/connections.ts"
 import type { Connection, ConnectionEvent, Ending } from "../quorum-port/connection.ts"
 import { defaultSettings } from "../quorum-port/settings.ts"
-import { fingerprintSenderOf, historyProblem } from "../extensions/identity/fingerprints.ts"
+import { type FingerprintSender, fingerprintSenderOf, historyProblem } from "../extensions/identity/fingerprints.ts"
 import { type ClientTrafficOptions, emptyWrite, handleClientTraffic } from "./client-traffic.ts"
 import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
-import { logReadsOf } from "./log-reads.ts"
+import { type LogReads, logReadsOf } from "./log-reads.ts"
 import { senderOf } from "./outgoing.ts"
 import { budgetOf } from "../system/budget.ts"
 import { type Services, Machine, readSizes, SystemClock } from "../system/services.ts"
@@ -66,6 +66,68 @@ export type OpenZabHost = Pick<ServiceDependencies, "forward" | "revalidate" | "
 
 /** The send queues copy only small packets, so each grows by at most a megabyte between two reviews. */
 const commitsPerReview = 64
+
+/** The parts that execute outputs. */
+type Executors = {
+  readonly connections: Connections
+  readonly fingerprints: FingerprintSender
+  readonly deliveries: Deliveries
+  readonly logReads: LogReads
+  /** Closes a connection, and reports its end. */
+  readonly end: (connection: Connection | undefined, detail: string, reason?: Ending["reason"]) => void
+  /** Drops the packets and transactions that wait. */
+  readonly roleEnded: () => void
+}
+
+/** Creates the functions that execute the outputs of the state machine and of the service. They keep no state. */
+const outputsOf = (
+  { self, database, state, clients }: ZabHostOptions,
+  { connections, fingerprints, deliveries, logReads, end, roleEnded }: Executors,
+): Pick<OpenZabHost, "forward" | "revalidate" | "report" | "poll" | "answerSync" | "host"> => {
+  const send = senderOf(connections, clients, fingerprints)
+  const toLeader = (packet: WirePacket): void => connections.with(state().zab.leader)?.send(packet)
+
+  return {
+    forward: (body) => toLeader({ _tag: "REQUEST", body }),
+    revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
+    report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
+    poll: (learner) => send(learner, extendedPing("Poll", 0)),
+    answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
+    host: {
+      send: (to, packet) => {
+        // The leader waits for this ACK of NEWLEADER with initLimit, but for later packets only with syncLimit.
+        if (awaitsUptodate(state().zab) && packet._tag === "ACK") deliveries.afterApplying(() => send(to, packet))
+        else send(to, packet)
+      },
+      sendSnapshot: (to, zxid) => {
+        deliveries.applyAll()
+        const connection = connections.with(to)
+        connection?.send({ _tag: "SNAP", zxid })
+        connection?.sendSnapshot(database.snapshot(signature))
+      },
+      sendHistory: (to, txns) => connections.with(to)?.sendHistory(txns as readonly TxnBytes[]),
+      close: (peer, why) => end(connections.with(peer), why),
+      dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
+      submit: (task) => database.submit(withCompleteSnapshot(task)),
+      deliver: (txn, isCommitted) => {
+        const { processed, leader } = state().zab
+        // The ACK of an early commit leaves before the reply, because the client may read at the leader next.
+        if (Zxid.compare(txn.zxid, processed) > 0) connections.with(leader)?.flush()
+        deliveries.deliver(txn, isCommitted)
+      },
+      acceptLearners: connections.lead,
+      connect: connections.follow,
+      disconnect: () => {
+        roleEnded()
+        connections.look()
+      },
+      readLog: (request) => void logReads.read(connections.with(request.learner), request),
+      repair: database.submit,
+      requestTransaction: () =>
+        state().zab.role === "LEADING" ? clients.orderNothing() : toLeader({ _tag: "REQUEST", body: emptyWrite(self) }),
+    },
+  }
+}
 
 /** Opens the quorum port until the scope closes. */
 export const openZabHost = Effect.fnUntraced(function* (
@@ -193,54 +255,18 @@ export const openZabHost = Effect.fnUntraced(function* (
   }, options.tickTimeMs / 2)
   yield* Effect.addFinalizer(() => Effect.sync(() => clock.clearInterval(ticking)))
 
-  const send = senderOf(connections, clients, fingerprints)
-  const toLeader = (packet: WirePacket): void => connections.with(state().zab.leader)?.send(packet)
+  const roleEnded = (): void => {
+    backPressure.roleEnded()
+    acknowledgements.roleEnded()
+    deliveries.roleEnded()
+    incoming.forget()
+  }
 
   return {
+    ...outputsOf(options, { connections, fingerprints, deliveries, logReads, end, roleEnded }),
     connections,
-    forward: (body) => toLeader({ _tag: "REQUEST", body }),
-    revalidate: (body) => toLeader({ _tag: "REVALIDATE", zxid: Zxid.uninitialized, body }),
-    report: (body) => toLeader({ _tag: "PING", zxid: Zxid.uninitialized, body }),
-    poll: (learner) => send(learner, extendedPing("Poll", 0)),
     dropTail: (zxid) => (deliveries.dropAfter(zxid, lastZxid(database.state().tree)) ? upTo(state().zab.window, zxid) : undefined),
     applyAll: deliveries.applyAll,
-    answerSync: (learner) => connections.with(learner)?.send({ _tag: "SYNC", zxid: Zxid.zero }),
-    host: {
-      send: (to, packet) => {
-        // The leader waits for this ACK of NEWLEADER with initLimit, but for later packets only with syncLimit.
-        if (awaitsUptodate(state().zab) && packet._tag === "ACK") deliveries.afterApplying(() => send(to, packet))
-        else send(to, packet)
-      },
-      sendSnapshot: (to, zxid) => {
-        deliveries.applyAll()
-        const connection = connections.with(to)
-        connection?.send({ _tag: "SNAP", zxid })
-        connection?.sendSnapshot(database.snapshot(signature))
-      },
-      sendHistory: (to, txns) => connections.with(to)?.sendHistory(txns as readonly TxnBytes[]),
-      close: (peer, why) => end(connections.with(peer), why),
-      dropFollower: (follower, why) => end(connections.with(follower), why, "slow"),
-      submit: (task) => database.submit(withCompleteSnapshot(task)),
-      deliver: (txn, isCommitted) => {
-        const { processed, leader } = state().zab
-        // The ACK of an early commit leaves before the reply, because the client may read at the leader next.
-        if (Zxid.compare(txn.zxid, processed) > 0) connections.with(leader)?.flush()
-        deliveries.deliver(txn, isCommitted)
-      },
-      acceptLearners: connections.lead,
-      connect: connections.follow,
-      disconnect: () => {
-        backPressure.roleEnded()
-        acknowledgements.roleEnded()
-        deliveries.roleEnded()
-        incoming.forget()
-        connections.look()
-      },
-      readLog: (request) => void logReads.read(connections.with(request.learner), request),
-      repair: database.submit,
-      requestTransaction: () =>
-        state().zab.role === "LEADING" ? clients.orderNothing() : toLeader({ _tag: "REQUEST", body: emptyWrite(options.self) }),
-    },
     stepped: () => {
       backPressure.review()
       acknowledgements.review()
