@@ -19,41 +19,38 @@ import { errorCode } from "../request/error-code.ts"
 import { tooLongText } from "../request/prepare/draft.ts"
 import { opCode, restoreOp } from "../request/request.ts"
 import type { RestoringRequest } from "../request/restoring.ts"
-import { type Applied, compactChunks, sessionOf, zxidOf } from "../store/tree/apply.ts"
+import { type Applied, compactChunks } from "../store/tree/apply.ts"
 import { adoptTtlNodesOf353 } from "../store/tree/owner.ts"
 import { reclaimMemory } from "../store/tree/packing.ts"
-import type { Tree } from "../store/tree/tree.ts"
-import { txnType } from "../store/tree/txn.ts"
 import * as Jute from "../wire/jute.ts"
 import type { ForwardedRequest, SessionTimeout } from "../wire/quorum-packet-data.ts"
 import type { Cost } from "./admission.ts"
-import { type Connection, firstPending, newConnection } from "./connection.ts"
+import { appliedOf } from "./applied.ts"
+import { type Connection, newConnection } from "./connection.ts"
 import { closeConnection } from "./connections.ts"
 import type { ClientTransport, ServiceDependencies, Settings } from "./dependencies.ts"
 import type { MoveAnswer } from "./guard.ts"
 import { closeAll, endRole, owesAnswers, stopReading } from "./leaving.ts"
 import { authenticate, authenticateSasl, isAdmitted } from "./logins/logins.ts"
-import { answerLearnerSyncs, dropLearnerSyncs, syncLearner } from "./ordering/learner-syncs.ts"
+import { dropLearnerSyncs, syncLearner } from "./ordering/learner-syncs.ts"
 import { containerRemoval, ownerlessRemoval } from "./ordering/node-removal.ts"
-import { continueMemberChange, isMove, orderRequest, parseWrite } from "./ordering/ordering.ts"
+import { orderRequest, parseWrite } from "./ordering/ordering.ts"
 import { orderForLearner, orderNothing } from "./ordering/own-writes.ts"
 import { beginReply, send } from "./output.ts"
 import { joinPool, type Parts, partsOf } from "./parts.ts"
-import { auditDeletions, auditWrite } from "./requests/auditing.ts"
-import { answerCommit } from "./requests/commits.ts"
 import { costOf, noCost } from "./requests/cost.ts"
-import { endOwn, orderOwn, syncSelf } from "./requests/own-requests.ts"
-import { answerReady, dequeue, receivePing, receiveRequest, synced } from "./requests/requests.ts"
-import { forgetAbandoned, isAbandoned, type OrderOutcome } from "./requests/state.ts"
+import { orderOwn, syncSelf } from "./requests/own-requests.ts"
+import { receivePing, receiveRequest, synced } from "./requests/requests.ts"
+import type { OrderOutcome } from "./requests/state.ts"
 import { type Mode, ordersTransactions } from "./role.ts"
-import { addSession, connect, revalidated, sessionMoved, takeOverSession } from "./sessions/connecting.ts"
-import { expireGlobal, expireSessions, heard, leaderHeard, sendAway } from "./sessions/expiring.ts"
-import { countChanges, shortNames } from "./statistics/counters.ts"
+import { connect, revalidated, takeOverSession } from "./sessions/connecting.ts"
+import { expireSessions, heard, leaderHeard, sendAway } from "./sessions/expiring.ts"
+import { shortNames } from "./statistics/counters.ts"
 import type { Load } from "./statistics/load.ts"
-import { countAnswer, countLoad } from "./statistics/statistics.ts"
+import { countLoad } from "./statistics/statistics.ts"
 import { type ServiceStatus, serviceStatusOf } from "./status.ts"
 import { entryPoints } from "./time.ts"
-import { limitWatches, sendEvents } from "./watches/watching.ts"
+import { limitWatches } from "./watches/watching.ts"
 
 /** The callbacks of one client's transport. */
 export type Client = {
@@ -202,66 +199,7 @@ export const serviceOver = (parts: Parts): Service => {
       : statistics.load.countRequest(connection, reader, () => request(connection, reader, cost))
   }
 
-  /** Answers a write, and the requests that waited for it. */
-  const answer = (connection: Connection, tree: Tree, result: Applied): void => {
-    const { txn } = result
-    const pending = firstPending(connection)
-    if (pending?.awaits !== "commit" || pending.xid !== txn.cxid) return
-    if (connection.after !== Zxid.zero && Zxid.compare(zxidOf(txn), connection.after) <= 0) return
-    const { body } = txn
-    // An expiry has the xid 0, which some clients use, too. It must not answer their request.
-    if (body.type === txnType.closeSession && pending.type !== opCode.closeSession) return
-    dequeue(requests, connection, pending)
-    // The session has moved: the client continues on its other connection.
-    if (body.type === txnType.error && body.err === errorCode.sessionMoved)
-      return closeConnection(connections, connection, "session_moved")
-    answerCommit(output, connection, tree, pending, result)
-    auditWrite(dependencies, connection, pending, result)
-    countAnswer(statistics, connection, tree, pending.xid, pending.receivedAtMs, true)
-    if (pending.type === opCode.closeSession) closeConnection(connections, connection, "client_closed_session")
-    else answerReady(requests, connection)
-  }
-
-  /**
-   * Sends the watch events of a transaction, and then the answers that wait for it. (Spec: Apply in
-   * module Sessions.)
-   */
-  const applied = (result: Applied): void => {
-    // A server that has ended its role still applies the rest of its log.
-    if (!hasClients()) return
-    const { bytes, txn } = result
-    const { body, failed } = txn
-    sendEvents(watching, result)
-    if (body.type === txnType.closeSession) auditDeletions(dependencies, result)
-    if (ordersTransactions(role)) {
-      ordering.preparation.applied(zxidOf(txn))
-      answerLearnerSyncs(ordering)
-    }
-    const session = sessionOf(txn)
-    countChanges(counters.writeTraffic, bytes, body, failed)
-    if (body.type === txnType.createSession) addSession(sessions, session, body.timeOut)
-    else {
-      const ends = body.type === txnType.closeSession
-      if (ends) registry.remove(session)
-      const wasAbandoned = requests.abandoned.size > 0 && isAbandoned(requests, session, txn.cxid)
-      const connection = connections.bySession.get(session)
-      if (connection !== undefined) {
-        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
-        // The session was closed without a request on this connection: it has expired.
-        if (ends) closeConnection(connections, connection, "session_expired")
-        else if (isMove(txn) && connection.phase === "open" && Zxid.compare(zxidOf(txn), connection.after) > 0)
-          sessionMoved(sessions, connection)
-      }
-    }
-    if (requests.ordered !== undefined) endOwn(requests, session, txn.cxid, body)
-    if (body.type === txnType.closeSession && requests.abandoned.size > 0) forgetAbandoned(requests, session)
-    if (ordering.memberChanges.size > 0) continueMemberChange(ordering, zxidOf(txn))
-    const { ending } = sessions.expiry
-    const wasExpired = body.type === txnType.closeSession && ending.delete(session)
-    guard.applied(txn, session)
-    if (wasExpired && ending.size === 0) expireGlobal(sessions)
-  }
-
+  const applied = appliedOf(parts, hasClients)
   const removeContainers = containerRemoval(ordering)
   const removeOwnerless = ownerlessRemoval(ordering)
 

@@ -93,7 +93,7 @@ service/requests/requests.ts
 +  writeReplyHeader(beginFrame(requests.output), pending.xid, requests.ordering.proposed.epoch, requests.ordering.proposed.counter, errorCode.ok)
 +  send(requests.output, connection)`,
   WriteMadeTwice: mutant("a held write is repeated although the new history contains it", { conditions: ["counters"] })`
-service/service.ts
+service/applied.ts
 -        if (!wasAbandoned) answer(connection, dependencies.tree(), result)
 +        if (!wasAbandoned && !guard.keepsConnections()) answer(connection, dependencies.tree(), result)`,
   AnswersUncommitted: mutant("a server applies the rest of its log when its role ends, and answers from it", withDisturbances)`
@@ -103,15 +103,15 @@ server/extensions/holds/deliveries.ts
 service/extensions/leases/gate.ts
 -      isShut = true`,
   HeldMissesEvent: mutant("a held client gets no events for the transactions of the synchronization", { conditions: ["counters"] })`
-service/service.ts
+service/applied.ts
 -    sendEvents(watching, result)
 +    if (!guard.keepsConnections()) sendEvents(watching, result)`,
   ReadsLeftBehind: mutant("a read that has waited for a write is answered only when the next write is answered")`
-service/service.ts
+service/applied.ts
 -    const pending = firstPending(connection)
 +    answerReady(requests, connection)
 +    const pending = firstPending(connection)
-service/service.ts
+service/applied.ts
 -closeConnection(connections, connection, "client_closed_session")
 -    else answerReady(requests, connection)
 +closeConnection(connections, connection, "client_closed_session")`,
@@ -133,8 +133,9 @@ request/prepare/changing.ts
 +const after = newVersion ?? versionAfter(versionAfter(node.version))`,
   RemovesAlone: mutant("a server deletes ephemeral nodes itself when a client disconnects")`
 service/service.ts
--import { type Applied, compactChunks, sessionOf, zxidOf } from "../store/tree/apply.ts"
-+import { type Applied, applyBytes, compactChunks, lastZxid, sessionOf, zxidOf } from "../store/tree/apply.ts"
+-import { type Applied, compactChunks } from "../store/tree/apply.ts"
++import { type Applied, applyBytes, compactChunks, lastZxid } from "../store/tree/apply.ts"
++import { sendEvents } from "./watches/watching.ts"
 +import { encodeTxn } from "../store/tree/txn-codec.ts"
 service/service.ts
 -        ended: () =>
