@@ -11,10 +11,12 @@ import * as Admission from "../../service/admission.ts"
 import { writes } from "../../service/ordering/ordering.ts"
 import type { Client } from "../../service/service.ts"
 import { isTlsHandshake } from "../../wire/decoding.ts"
-import { jobOf, type TimeSlices } from "../../platform/time-slices.ts"
+import type { TimeSlices } from "../../platform/time-slices.ts"
 import type { System } from "../system/system.ts"
 import type { Reason } from "./connections.ts"
-import { framesOf, headerBytes, lengthBytes } from "./frames.ts"
+import { headerBytes, lengthBytes } from "./frames.ts"
+import { type Input, inputOf } from "./input.ts"
+import { longAnswerOf } from "./long-answer.ts"
 import { type Outgoing, writeBuffer } from "./write-buffer.ts"
 
 type WordAnswer = string | Iterable<string>
@@ -98,53 +100,30 @@ const isCheap = (client: Client, bytes: Uint8Array, count: number, bytesMax: num
 }
 
 /** Creates a connection. The caller must pass the data of the socket to `receive`. */
-export const connectionOver = ({
-  system: { clock, machine, sizes },
-  socket,
-  address,
-  port,
-  identities,
-  serving,
-  frameBytesMax,
-  outgoing,
-  slices,
-  admission,
-  answered,
-  closed,
-}: ConnectionOptions): Connection => {
-  const { turn } = outgoing
-  const { smallWriteBytes } = sizes.store.service
+export const connectionOver = (options: ConnectionOptions): Connection => {
+  const { system, socket, address, port, identities, serving, frameBytesMax, outgoing, slices, admission, answered, closed } = options
+  const { machine } = system
+  const quickBytesMax = Math.min(system.sizes.store.service.smallWriteBytes, frameBytesMax)
   let client: Client | undefined
   let isClosed = false
   /** True while the service accepts no requests from this client. */
   let isPaused = false
-  let isSocketPaused = false
-  /** True if the client has closed its side. It may still wait for answers. */
-  let isEnded = false
   /** True if the client has sent a request. */
   let wasHeard = false
   /** True if the service has sent an answer to the client. */
   let wasAnswered = false
-  /** The rest of a long answer to a four-letter word. */
-  let answer: Iterator<string> | undefined
-  /** The pieces of that answer that are not sent yet. */
-  let unsentText = ""
 
   /** True while requests must wait. */
   const isBlocked = (): boolean => isClosed || isPaused || ticket.line !== undefined || output.isBehind()
 
   const stop = (): void => {
     isClosed = true
-    slices.cancel(job)
-    frames.drop()
+    input.stop()
     Admission.leave(ticket)
   }
 
   const ticket = Admission.ticketOf(admission, {
-    changed: () => {
-      if (ticket.uploadBytes > 0) setReading(ticket.line === undefined)
-      slices.later(job)
-    },
+    changed: () => input.admissionChanged(),
     close: (why) => {
       const wasOpen = !isClosed
       stop()
@@ -190,128 +169,49 @@ export const connectionOver = ({
     return true
   }
 
-  const frames = framesOf({
-    bytesMax: frameBytesMax,
-    isHeld: () => isBlocked() || slices.isOver(),
-    frame: handle,
-    refused: (length, rest) => {
-      const word = wasHeard ? undefined : wordOf(length)
-      const reply = word === undefined ? undefined : serving.fourLetterWord(word, transport, rest)
-      if (reply === undefined && !wasHeard && isTlsHandshake(length))
-        return close("tls_handshake", "the client uses TLS, but this port does not; TLS needs secureClientPort or client.portUnification")
-      if (reply === undefined) return close("frame_length", lengthText(length, frameBytesMax))
-      if (typeof reply !== "string") return answerLater(reply)
-      output.send(Buffer.from(reply))
-      close()
-    },
-  })
+  /** Handles a length prefix that no request can have. */
+  const refused = (length: number, rest: Uint8Array): void => {
+    const word = wasHeard ? undefined : wordOf(length)
+    const reply = word === undefined ? undefined : serving.fourLetterWord(word, transport, rest)
+    if (reply === undefined && !wasHeard && isTlsHandshake(length))
+      return close("tls_handshake", "the client uses TLS, but this port does not; TLS needs secureClientPort or client.portUnification")
+    if (reply === undefined) return close("frame_length", lengthText(length, frameBytesMax))
+    if (typeof reply !== "string") return answerLater(reply)
+    output.send(Buffer.from(reply))
+    close()
+  }
 
   /** Begins an answer to a four-letter word that is long, or not known yet. */
   const answerLater = (reply: Iterable<string> | Promise<WordAnswer>): void => {
     socket.setTimeout(answerSilenceMs, () => close("too_slow"))
     answered()
+    const sending = { system, slices, isBlocked, send: output.send, close }
     const begin = (pieces: WordAnswer): void => {
-      answer = (typeof pieces === "string" ? [pieces] : pieces)[Symbol.iterator]()
-      isPaused = false
-      wake()
+      input.answerWith(longAnswerOf(typeof pieces === "string" ? [pieces] : pieces, sending))
+      transport.resume()
     }
     if (!(reply instanceof Promise)) return begin(reply)
     // The client may close its side meanwhile, and still waits for the answer.
-    answer = [].values()
-    isPaused = true
+    input.answerWith(longAnswerOf([], sending))
+    transport.pause()
     void reply.then(begin)
   }
 
-  /**
-   * Sends the next pieces of a long answer. Returns true if the time slice is over, and pieces are left. Many monitors read only once, so
-   * pieces are collected across time slices, and a short answer leaves in one write.
-   */
-  const sendPieces = (pieces: Iterator<string>): boolean => {
-    while (!isBlocked()) {
-      const { done, value } = pieces.next()
-      if (done !== true) unsentText += value
-      if (done === true || unsentText.length >= sizes.wordBlockLength) {
-        output.send(Buffer.from(unsentText))
-        unsentText = ""
-      }
-      if (done === true) {
-        close()
-        return false
-      }
-      clock.read()
-      if (slices.isOver()) return true
-    }
-    return false
-  }
-
-  const setReading = (isReading: boolean): void => {
-    if (isReading !== isSocketPaused) return
-    isSocketPaused = !isReading
-    if (isReading) socket.resume()
-    else socket.pause()
-  }
-
-  /**
-   * Tells the admission about the stored bytes, and leaves further data in the socket unless it has room. Some requests are read ahead,
-   * because pausing and resuming a socket are system calls.
-   */
-  const limitReading = (): void => {
-    if (isClosed) return frames.drop()
-    const length = frames.length()
-    const missing = frames.missing()
-    Admission.stored(ticket, frames.memoryBytes())
-    if (missing > 0 && length + missing > smallWriteBytes) {
-      setReading(Admission.mayReceive(ticket, length + missing))
-      if (Admission.arrived(ticket, length)) client?.heard()
-      return
-    }
-    Admission.received(ticket)
-    setReading(length < lengthBytes || missing > 0 || length < Admission.readAheadBytes(admission, output.isBehind()))
-  }
-
-  /** Continues a long answer, or handles waiting requests. Returns true if the time slice is over, and work is left. */
-  const continueWork = (): boolean => {
-    if (answer === undefined) frames.release()
-    // The first waiting bytes may have been a four-letter word with a long answer.
-    if (answer !== undefined) return sendPieces(answer)
-    if (isBlocked()) return false
-    if (slices.isOver() && frames.length() > 0 && frames.missing() === 0) return true
-    if (isEnded) close()
-    return false
-  }
-
-  const job = jobOf(
-    () => {
-      turn.begin()
-      const isLeft = continueWork()
-      turn.end()
-      if (isBlocked()) Admission.decline(ticket)
-      limitReading()
-      return isLeft && !isClosed
-    },
-    () => frames.length() / sizes.waitingRequestBytesMax,
-  )
-
-  /**
-   * Schedules the waiting work for a later turn of the event loop, because the service may call this function in the middle of an
-   * operation.
-   */
-  const wake = (): void => {
-    if (!isBlocked() && ((frames.length() > 0 && frames.missing() === 0) || isEnded || answer !== undefined)) slices.later(job)
-  }
-
-  /** Stores requests that must wait. */
-  const keep = (bytes: Uint8Array, count: number): void => {
-    if (frames.keep(bytes, count)) client?.heard()
-    limitReading()
-    wake()
-  }
+  const input: Input = inputOf(options, ticket, {
+    isBlocked,
+    isBehind: () => output.isBehind(),
+    isQuick: (bytes, count) => wasHeard && client !== undefined && isCheap(client, bytes, count, quickBytesMax),
+    handle,
+    refused,
+    heard: () => client?.heard(),
+    close,
+  })
 
   const output = writeBuffer(socket, outgoing, ticket, {
-    caughtUp: wake,
+    caughtUp: input.wake,
     // While the socket is paused, the client's pings are not read. But a client that reads its answers is alive, too.
     hasRead: () => {
-      if (isSocketPaused) client?.heard()
+      if (input.isSocketPaused()) client?.heard()
     },
   })
 
@@ -330,53 +230,24 @@ export const connectionOver = ({
     },
     close: (reason, why, session = 0n) => finish(undefined, why, { reason, session }),
     ticket,
-    isDelayed: () => ticket.line !== undefined || job.isWaiting,
+    isDelayed: () => ticket.line !== undefined || input.isWaiting(),
     pause: () => {
       isPaused = true
     },
     resume: () => {
       isPaused = false
-      wake()
+      input.wake()
     },
   }
 
   client = serving.accept(transport)
   // Errors are handled by the `close` event, which follows each of them.
   socket.on("error", () => undefined)
-  socket.once("end", () => {
-    isEnded = true
-    // Requests that wait are processed first, as in ZooKeeper, which reads all requests before it sees that the client has closed its side.
-    // `continueWork` then closes the connection.
-    const isWaiting = job.isWaiting || answer !== undefined || (isBlocked() && frames.length() > 0)
-    if (!isWaiting) close()
-  })
+  socket.once("end", input.ended)
   socket.once("close", () => {
     close()
     output.forget()
   })
 
-  return {
-    receive: (bytes, count) => {
-      machine.noteTraffic(count)
-      if (isClosed || answer !== undefined) return
-      if (job.isWaiting || isBlocked()) return keep(bytes, count)
-      if (!slices.begin()) {
-        const isQuick =
-          wasHeard &&
-          client !== undefined &&
-          frames.length() === 0 &&
-          isCheap(client, bytes, count, Math.min(smallWriteBytes, frameBytesMax))
-        if (!isQuick || !handle(bytes, lengthBytes, count)) keep(bytes, count)
-        return
-      }
-      turn.begin()
-      frames.arrived(bytes, count)
-      turn.end()
-      slices.end()
-      limitReading()
-      wake()
-    },
-    wantedBytes: () => frames.missing() + Admission.readAheadBytes(admission),
-    close,
-  }
+  return { receive: input.receive, wantedBytes: input.wantedBytes, close }
 }

@@ -314,7 +314,7 @@ service/admission.ts
 +all.unsentBytes`,
   WaitingExpires: mutant("a session expires while the server lets its request wait", withOverload)`
 server/client-port/connection.ts
--ticket.line !== undefined || job.isWaiting
+-ticket.line !== undefined || input.isWaiting()
 +false`,
   LaggingStaysMute: mutant("a server whose leases arrive too late keeps its clients", withOverload)`
 service/extensions/trouble.ts
