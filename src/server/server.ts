@@ -9,11 +9,10 @@
  * (Apache: QuorumPeer.)
  */
 import * as Cause from "effect/Cause"
-import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
-import { unreported } from "../base/progress.ts"
+import { type Progress, unreported } from "../base/progress.ts"
 import { isLeftOut } from "../protocol/extensions/heartbeats/reach.ts"
 import { earlyCommitOf } from "../protocol/extensions/early-commit/early-commit.ts"
 import { allRecordMoves } from "../protocol/extensions/holds/holds.ts"
@@ -31,25 +30,28 @@ import { answerAccepted, clocksOf, keyNodeIn, openAuditLog, openService, service
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { ElectionPort } from "./election-port/election-port.ts"
-import { openEndpoints } from "./parts/endpoints.ts"
+import { endingOf } from "./parts/ending.ts"
+import { type EndpointOptions, openEndpoints } from "./parts/endpoints.ts"
 import { backupMembersOf } from "./members/backup-members.ts"
-import { changeWarningsOf } from "./members/changes-by-restarts.ts"
+import { type ChangeWarnings, changeWarningsOf } from "./members/changes-by-restarts.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
 import { type DiskError, openFiles } from "./parts/files.ts"
 import { openHandOver } from "./extensions/handover/handover.ts"
 import { hostOf } from "./host.ts"
-import { newInbox } from "./inputs/inbox.ts"
+import { type Inbox, newInbox } from "./inputs/inbox.ts"
 import type { Log } from "./log/log.ts"
 import { openAuthentication } from "./parts/logins.ts"
 import { stateMachineSettings } from "./parts/part-settings.ts"
-import { openPeerPorts } from "./parts/peer-ports.ts"
+import { openPeerPorts, type PeerPorts, type PeerPortsOptions } from "./parts/peer-ports.ts"
 import type { Connections } from "./quorum-port/connections.ts"
-import { reconfigurationOf } from "./members/reconfiguration.ts"
+import type { OpenZabHost } from "./replication/zab-host.ts"
+import { type Reconfiguration, reconfigurationOf } from "./members/reconfiguration.ts"
 import type { ServerError } from "./parts/server-error.ts"
 import { openShortage } from "./extensions/repair/shortage.ts"
 import { readSystem, type Services } from "./system/services.ts"
+import type { System } from "./system/system.ts"
 import { openTimers } from "./inputs/timers.ts"
 import { openTraceFile } from "./tracing/trace-file.ts"
 import { tracingOf, zabTracingOf } from "./tracing/tracing.ts"
@@ -80,6 +82,92 @@ export type Server = {
   readonly moved: Effect.Effect<void>
 }
 
+type ServiceParts = {
+  readonly inbox: Inbox
+  readonly tree: () => Tree
+  readonly progress: Progress
+  readonly reconfiguration: Reconfiguration
+  /** The quorum port opens after the service, so only callbacks can use it. */
+  readonly zabHost: () => OpenZabHost
+}
+
+/** Opens the service for clients, and connects it to the state machine and the quorum port. */
+const openMemberService = Effect.fnUntraced(function* (
+  { config: { settings, own }, log, failOverTraceFile = null }: ServerOptions,
+  system: System,
+  { inbox, tree, progress, reconfiguration, zabHost }: ServiceParts,
+) {
+  const { keepConnections, leaderServes } = settings.service.sessions
+  const serviceSettings = serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system)
+  const service = yield* openService({
+    settings: serviceSettings,
+    leaderServes,
+    create: failOverTraceFile === null ? undefined : yield* beginFailOverTrace(yield* openTraceFile(failOverTraceFile, log), own.id),
+    dependencies: {
+      tree,
+      progress,
+      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      audit: yield* openAuditLog(settings.log.audit, log),
+      failOver: keepConnections
+        ? {
+            leaderServes,
+            confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
+            isQuorumWith: (server) => isQuorumWith(inbox.state(), server),
+            isLeftOut: () => isLeftOut(inbox.state()),
+            report: (sessions) => zabHost().report(sessions),
+            poll: (learner) => zabHost().poll(learner),
+            lastNotice: () => earlyCommitOf(inbox.state()).notice,
+            proposals: () => inbox.state().zab.pending,
+            allRecordMoves: () => allRecordMoves(inbox.state()),
+          }
+        : undefined,
+      propose: (make) => inbox.feed((state) => proposalOf(state, make)),
+      forward: (request) => zabHost().forward(request),
+      revalidate: (session) => zabHost().revalidate(session),
+      answerSync: (learner) => zabHost().answerSync(learner),
+    },
+  })
+  return { service, pool: serviceSettings.prepare.pool }
+})
+
+type StatusParts = Pick<PeerPortsOptions, "inbox" | "database" | "reconfiguration" | "service" | "pool" | "stats"> & {
+  readonly peerPorts: PeerPorts
+  readonly changeWarnings: ChangeWarnings
+}
+
+/** Collects the facts that four-letter words and the HTTP endpoints report. */
+const memberStatusOf = ({
+  inbox,
+  database,
+  reconfiguration,
+  service,
+  pool,
+  peerPorts,
+  stats,
+  changeWarnings,
+}: StatusParts): EndpointOptions["status"] => {
+  const ensemble = {
+    state: inbox.state,
+    connections: peerPorts.zabHost.connections,
+    earlyCommits: service.earlyCommits,
+    okToStop: peerPorts.okToStop,
+    differs: peerPorts.differs,
+    obstacles: peerPorts.obstacles.texts,
+    changeWarnings: changeWarnings.texts,
+  }
+  return {
+    config: reconfiguration.config,
+    replica: database.state,
+    stats,
+    pool,
+    isMember: true,
+    // The ports open before the state machine starts, and probes arrive at once.
+    get ensemble() {
+      return inbox.hasStarted() ? ensemble : null
+    },
+  }
+}
+
 /**
  * Starts a server that runs until the scope closes. First recovers the data and binds the ports, and then takes the first step. If a port
  * is in use, tries again a few times, as ZooKeeper does.
@@ -87,27 +175,17 @@ export type Server = {
  * The parts close in the reverse order. Only two of them name a later part, in callbacks that run after the first step: the database
  * announces changes of the history, and the service for clients sends packets over the quorum port.
  */
-export const open = Effect.fnUntraced(function* ({
-  config,
-  log,
-  traceFile,
-  zabTraceFile = null,
-  failOverTraceFile = null,
-  onStep = () => undefined,
-  lastCounter,
-}: ServerOptions): Effect.fn.Return<Server, ServerError, Services | Scope.Scope> {
+export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect.fn.Return<Server, ServerError, Services | Scope.Scope> {
+  const { config, log, traceFile, zabTraceFile = null, onStep = () => undefined, lastCounter } = options
   const { settings, own } = config
-  const { earlyCommit, keepConnections, leaderServes } = settings.service.sessions
+  const { earlyCommit, keepConnections } = settings.service.sessions
   const system = yield* readSystem
   const { clock } = system
   const openedAtMs = clock.now()
 
   // The queue of inputs, and the signals that end the server.
   const inbox = newInbox()
-  const defect = yield* Deferred.make<never, DiskError>()
-  const moved = yield* Deferred.make<void>()
-  const readyToStop = yield* Deferred.make<void>()
-  let startsAnew = false
+  const ending = endingOf(log)
   const progress = unreported()
 
   // Traces, metrics and log.
@@ -139,9 +217,9 @@ export const open = Effect.fnUntraced(function* ({
     repaired: inbox.feed,
     snapshotRefused: (why) => {
       log("WARN", `${why}; restarting with this server's own files; if this repeats, check the disk and the leader`)
-      Deferred.doneUnsafe(moved, Effect.void)
+      ending.restart()
     },
-    failed: (error) => Deferred.doneUnsafe(defect, Effect.fail(error)),
+    failed: ending.fail,
   })
   const tree = (): Tree => database.state().tree
   tree().progress = progress
@@ -154,7 +232,7 @@ export const open = Effect.fnUntraced(function* ({
     known: () => (inbox.hasStarted() ? inbox.state().members : undefined),
     moved: () => {
       log("INFO", "addresses changed; restarting")
-      Deferred.doneUnsafe(moved, Effect.void)
+      ending.restart()
     },
   })
   // An operator who replaces the data after this stop has the members only in these files. A hung disk must not keep the process.
@@ -165,35 +243,12 @@ export const open = Effect.fnUntraced(function* ({
   const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 
   // The service for clients.
-  const serviceSettings = serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system)
-  const { pool } = serviceSettings.prepare
-  const service = yield* openService({
-    settings: serviceSettings,
-    leaderServes,
-    create: failOverTraceFile === null ? undefined : yield* beginFailOverTrace(yield* openTraceFile(failOverTraceFile, log), own.id),
-    dependencies: {
-      tree,
-      progress,
-      authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
-      audit: yield* openAuditLog(settings.log.audit, log),
-      failOver: keepConnections
-        ? {
-            leaderServes,
-            confirmLead: () => inbox.feed({ _tag: "ConfirmationRequested" }),
-            isQuorumWith: (server) => isQuorumWith(inbox.state(), server),
-            isLeftOut: () => isLeftOut(inbox.state()),
-            report: (sessions) => zabHost.report(sessions),
-            poll: (learner) => zabHost.poll(learner),
-            lastNotice: () => earlyCommitOf(inbox.state()).notice,
-            proposals: () => inbox.state().zab.pending,
-            allRecordMoves: () => allRecordMoves(inbox.state()),
-          }
-        : undefined,
-      propose: (make) => inbox.feed((state) => proposalOf(state, make)),
-      forward: (request) => zabHost.forward(request),
-      revalidate: (session) => zabHost.revalidate(session),
-      answerSync: (learner) => zabHost.answerSync(learner),
-    },
+  const { service, pool } = yield* openMemberService(options, system, {
+    inbox,
+    tree,
+    progress,
+    reconfiguration,
+    zabHost: (): OpenZabHost => zabHost,
   })
 
   // The ports. The line "stopped" is logged after they are closed.
@@ -216,37 +271,14 @@ export const open = Effect.fnUntraced(function* ({
     roleConflict: roleConflicts.first,
   })
   const { zabHost, electionPort } = peerPorts
-  const ensemble = {
-    state: inbox.state,
-    connections: zabHost.connections,
-    earlyCommits: service.earlyCommits,
-    okToStop: peerPorts.okToStop,
-    differs: peerPorts.differs,
-    obstacles: peerPorts.obstacles.texts,
-    changeWarnings: changeWarnings.texts,
-  }
-  yield* openEndpoints({
-    status: {
-      config: reconfiguration.config,
-      replica: database.state,
-      stats,
-      pool,
-      isMember: true,
-      // The ports open before the state machine starts, and probes arrive at once.
-      get ensemble() {
-        return inbox.hasStarted() ? ensemble : null
-      },
-    },
-    service,
-    database,
-    log,
-  })
+  const status = memberStatusOf({ inbox, database, reconfiguration, service, pool, peerPorts, stats, changeWarnings })
+  yield* openEndpoints({ status, service, database, log })
   // The ports between servers close first. Closing the client port may take seconds, and followers must notice at once that their leader
   // stops.
   yield* Effect.addFinalizer(() =>
     Effect.gen(function* () {
       yield* peerPorts.close
-      if (startsAnew) yield* Effect.promise(database.clearIfEmpty)
+      if (ending.startsAnew()) yield* Effect.promise(database.clearIfEmpty)
     }),
   )
 
@@ -261,13 +293,9 @@ export const open = Effect.fnUntraced(function* ({
       timers: yield* openTimers(inbox.feed),
       awaitIntact,
       handOverRefused,
-      startAnew: (why) => {
-        log("WARN", `${why}; starting as a new server, and ending all sessions`)
-        startsAnew = true
-        Deferred.doneUnsafe(moved, Effect.void)
-      },
+      startAnew: ending.startAnew,
       // The last packets for the followers are sent at the end of this turn of the event loop.
-      readyToStop: () => void clock.setImmediate(() => Deferred.doneUnsafe(readyToStop, Effect.void)),
+      readyToStop: () => void clock.setImmediate(ending.allowStop),
     },
     config,
     log,
@@ -295,10 +323,7 @@ export const open = Effect.fnUntraced(function* ({
       zabHost.stepped()
       onStep(step)
     },
-    onDefect: (error) => {
-      Deferred.doneUnsafe(defect, Effect.die(error))
-      Deferred.doneUnsafe(readyToStop, Effect.void)
-    },
+    onDefect: ending.die,
   })
 
   // A shutdown begins here, while all parts still run. After an error, the server ends at once.
@@ -306,17 +331,10 @@ export const open = Effect.fnUntraced(function* ({
     Effect.gen(function* () {
       if (Exit.isFailure(exit) && !Cause.hasInterruptsOnly(exit.cause)) return
       inbox.feed({ _tag: "StopRequested" })
-      yield* Deferred.await(readyToStop)
+      yield* ending.readyToStop
       // A leader has answered its clients before it was ready.
       if (keepConnections) yield* answerAccepted(service, () => inbox.state().zab.role === "FOLLOWING")
     }),
   )
-  return {
-    state: inbox.state,
-    database,
-    electionPort,
-    connections: zabHost.connections,
-    defect: Deferred.await(defect),
-    moved: Deferred.await(moved),
-  }
+  return { state: inbox.state, database, electionPort, connections: zabHost.connections, defect: ending.defect, moved: ending.moved }
 })
