@@ -76,8 +76,8 @@ const keysIn = (keytab: string): readonly KeyLabel[] | string => {
 /** The objects of one operation, which are released at its end. */
 type Handles = Readonly<Record<"own" | "other" | "credential" | "context", [Pointer]>>
 
-/** Creates the functions. */
-export const gssOver = (c: Binding): Gss => {
+/** Creates the functions that run operations of the GSS-API, and release their buffers and objects. */
+const operationsOver = (c: Binding) => {
   /** Copies a buffer that `fill` gets from the library, and releases it. */
   const taken = (fill: (buffer: Filled) => unknown, buffer: Filled = {}): Buffer => {
     try {
@@ -125,6 +125,11 @@ export const gssOver = (c: Binding): Gss => {
   }
   const exported = ({ context }: Handles): Uint8Array => taken((bytes) => call(c.gss_export_sec_context, context, bytes))
 
+  return { taken, failureOf, operation, importName, textOf, exported }
+}
+
+/** Creates the functions that the GSS-API lacks, and that need libkrb5. */
+const krb5Over = (c: Binding) => {
   /** Calls functions of libkrb5. @throws Failed if krb5.conf is invalid */
   const withKrb5 = <A>(use: (krb5: Pointer) => A): A => {
     const krb5: [Pointer] = [null]
@@ -158,6 +163,14 @@ export const gssOver = (c: Binding): Gss => {
       const cache: [Pointer] = [null]
       if (c.krb5_cc_resolve(krb5, name, cache) === 0) c.krb5_cc_destroy(krb5, cache[0])
     })
+
+  return { defaultRealm, realmOfHost, emptyCache }
+}
+
+/** Creates the functions of `Gss`. */
+export const gssOver = (c: Binding): Gss => {
+  const { taken, failureOf, operation, importName, textOf, exported } = operationsOver(c)
+  const { defaultRealm, realmOfHost, emptyCache } = krb5Over(c)
 
   const initiateWith = (principal: string | undefined, store: Readonly<Record<string, string>>, service: string, isOld: boolean) =>
     operation(
