@@ -6,7 +6,7 @@ import { type Ensemble, isQuorum, type ServerId } from "../../base/ensemble.ts"
 import { epochOf, numberOf } from "../live/clients/history.ts"
 import type { ObservedRun, Passed, RunConnection } from "./observed-run.ts"
 import { type Disk, diskIn, type Facts, type Survey, surveyOf, unknown, unknownDisk } from "./run-survey.ts"
-import { isMarker } from "./terms.ts"
+import { isMarker } from "./zxids.ts"
 
 /** A value of a record. */
 type Data = number | boolean | string | readonly Data[] | { readonly [field: string]: Data }

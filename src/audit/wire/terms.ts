@@ -1,28 +1,15 @@
 /**
  * Facts about the whole ensemble that follow from packets on several connections: the epochs of the servers, the leaders, and the
  * committed transactions. A learner that the audit cannot observe may have sent any answer, so it counts for every quorum.
- * (Spec: OneLeaderPerEpoch, EpochFilesSane, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
+ * (Spec: OneLeaderPerEpoch, CommittedIsDurable and LeaderIsComplete in module SyncProperties.)
  */
 import { type Ensemble, isQuorum, isQuorumOf, meetsEveryQuorum, type ServerId } from "../../base/ensemble.ts"
 import { nounFor } from "../../base/plural.ts"
-import { firstCounter } from "../../base/zxid.ts"
-import { isWithoutVote } from "../../protocol/extensions/messages.ts"
-import { skippedEpochs } from "../../protocol/extensions/repair/shortage.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { epochOf, zxidText } from "../live/clients/history.ts"
+import { disksOf } from "./disks.ts"
 import { type Problem, problem, problemExcept, type WireRule } from "./violation.ts"
-
-const counters = 2 ** 32
-
-/** The zxid with counter 0, which stands for the beginning of an epoch. */
-export const markerOf = (epoch: number): number => epoch * counters
-
-/** True if no transaction can have this zxid. */
-export const isMarker = (zxid: number): boolean => zxid % counters === 0
-
-/** True if `next` can follow `zxid` in a history without a gap. (Spec: Follows in module Histories.) */
-export const follows = (zxid: number, next: number, first = firstCounter): boolean =>
-  (next === zxid + 1 && !isMarker(next)) || (epochOf(next) > epochOf(zxid) && next % counters === first)
+import { isMarker, markerOf } from "./zxids.ts"
 
 /** The time of one leader in one epoch. */
 export type Term = {
@@ -30,7 +17,7 @@ export type Term = {
   readonly epoch: number
   /** The learners whose promise to follow this leader has arrived. */
   readonly promised: Set<ServerId>
-  /** The learners under repair whose answer as fillers has arrived. (See protocol/zab/leader.ts.) */
+  /** The learners under repair whose answer as fillers has arrived. (See src/protocol/zookeeper/zab/leader.ts.) */
   readonly fillers: Set<ServerId>
   /** The learners whose ACK of NEWLEADER has arrived. */
   readonly adopted: Set<ServerId>
@@ -52,21 +39,6 @@ export type Term = {
   readonly isOlder: boolean
 }
 
-/** The facts that one server has reported, and must therefore have on its disk. */
-type Disk = {
-  accepted: number
-  current: number
-  logged: number
-  /** True if a leader has replaced or truncated the history, and the server has not adopted the epoch of this leader. */
-  isReplaced: boolean
-  /** True from a vote with zxid -1 until the next synchronization. The server may then report less than before. */
-  mayHaveLost: boolean
-  /** True if the server has last looked for a leader with such a vote. Servers repeat old votes, so this alone proves no loss. */
-  isWithoutVote: boolean
-  /** True if the server is under repair: it votes with zxid -1, and has reported less than before, or no epoch. */
-  isLost: boolean
-}
-
 /** The learners of a leader. */
 type Learners = {
   /** The accepted epochs of the learners that have connected. */
@@ -78,7 +50,7 @@ type Learners = {
 /** A connection whose packets cannot be followed. `learner` is undefined if the learner is unknown, too. */
 type Unobserved = { readonly learner: ServerId | undefined; isClosed: boolean }
 
-type TermsOptions = {
+export type TermsOptions = {
   /** Undefined if the members are not known yet. Then quorums are not checked. */
   readonly ensemble: Ensemble | undefined
   /**
@@ -137,61 +109,18 @@ export type Terms = {
 }
 
 /** Creates the facts about an ensemble that was not observed yet. */
-export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss }: TermsOptions): Terms => {
+export const termsOf = (options: TermsOptions): Terms => {
+  const { isObserved, accepts, onLeader } = options
   const unlessAccepted = problemExcept(accepts)
-  let ensemble = given
-  const disks = new Map<ServerId, Disk>()
+  let ensemble = options.ensemble
+  const disks = disksOf(options)
   const learners = new Map<ServerId, Learners>()
   const terms = new Map<string, Term>()
   /** The leader that has sent NEWLEADER in each epoch. */
   const leaders = new Map<number, ServerId>()
-  /** A transaction that the leader of each epoch had before, as did every server that has adopted the epoch. */
-  const inherited = new Map<number, number>()
   /** The last transaction that the leader of each epoch has committed. A late leader of an earlier epoch need not have it. */
   const committed = new Map<number, number>()
 
-  const diskOf = (server: ServerId): Disk => {
-    const known = disks.get(server)
-    if (known !== undefined) return known
-    const disk = { accepted: 0, current: 0, logged: 0, isReplaced: false, mayHaveLost: false, isWithoutVote: false, isLost: false }
-    disks.set(server, disk)
-    return disk
-  }
-  const replaceHistory = (server: ServerId): void => {
-    const disk = diskOf(server)
-    disk.logged = 0
-    disk.isReplaced = true
-  }
-  /** The problem of a server that has less than before. If the server has announced a loss, its earlier reports are forgotten instead. */
-  const unlessLost = (server: ServerId, found: Problem | undefined, accepted: number): Problem | undefined => {
-    const disk = diskOf(server)
-    if (found === undefined || !disk.mayHaveLost) return found
-    Object.assign(disk, { accepted, current: 0, isLost: disk.isWithoutVote })
-    replaceHistory(server)
-    onLoss?.()
-    return undefined
-  }
-  /** Notes the epoch of a server that may have voted again by the operator's command. */
-  const reaches = (disk: Disk, epoch: number): void => {
-    if (disk.mayHaveLost && !disk.isWithoutVote && epoch >= skippedEpochs) onLoss?.()
-    disk.accepted = Math.max(disk.accepted, epoch)
-  }
-  /** The problem of a learner that reports a shorter history, or an earlier currentEpoch, than it must have. */
-  const historyProblem = (learner: ServerId, current: number, last: number): Problem | undefined => {
-    const disk = diskOf(learner)
-    if (current >= 0 && current < disk.current)
-      return problem("epoch-decreases", `it reports currentEpoch ${current}, but has followed a leader of epoch ${disk.current}`)
-    const expected = inherited.get(current) ?? 0
-    if (last < expected && !disk.isReplaced)
-      return problem(
-        "epoch-history",
-        `it reports currentEpoch ${current}, but not ${zxidText(expected)}, which the leader of this epoch had before`,
-      )
-    // A learner whose disk cannot make a truncation reports an empty history, to get a snapshot. It has promised the epoch before.
-    if (last < disk.logged && isObserved(learner) && !(current < 0 && last === 0))
-      return problem("logged-kept", `its last transaction is ${zxidText(last)}, but it has acknowledged ${zxidText(disk.logged)}`)
-    return undefined
-  }
   const learnersOf = (leader: ServerId): Learners => {
     const known = learners.get(leader)
     if (known !== undefined) return known
@@ -230,31 +159,13 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
     },
     hasEnsemble: () => ensemble !== undefined,
     forgets: (server) => {
-      // A leader may truncate its log on such a connection.
-      replaceHistory(server)
-      diskOf(server).isLost = false
+      disks.forgets(server)
       for (const { introduced } of learners.values()) introduced.delete(server)
     },
-    notifies: (server, notification) => {
-      if (notification.state !== "LOOKING") return
-      const disk = diskOf(server)
-      disk.isWithoutVote = isWithoutVote(notification)
-      if (disk.isWithoutVote) disk.mayHaveLost = true
-      // The server has returned, or no quorum of intact servers exists.
-      else disk.isLost = false
-    },
-    isLost: (server) => diskOf(server).isLost,
-    returns: (server) => void (diskOf(server).isLost = false),
-    reports: (learner, accepted) => {
-      const disk = diskOf(learner)
-      if (accepted === 0 && disk.isWithoutVote) disk.isLost = true
-      const found =
-        accepted < disk.accepted
-          ? problem("epoch-decreases", `it reports acceptedEpoch ${accepted}, but has promised epoch ${disk.accepted} before`)
-          : undefined
-      reaches(disk, accepted)
-      return unlessLost(learner, found, accepted)
-    },
+    notifies: disks.notifies,
+    isLost: disks.isLost,
+    returns: disks.returns,
+    reports: disks.reports,
     introduced: (leader, learner, accepted) => void learnersOf(leader).introduced.set(learner, accepted),
     proposes: (leader, epoch) => {
       const key = `${leader} ${epoch}`
@@ -279,23 +190,11 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
         isOlder: [...introduced.values()].includes(epoch),
       }
       terms.set(key, term)
-      const disk = diskOf(leader)
-      const lower =
-        epoch > disk.accepted
-          ? undefined
-          : unlessAccepted("epoch-decreases", `it proposes epoch ${epoch}, but has promised epoch ${disk.accepted} before`)
-      reaches(disk, epoch)
-      const own =
-        unlessLost(leader, lower, epoch) ??
-        (disk.isLost ? unlessAccepted("repair-quorum", `it proposes epoch ${epoch}, but is under repair`) : undefined)
+      const own = disks.proposes(leader, epoch)
       const has = (server: ServerId): boolean => (introduced.get(server) ?? epoch) < epoch
       return { term, problem: own ?? quorumProblem(term, has, `reported an accepted epoch below ${epoch}`) }
     },
-    promises: (learner, epoch, current, last) => {
-      const disk = diskOf(learner)
-      disk.accepted = Math.max(disk.accepted, epoch)
-      return unlessLost(learner, historyProblem(learner, current, last), epoch)
-    },
+    promises: disks.promises,
     synchronizes: (term, isFiller) =>
       quorumProblem(term, withFillers(term, term.promised), `promised epoch ${term.epoch}`) ??
       (isFiller === true
@@ -310,25 +209,17 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
         if (earlier < epoch && zxid > last)
           return problem("committed-kept", `its history ends at ${zxidText(last)}, but ${zxidText(zxid)} was committed before`)
       if (!term.isEstablished) term.initial = Math.min(term.initial, last)
-      if (epochOf(last) < epoch && !isMarker(last)) inherited.set(epoch, Math.min(last, inherited.get(epoch) ?? last))
+      if (epochOf(last) < epoch && !isMarker(last)) disks.inherits(epoch, last)
       return undefined
     },
-    adopts: (learner, epoch, last) => {
-      const disk = diskOf(learner)
-      disk.current = Math.max(disk.current, epoch)
-      // After a synchronization without transactions, the position is only the beginning of an epoch.
-      disk.logged = isMarker(last) ? 0 : last
-      disk.isReplaced = false
-      disk.mayHaveLost = false
-    },
+    adopts: disks.adopts,
     establishes: (term) => {
       const found = quorumProblem(term, (server) => term.adopted.has(server), `acknowledged NEWLEADER of epoch ${term.epoch}`)
       if (found !== undefined || term.isEstablished) return found
       term.isEstablished = true
       const { initial } = term
       if (Number.isFinite(initial) && !isMarker(initial)) committed.set(term.epoch, Math.max(initial, committed.get(term.epoch) ?? 0))
-      const disk = diskOf(term.leader)
-      disk.current = Math.max(disk.current, term.epoch)
+      disks.establishes(term.leader, term.epoch)
       onLeader?.(term.leader, term.epoch)
       return undefined
     },
@@ -355,16 +246,13 @@ export const termsOf = ({ ensemble: given, isObserved, accepts, onLeader, onLoss
       early.set(learner, Math.max(zxid, early.get(learner) ?? 0))
       committed.set(epoch, Math.max(zxid, committed.get(epoch) ?? 0))
     },
-    logs: (learner, zxid) => {
-      const disk = diskOf(learner)
-      if (zxid > disk.logged) disk.logged = zxid
-    },
-    truncates: replaceHistory,
+    logs: disks.logs,
+    truncates: disks.truncates,
     loses: (leader, learner) => {
       const lost: Unobserved = { learner, isClosed: false }
       learnersOf(leader).unobserved.add(lost)
       // The leader may truncate the log of this learner.
-      if (learner !== undefined) replaceHistory(learner)
+      if (learner !== undefined) disks.truncates(learner)
       return () => {
         lost.isClosed = true
       }
