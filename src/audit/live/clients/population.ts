@@ -13,6 +13,7 @@ import { Random } from "../../../base/random.ts"
 import type { LastTree } from "../judging/evidence.ts"
 import { judge } from "../judging/verdict.ts"
 import type { Asked, History } from "./history.ts"
+import { pausesOf } from "./pauses.ts"
 import { type Common, type Recording, recordingOf, sessionText } from "./recorder.ts"
 import { actionsWith, type Feature, takeAction, watchQueue, createFolders, createMember, usualFeatures, type Worker } from "./workload.ts"
 
@@ -122,8 +123,6 @@ const retrySyncMs = 100
 /** Each client is suspended once in this number of session timeouts, on average. */
 const timeoutsBetweenFreezes = 10
 const defaultToleranceMs = 12_000
-/** Clients do not interrupt shorter waiting. */
-const interruptedMs = 1000
 
 type RunningClient = Pick<Recording, "oldest" | "present" | "freeze"> & {
   readonly history: History
@@ -181,6 +180,16 @@ export const countHistories = (histories: readonly History[]): Totals => {
   return total
 }
 
+const verdictOf = ({ violations, undecided }: ReturnType<typeof judge>): ReturnType<Population["verdict"]> => ({
+  wrong: violations.map(({ guarantee, what, evidence, atEnd }) => ({
+    property: guarantee,
+    message: what,
+    evidence,
+    ...(atEnd !== undefined && { atEnd }),
+  })),
+  ...(undecided.length > 0 && { seen: { "undecided searches for an order": undecided.length } }),
+})
+
 /** Starts the clients. */
 export const populate = ({
   count,
@@ -205,11 +214,9 @@ export const populate = ({
   const clients: RunningClient[] = []
   const present = new Map<number, RunningClient>()
   let created = 0
-  const now = { isStopped: false, hasFolders: false, idle: 0 }
-  let paused: Promise<void> | undefined
-  let resume = (): void => undefined
-  /** Ends long waiting when a pause begins, and at the end. */
-  let waking = new AbortController()
+  let hasFolders = false
+  const pauses = pausesOf()
+  const { isStopped, waitFor, resume } = pauses
 
   const longTimeoutFor = (index: number): number | undefined => (index === 0 && count > 1 ? longTimeoutMs : undefined)
   const createClient = (index: number): RunningClient => {
@@ -247,20 +254,6 @@ export const populate = ({
     return running
   }
 
-  /** Waits until the end of the current pause. */
-  const waitForEndOfPause = async (client?: RunningClient): Promise<void> => {
-    if (paused === undefined || now.isStopped) return
-    now.idle += 1
-    if (client !== undefined) client.isIdle = true
-    await paused
-    now.idle -= 1
-    if (client !== undefined) client.isIdle = false
-    await waitForEndOfPause(client)
-  }
-
-  const waitFor = (ms: number, signal: AbortSignal): Promise<unknown> =>
-    ms < interruptedMs ? sleep(ms) : sleep(ms, undefined, { signal: AbortSignal.any([signal, waking.signal]) }).catch(() => undefined)
-
   /** Suspends a client sometimes, for so short a time that its session continues, or for so long that the session must end. */
   const freezeSometimes = async ({ worker: { client, random, signal }, freeze }: RunningClient): Promise<void> => {
     const { timeoutMs } = client.session
@@ -275,13 +268,13 @@ export const populate = ({
     const { client, random, signal } = worker
     let hasBegun = false
     try {
-      if (!now.hasFolders) await createFolders(worker, features)
-      now.hasFolders = true
+      if (!hasFolders) await createFolders(worker, features)
+      hasFolders = true
       await createMember(worker)
       hasBegun = true
       if (random.chance(queueWatchersShare) && followsQueue) await watchQueue(worker)
-      for (let left = random.between(1, actionsMax); left > 0 && !isOver(client.state) && !now.isStopped; left -= 1) {
-        await waitForEndOfPause(running)
+      for (let left = random.between(1, actionsMax); left > 0 && !isOver(client.state) && !isStopped(); left -= 1) {
+        await pauses.waitForEnd(running)
         await takeAction(worker, actions)
         if (!isLong) await freezeSometimes(running)
         await waitFor(random.between(0, 2 * pauseMs * count), signal)
@@ -289,20 +282,20 @@ export const populate = ({
       // Sometimes, a request is outstanding when the session ends. This request creates an ephemeral node, which must not remain after the
       // session.
       if (random.chance(0.5)) void createMember(worker).catch(() => undefined)
-      if (random.chance(0.5) && !now.isStopped) await unlessAborted(signal, client.close())
+      if (random.chance(0.5) && !isStopped()) await unlessAborted(signal, client.close())
     } catch {
       // A client that cannot connect is replaced by another one.
     }
-    if (isLong && !now.isStopped) await unlessAborted(signal, client.close()).catch(() => undefined)
+    if (isLong && !isStopped()) await unlessAborted(signal, client.close()).catch(() => undefined)
     // If the servers refuse the first node of each client, they must not get a new session at once each time.
     if (!hasBegun && retryMs > 0) await waitFor(retryMs, signal)
     // A client that has not closed its session disappears now. The session remains until it expires.
-    if (!now.isStopped) kill()
+    if (!isStopped()) kill()
   }
   const runClients = async (index: number): Promise<void> => {
-    while (!now.isStopped) {
-      await waitForEndOfPause()
-      if (!now.isStopped) await runClient(createClient(index), longTimeoutFor(index) !== undefined)
+    while (!isStopped()) {
+      await pauses.waitForEnd()
+      if (!isStopped()) await runClient(createClient(index), longTimeoutFor(index) !== undefined)
     }
   }
   const loops = Array.from({ length: count }, (_, index) => runClients(index))
@@ -314,31 +307,13 @@ export const populate = ({
     histories,
     present: () => clients.map(({ history: { client }, present: entriesOf }) => ({ client, entries: entriesOf() })),
     totals: () => countHistories(histories()),
-    verdict: (_, last) => {
-      const { violations, undecided } = judge(histories(), last, { living, linearizableSync: isStrict, hasLeases: isStrict })
-      return {
-        wrong: violations.map(({ guarantee, what, evidence, atEnd }) => ({
-          property: guarantee,
-          message: what,
-          evidence,
-          ...(atEnd !== undefined && { atEnd }),
-        })),
-        ...(undecided.length > 0 && { seen: { "undecided searches for an order": undecided.length } }),
-      }
-    },
+    verdict: (_, last) => verdictOf(judge(histories(), last, { living, linearizableSync: isStrict, hasLeases: isStrict })),
     newest: () => common.newest,
     answers: () => clients.reduce((sum, { history }) => sum + history.entries.length, 0),
     pause: async (timeoutMs) => {
-      paused ??= new Promise((resolve) => {
-        resume = () => {
-          paused = undefined
-          if (!now.isStopped) waking = new AbortController()
-          resolve()
-        }
-      })
-      waking.abort()
+      pauses.pause()
       const until = performance.now() + timeoutMs
-      while (now.idle < count && !now.isStopped) {
+      while (pauses.idle() < count && !isStopped()) {
         await sleep(10)
         if (performance.now() <= until) continue
         const waiting = [...present.values()].find(({ isIdle }) => !isIdle)
@@ -346,7 +321,7 @@ export const populate = ({
       }
       return undefined
     },
-    resume: () => resume(),
+    resume,
     living: async (repeating) => {
       const sessions = await Promise.all(
         [...present.values()].map(async ({ worker }) =>
@@ -357,8 +332,7 @@ export const populate = ({
       return living
     },
     stop: async (closeWithinMs) => {
-      now.isStopped = true
-      waking.abort()
+      pauses.stop()
       if (closeWithinMs !== undefined) {
         // The clients begin to close before the end of a pause, so that they send no further requests.
         const closing = [...present.values()].map(({ worker: { client } }) => client.close({ timeoutMs: closeWithinMs }))
