@@ -58,7 +58,7 @@ const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
 /**
  * Progress: when the faults stop changing and a quorum can communicate, a leader is established and commits. When they end, all servers serve.
  *
- * These runs have a clock, so *eventually* is a time limit. `Progress` in protocol/timed/checks/failover.ts judges each moment at which the clock advances.
+ * These runs have a clock, so *eventually* is a time limit. `Progress` in worlds/timed/checks/failover.ts judges each moment at which the clock advances.
  */
 const progress = inAllRuns(scenarios.timedWithReturns, [])
 

@@ -1,7 +1,6 @@
 /**
- * The server of `zoocheck/protocol`: the state machine of src/protocol/server, with the further
- * inputs and settings that this entry point accepts. No process uses them. With the inputs and
- * settings of a process, it takes the steps of a process.
+ * The server of `zoocheck/protocol`: the state machine of src/protocol/server, with further inputs
+ * and settings that no process uses. Without these, it takes the same steps as a process.
  */
 import type { ServerId } from "../base/ensemble.ts"
 import { epochMax } from "../base/zxid.ts"
@@ -150,7 +149,7 @@ export type StepResult = Omit<ProcessStep, "state" | "outputs" | "moves"> & {
 
 const shutdowns = { none: "none", requested: "synchronizing", closing: "waiting", ready: "ready" } as const
 
-/** The steps keep unknown fields, so `now` has the value of the state before. */
+/** Adds the deprecated fields. Steps keep unknown fields, so `now.freeSince` is that of the state before. */
 const formerHeartbeats = (
   { failures, ...now }: Heartbeats & { readonly freeSince?: number },
   before: Heartbeats | undefined,
@@ -266,7 +265,7 @@ const take = (step: Draft, input: Input): void => {
 /** Takes an input without the decisions that depend on earlier notifications. */
 const takeAndForget = (step: Draft, input: Input): void => {
   const { peers, zab } = step.state
-  // Heartbeats need the notification that announces them.
+  // Heartbeats are off too, because they need the remembered notification that announces them.
   if (input._tag === "PeerDisconnected" || input._tag === "PeerUnreachable" || input._tag === "Beat") return
   const promised = input._tag === "Received" && "acceptedEpoch" in input.packet ? input.packet.acceptedEpoch : epochMax
   if (input._tag === "Notified") {

@@ -28,7 +28,7 @@ const voteFor = (step: Step, leader: ServerId): Vote | undefined => {
   return status && { leader, peerEpoch: status.peerEpoch, zxid: status.zxid }
 }
 
-/** The intact servers check the leader of a filler, and an established leader needs no check. */
+/** True if the guards of data must check a leader. They skip an established one, and that of a filler. */
 const needsChecks = (step: Step, leader: ServerId): boolean =>
   leader !== nobody && step.files() !== "lost" && step.epochOf(leader) === 0
 

@@ -48,7 +48,7 @@ export const failOverEvent = ({ action, state }: ElectionMove): FailOverStep | u
   switch (action) {
     case "Report": {
       const told = state.heartbeats?.told
-      // A server is free once its role has ended, but the trace shows the end only when it leaves.
+      // A server is leaderless once its role has ended, but the trace shows that end only later.
       if (told === undefined || hasEnded(state)) return undefined
       return { server, action, free: told.isFree, ready: told.isReady, view: viewOf(state) }
     }

@@ -159,7 +159,7 @@ export const usageAhead = (outstanding: Outstanding, tree: Tree, prefix: string)
   const { latest, closed, usages } = outstanding
   const known = usages.get(prefix)
   if (known !== undefined) return known
-  // Then some entries belong to deleted quotas.
+  // A full cache that lacks this quota must contain deleted ones, so it is cleared.
   if (usages.size >= tree.quotas.size) usages.clear()
   const usage = { count: 0, bytes: 0, ...tree.quotas.get(prefix) }
   const add = (path: string, node: NodeState | undefined): void => {

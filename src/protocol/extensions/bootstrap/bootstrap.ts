@@ -137,7 +137,7 @@ export const holdsDecision = (
   const { election, founding, peers } = view.state
   const foundsEnsemble = founding.isActive && arrived.state !== "LOOKING" && arrived.peerEpoch === 0
   if (!foundsEnsemble || arrived.electionEpoch !== election.clock) return false
-  // Only a server with ids reads the origins by which it recognizes those of zoocheck.
+  // Servers of zoocheck send an origin, but only a receiver with ensemble IDs reads it.
   const isOfApache = view.ensembleId() !== undefined && view.originOf(from) === undefined
   if (election.state !== "LOOKING" || election.waiting || !isOfApache) return false
   if (!mustAsk(view.state) && compareHistories(election.vote, arrived) <= 0) return false
@@ -204,10 +204,9 @@ export const startingEnded = (step: Step): boolean => {
 }
 
 /**
- * True if another voter has begun a later round, in which it ignores this server's vote. A server
- * that waits for a better vote never changes its round, and here that wait has no end. Only voters
- * that would wait, too, count: Apache's servers and those under repair would follow in vain, and
- * begin one round after another.
+ * True if another voter has begun a later round, and so ignores this server's vote. A server keeps
+ * its round while it waits for a better vote, and bootstrap can extend that wait for ever. Apache's
+ * voters and those under repair do not count, because they begin round after round meanwhile.
  */
 const isLeftBehind = (step: Step): boolean => {
   const { election, peers } = step.state

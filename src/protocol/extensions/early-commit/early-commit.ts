@@ -118,7 +118,7 @@ export const beat = (step: Step): void => {
     change(step, { atBeats: [newer, processed] })
 }
 
-/** The proof allows no uncommitted membership change before an early commit. */
+/** True during an uncommitted membership change, in which the proof allows no early commit. */
 const changesMembers = ({ members }: PeerView): boolean =>
   members !== undefined && members.last.version !== committedConfiguration(members).version
 

@@ -26,7 +26,7 @@ export const isReachedByQuorum = ({ state }: View, successor: ServerId, reaching
  */
 export const trialsOf = (view: View): Choice["trials"] => {
   const voters = intactLearners(view).filter((id) => isVoter(view.state.zab.settings.ensemble, id))
-  // The stop waits for the log of every follower that is up to date, so an election would choose the highest id.
+  // Among followers that are up to date, the highest id is the best, as in an election.
   return candidatesOf(view, false)
     .toSorted((one, other) => Number(isUpToDate(view, one)) - Number(isUpToDate(view, other)) || one - other)
     .flatMap((successor) =>
@@ -72,7 +72,7 @@ export const chooseSuccessor = (step: Step): ServerId | undefined | "not yet" =>
   return reached ?? "not yet"
 }
 
-/** Ends the preference for the best candidate, and at its second call the trials without a result. */
+/** The timer's first end allows any candidate. Its second end drops the trials without a result. */
 export const choiceTimerEnded = (step: Step, choice: Choice): void => {
   const trials = choice.isLate ? choice.trials.filter(({ hasPassed }) => hasPassed !== undefined) : choice.trials
   note(step, { ...choice, trials, isLate: true })

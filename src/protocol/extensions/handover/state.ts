@@ -5,7 +5,7 @@ import type { SetTimer } from "../../zookeeper/peer/state.ts"
 import type { PeerView, RequestTransaction, TimingStep, ViewOf } from "../border.ts"
 
 /**
- * The way to the end of the process.
+ * The phases of a shutdown.
  *
  * - `requested`: a leader synchronizes a participant, or looks for a successor. This can take long,
  *   so it still accepts writes.

@@ -17,7 +17,7 @@ export const zabStepped = (step: Step, before: ZabState, action: ZabAction): voi
   const { synchronizedLast, unasked, zab: after } = step.state
   if (action === "Propose" && synchronizedLast.length + unasked.length > 0)
     step.set({ synchronizedLast: [], unasked: [] })
-  // The synchronization of a filler begins when the intact servers have acknowledged NEWLEADER.
+  // The ACK of NEWLEADER counts too, because it can begin a filler's synchronization.
   if (action !== "HearAckEpoch" && action !== "WriteCurrentEpoch" && action !== "HearNewLeaderAck") return
   const plus = (known: readonly ServerId[], progress: LearnerProgress): readonly ServerId[] =>
     after.settings.ensemble.members.flatMap(({ id }, at) => {
@@ -63,7 +63,7 @@ export const learnersToTell = (view: View): readonly ServerId[] =>
       : [],
   )
 
-/** Those of them that are not under repair, and not about to end. */
+/** The learners to tell that are neither under repair nor about to stop. */
 export const intactLearners = (view: View): readonly ServerId[] =>
   learnersToTell(view).filter((id) => view.reportsIntact(id))
 
@@ -79,7 +79,7 @@ export const candidatesOf = (view: View, stays: boolean): readonly ServerId[] =>
   return told.filter((id) => mayLead(ensemble, id) && id <= successorMax)
 }
 
-/** True unless a follower has long acknowledged nothing of what it was sent. */
+/** False if a follower has owed an acknowledgement for more than half a tick. */
 export const isUpToDate = (view: View, id: ServerId): boolean =>
   view.stalledMs(id) <= limitsOf(view.state.end.settings).tickMs / 2
 

@@ -17,8 +17,8 @@ export const backoffMs = (state: State, silentLeaders = 0): number =>
   silentLeaders === 0 ? 0 : (shares[silentLeaders] ?? 1) * limitsOf(state.end.settings).syncLimitMs
 
 /**
- * Counts the leader at the end of this link. Its own count applies, too, because a server misses
- * the leaders that fall silent during its own pause.
+ * Counts the leader on this link as silent. The leader's own count is a minimum, because this
+ * server misses those that fall silent while it is paused.
  */
 export const countSilentLeader = (step: Step, link: Link): void => {
   const known = Math.max(failuresOf(step.state).silentLeaders, link.silentLeaders ?? 0)

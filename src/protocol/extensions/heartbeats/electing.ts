@@ -38,7 +38,7 @@ const standingOf = ({ election: { settings }, members }: State): Choice.Situatio
   const { ensemble, self } = settings
   if (ensemble.guest === self || !isVoter(ensemble, self)) return "never"
   if (mayLead(ensemble, self)) return "yes"
-  // Only this server may have logged the change, and must then complete it.
+  // A leaving server must be able to lead, because no other one may have logged its removal.
   return members === undefined || isInitial(members.last) ? "never" : "leaving"
 }
 
@@ -84,7 +84,7 @@ export const ballotOf = (view: View): Choice.Candidacy & Pick<PeerStatus, "choic
     return { isElectable: true, needsFillers: false, handicap: 0, choice: inRole, hasFollowers }
   const situation = situationOf(view)
   const candidacy = Choice.candidacy(situation)
-  // The followers of earlier versions leave a leader that is not electable.
+  // A leader always reports itself as electable, or followers of earlier versions would leave.
   const isElectable = candidacy.isElectable || zab.role === "LEADING"
   return { ...candidacy, isElectable, choice: isFree ? Choice.choice(situation) : inRole, hasFollowers }
 }

@@ -42,11 +42,11 @@ export const roleLeft = (step: Changes<Own, never>, before: Zab): void => {
   if (isEstablished(before)) step.set({ hasServed: true })
 }
 
-/** The wish of a learner. */
+/** Lets an intact learner that has served clients ask for transactions. */
 export const learnerInfo = (view: View): Partial<LearnerInfo> =>
   view.state.hasServed && view.files() === "intact" ? { wantsTxns: true } : {}
 
-/** Lets a leader note this wish, and keep it for a learner that is slower than the quorum. */
+/** Copies this request into the leader's record of the learner. */
 export const withWish = (learner: LearnerState, { wantsTxns }: Pick<LearnerInfo, "wantsTxns">): LearnerState =>
   wantsTxns ? { ...learner, wantsTxns } : learner
 
@@ -60,7 +60,10 @@ export const withoutSnapshot = (decision: Decision, { window }: LeaderHistory, p
   return shared.length === 0 ? decision : { header: "TRUNC", zxid: lastZxidOf(shared), txns: above(window, peer) }
 }
 
-/** The first notification of a new member can arrive too early to be remembered, so a heartbeat counts, too. */
+/**
+ * True if a server's version records session moves. A heartbeat shows that too, if a new member's
+ * notification came too early.
+ */
 const recordsMoves = ({ last, hasSentHeartbeat = false }: Peer): boolean =>
   last === undefined ? hasSentHeartbeat : last.version === heartbeatVersion
 

@@ -83,7 +83,7 @@ export type Own = {
 /** A task for the disk, in order with those of Zab. */
 export type Task = { readonly _tag: "StoreIdentity" } & StoredIdentity
 
-/** The end of this task. */
+/** The completion of `StoreIdentity`. */
 export type Input = { readonly _tag: "IdentityStored"; readonly id: number }
 
 export type Output =

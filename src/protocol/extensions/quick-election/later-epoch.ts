@@ -48,8 +48,8 @@ export const needsElection = (
 }
 
 /**
- * True if a learner of this ensemble has promised a later epoch than the leader's. The vote of a
- * restored server hides that its history is ahead, and so belongs to another ensemble.
+ * True if a learner has promised a later epoch than the leader's. A learner whose restored history
+ * is itself from a later epoch belongs to another ensemble, and does not count.
  */
 export const isLater = (step: Step, learner: ServerId, acceptedEpoch: number): boolean => {
   const { epoch } = step.state.zab

@@ -67,8 +67,8 @@ const behind = (peers: Peers, election: Election): readonly ServerId[] =>
 
 /**
  * The length of the election's timer, which is less than `usualMs` if there is nothing to wait for.
- * The poll of a server under repair can only shorten the timer: polls never stop, so it would never
- * end.
+ * Undefined keeps the running timer: a server under repair polls for ever, so its polls must not
+ * restart it.
  */
 export const electionDelay = (step: Step, usualMs: number, ignored?: Notification): number | undefined => {
   const { peers, election } = step.state
@@ -77,8 +77,7 @@ export const electionDelay = (step: Step, usualMs: number, ignored?: Notificatio
   const afterMs = worse.length === 0 ? usualMs : Math.min(answerWithinMs, usualMs)
   if (afterMs === usualMs && ignored !== undefined && isWithoutVote(ignored)) return undefined
   for (const id of worse) step.note(id, { isAnswered: true })
-  // Each repetition of the vote doubles its interval. Early ones would raise it to a minute within
-  // seconds.
+  // Each repetition doubles the vote's interval, so early ones would raise it to a minute within seconds.
   if (worse.length > 0) step.resetVoteInterval()
   return afterMs
 }
@@ -134,8 +133,7 @@ export const isAbandoned = (
 /** Lets a new leader resign after a vote that shows that no quorum will follow it. */
 export const voteHeard = (step: Step): void => {
   const { zab, peers, election, isAppointed } = step.state
-  // The followers of an appointed leader still look for one, and follow it then without another
-  // notification. So it does not resign for their votes.
+  // An appointed leader ignores votes, because its followers send them before they follow it, and none afterwards.
   if (zab.phase !== "DISCOVERY" || isAppointed) return
   if (isAbandoned(peers, election, (id) => step.isBroken(id) || step.awaitsEpoch(id)))
     step.endRole("Abandoned", "lost its quorum: other voters look for a leader again")

@@ -27,7 +27,7 @@ const intactMeetEveryQuorum = (
     return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
   })
 
-/** Counts fillers, too. They promise without a history. (Spec: DoAdoptEpoch in module RepairCore.) */
+/** Counts fillers for the quorums of the discovery. (Spec: DoAdoptEpoch in module RepairCore.) */
 export const epochQuorum =
   (rules: Rules): ZabHooks["epochQuorum"] =>
   (usual, leader, packet, has) => {

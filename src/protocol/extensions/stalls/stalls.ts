@@ -15,10 +15,7 @@ import { awaitsDisk, isWithdrawn, leads } from "../../zookeeper/peer/roles.ts"
 import { isSynchronized, lastKnown, type State as ZabState } from "../../zookeeper/zab/state.ts"
 import { limitsOf, type PeerView, type TimingStep, type ViewOf } from "../border.ts"
 
-/**
- * The last zxid that something has reached, and the time for which the leader has waited for the
- * next one, in ms.
- */
+/** The last zxid of a follower, the commits or the log, and the leader's wait for the next one, in ms. */
 type Stall = { readonly zxid: Zxid.Zxid; readonly ms: number }
 
 export type Stalls = {
@@ -94,8 +91,8 @@ const reasonToResign = ({ stalls, end }: State, unloggedBytes: number): string |
   const { tickMs, syncLimitMs } = limitsOf(end.settings)
   const { unloggedBytesMax = usualSizes.protocol.unloggedBytesMax } = end.settings
   if (stalls.quorumMs > tickMs) return "lost its quorum: too few followers are synchronized"
-  // For example, its own disk hangs, and its followers are no quorum without it. They may be
-  // one with a server that it cannot reach, so an election can help.
+  // The leader's own disk may hang. Its followers may have a quorum with a server that it cannot
+  // reach, so an election can help.
   if (stalls.commits.ms > syncLimitMs) return `lost its quorum: nothing was committed for ${syncLimitMs} ms`
   return stalls.log.ms > syncLimitMs && unloggedBytes > unloggedBytesMax
     ? `resigned: ${unloggedBytes} bytes wait for its disk`
@@ -110,7 +107,7 @@ export const halfTick = (step: Step, unloggedBytes: number): void => {
   if (reason !== undefined) return step.endRole("Stalled", reason)
   const { syncLimitMs } = limitsOf(step.state.end.settings)
   const why = `the follower has acknowledged nothing for ${syncLimitMs} ms; check its disk`
-  // The clients of such a follower read from a server that cannot vote.
+  // Stalled followers are dropped, so that their clients move to another server.
   for (const [id, { ms }] of Object.entries(step.state.stalls.followers))
     if (ms > syncLimitMs) step.emit({ _tag: "DropFollower", follower: Number(id), why })
 }

@@ -1,4 +1,4 @@
-/** A step while it is taken, and the points at which a larger server can take part in it. */
+/** A step in progress, and the hooks through which a larger server takes part in it. */
 import { assert } from "../../../base/assert.ts"
 import type { ServerId } from "../../../base/ensemble.ts"
 import type { History } from "../../../base/history.ts"
@@ -11,7 +11,7 @@ import { hasEnded } from "./roles.ts"
 import type { Rules } from "./rules.ts"
 import type { Action, Output, ReceivedVote, RolePhase, State } from "./state.ts"
 
-/** A step while it is taken. `state` is replaced, and never changed in place. */
+/** A step in progress. `state` is replaced, and never changed in place. */
 export type Draft = {
   readonly parts: Parts
   state: State
@@ -65,7 +65,7 @@ export type Hooks<Step = Draft> = {
   roleLeft?(step: Step, before: ZabState): void
 }
 
-/** ZooKeeper's answers. */
+/** Hooks that change nothing. */
 export const noHooks: Hooks = {
   votedHistory: (_step, own) => own,
   admitsElectionInput: () => true,

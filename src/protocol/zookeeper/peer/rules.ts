@@ -1,6 +1,6 @@
 /**
  * The decisions of a server that combines election and Zab, separate from the steps that use them.
- * `rules` contains the decisions of the protocol. A mutant, which is a copy of the protocol with a
+ * `rules` contains the decisions of the protocol. A mutant, which is a copy of the protocol with an
  * injected bug, replaces one of them; the steps stay the same.
  */
 import type * as Zxid from "../../../base/zxid.ts"

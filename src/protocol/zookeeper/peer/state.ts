@@ -62,7 +62,7 @@ export type Settings = {
 }
 
 /**
- * The way to the end of a role. Each phase can be skipped, and `leave` returns to `Active`.
+ * The phases in which a role ends. Each can be skipped, and `leave` returns to `Active`.
  *
  *   leader:   Active ──► HandingOver ──► AwaitingDisk
  *   learner:  Active ──►   Pausing   ──► AwaitingDisk

@@ -1,5 +1,5 @@
 /**
- * The points at which a larger server can vary the discovery and the synchronization. ZooKeeper's
+ * The hooks through which a larger server varies the discovery and the synchronization. ZooKeeper's
  * protocol needs none of them: see `noZabHooks`.
  */
 import type { ServerId } from "../../../base/ensemble.ts"
@@ -8,7 +8,7 @@ import type { LearnerInfo } from "./packet.ts"
 import type { LearnerProgress, LearnerState, State } from "./state.ts"
 import type { Decision } from "./sync-decision.ts"
 
-/** The questions of Zab. Most of them come with ZooKeeper's answer, `usual`. */
+/** The hooks of Zab. Most of them get ZooKeeper's own result as `usual`. */
 export type ZabHooks = {
   /** The leader's record of a learner that has just introduced itself. */
   readonly introduced: (usual: LearnerState, leader: State, from: ServerId, info: LearnerInfo) => LearnerState
@@ -34,7 +34,7 @@ export type ZabHooks = {
   readonly wantsSnapshot: (protocolVersion: number) => boolean
 }
 
-/** ZooKeeper's answers. */
+/** Hooks that change nothing. */
 export const noZabHooks: ZabHooks = {
   introduced: (usual) => usual,
   epochQuorum: (usual) => usual,

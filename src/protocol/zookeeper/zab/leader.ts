@@ -141,7 +141,7 @@ const proposals = (id: ServerId, txns: readonly Txn[], committed: boolean): read
     ...(committed ? [send(id, { _tag: "COMMIT", zxid: txn.zxid })] : []),
   ])
 
-/** The single packets of a long history. */
+/** PROPOSAL and COMMIT for each transaction of a long history. */
 export const sendsOf = (to: ServerId, history: readonly Txn[]): readonly Output[] => proposals(to, history, true)
 
 /**
