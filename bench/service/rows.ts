@@ -117,7 +117,6 @@ export const publishedRows: ReadonlySet<string> = new Set([
   ...Object.values(roundTripsMs)
     .map(distantNames)
     .flatMap(({ follower, leader, watched, read }) => [follower, leader, watched, read]),
-  ...Object.values(freshnessNames),
 ])
 
 export const limitsOf = (part: ServicePart): Limits | undefined => (part in largeParts ? largeParts[part as LargePart] : undefined)
