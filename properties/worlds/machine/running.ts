@@ -106,18 +106,22 @@ export type Step = { readonly before: World; readonly event: Event; readonly act
 /** The limit of successive notifications, if these take no time. In practice, there are at most a few dozen. */
 export const notificationsMax = 1000
 
-/** Delivers notifications until there are none, and returns the steps. Each step takes the first one that `arriving` lists. */
-export const settling = (first: World): readonly Step[] => {
+/** Delivers notifications until there are none, and returns the steps; undefined if they do not end. Each step takes the first one that `arriving` lists. */
+const deliveries = (first: World): readonly Step[] | undefined => {
   const steps: Step[] = []
-  let before = first
-  for (;;) {
+  for (let before = first; steps.length <= notificationsMax; before = steps.at(-1)!.world) {
     const [event] = arriving(before)
     if (event === undefined) return steps
-    if (steps.length === notificationsMax) throw new Error(`servers send more than ${notificationsMax} notifications without end`)
     const { world, action } = after(before, event)
     steps.push({ before, event, action, world })
-    before = world
   }
+  return undefined
+}
+
+export const settling = (first: World): readonly Step[] => {
+  const steps = deliveries(first)
+  if (steps === undefined) throw new Error(`servers send more than ${notificationsMax} notifications without end`)
+  return steps
 }
 
 /** The state after `settling`. */
@@ -149,11 +153,16 @@ const fairStepsMax = 2000
 /** True if a run without faults reaches the goal. It takes the possible events in a pseudo-random order, and notifications take no time. */
 export const reachesFairly = (first: World, isGoal: (world: World) => boolean): boolean => {
   const random = new Random(1)
-  let world = settled(first)
-  for (let steps = 0; steps < fairStepsMax && !isGoal(world); steps++) {
+  let world = first
+  for (let steps = 0; steps <= fairStepsMax; steps++) {
+    const delivered = deliveries(world)
+    // Notifications without end are a livelock, too.
+    if (delivered === undefined) break
+    world = delivered.at(-1)?.world ?? world
+    if (isGoal(world)) return true
     const events = possible(world).filter((event) => !isFault(event))
     if (events.length === 0) break
-    world = settled(after(world, events[random.between(0, events.length - 1)]!).world)
+    world = after(world, events[random.between(0, events.length - 1)]!).world
   }
-  return isGoal(world)
+  return false
 }

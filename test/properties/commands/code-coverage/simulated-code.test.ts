@@ -56,6 +56,9 @@ const instruments = new Set([
   "src/protocol/zookeeper/peer/peer.ts: createPeer",
   "src/base/plural.ts: counted",
   "src/protocol/zookeeper/peer/state.ts: actions",
+  // Only traces of simulated elections have these events.
+  "src/protocol/trace/writing.ts: establishEvent",
+  "src/protocol/trace/writing.ts: joinEvent",
   "src/store/storage/directory.ts: directoryOf",
   "src/store/storage/directory.ts: oneDirectory",
   "src/store/storage/log-scan.ts: scanLog",

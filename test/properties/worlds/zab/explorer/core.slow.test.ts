@@ -11,7 +11,9 @@ const callbacks: SearchCallbacks = { nowMs: () => 0, pause: async () => undefine
 describe("the comparison with ZabCore", () => {
   it("allows all steps of the protocol, and adds no states", async () => {
     const search = (properties: readonly string[]) => explore({ bound: "sync-observer", mutant: undefined, properties }, limits, callbacks)
-    expect(await search(coreRules)).toEqual({ ...(await search([])), outcome: { _tag: "Holds" } })
+    // The additional place of the comparison changes the fingerprints.
+    const { fingerprint: _, ...plain } = await search([])
+    expect(await search(coreRules)).toMatchObject({ ...plain, outcome: { _tag: "Holds" } })
   })
 
   it("names the rule of a wrong step of Zab", async () => {
