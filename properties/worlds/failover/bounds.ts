@@ -26,6 +26,8 @@ export const quickBounds = {
   "failure-3": { ...failure, marks: servers(3, "leader") },
   "failure-4-one": { ...failure, marks: servers(4, "leader"), unusualMax: 1 },
   "first-3": { ...first, marks: servers(3), isDisturbed: true },
+  "removal-2": { ...change, marks: servers(2, "removed") },
+  "addition-2": { ...change, marks: servers(2, "added") },
   "removal-3": { ...change, marks: servers(3, "removed") },
   "removal-4-linked": { ...change, marks: servers(4, "removed"), cutsMax: 0 },
   "addition-3": { ...change, marks: servers(3, "added") },

@@ -159,8 +159,8 @@ const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Pos
 
 const restOf = (queue: readonly Packet[], count: number): readonly Packet[] => (count === queue.length ? silent : queue.slice(count))
 
-/** Applies a fault that needs no step of a server. Returns false for all other events. */
-export const applyFault = (stage: Stage, event: Event, draft: Draft): boolean => {
+/** Applies a fault that needs no step of a server. Returns false for all other events. With `keepsUnread`, a cut drops no packet. */
+export const applyFault = (stage: Stage, event: Event, draft: Draft, keepsUnread = false): boolean => {
   const { _tag, server: at, other } = event
   const { layout } = stage
   switch (_tag) {
@@ -175,7 +175,7 @@ export const applyFault = (stage: Stage, event: Event, draft: Draft): boolean =>
           [at, other],
           [other, at],
         ] as const) {
-          draft.write(layout.channel(from, to), silent)
+          if (!keepsUnread) draft.write(layout.channel(from, to), silent)
           draft.write(layout.wire(from, to), undefined)
         }
       return true

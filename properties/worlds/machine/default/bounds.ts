@@ -1,6 +1,19 @@
 /** The bounds of the exploration of the default server. Each has all extensions, and the events that some of them need. */
 import { combinedBounds } from "./combined.ts"
-import { cuts, type DefaultBound, faults, first1, heals, loses, reconfigures, rest, second1, stopped, writes } from "./openings.ts"
+import {
+  confirms,
+  cuts,
+  type DefaultBound,
+  faults,
+  first1,
+  heals,
+  loses,
+  reconfigures,
+  rest,
+  second1,
+  stopped,
+  writes,
+} from "./openings.ts"
 
 /** Server 2 leads the others; with more servers, server 3 does. */
 const serving = { ...stopped, begun: true } as const
@@ -161,6 +174,17 @@ export const quickBounds = {
     budget: faults({ leave: 1 }),
     victims: [3],
     maxRound: 3,
+  },
+  // The deposed leader still has to read the replies of its former followers.
+  "deposed-unread": {
+    ...deposed,
+    features: ["leases", "early commit"],
+    opening: [rest(), confirms(2), writes(2), rest(2), ...deposed.opening],
+    fastDisks: [1, 3],
+    keepsUnread: true,
+    staysCut: true,
+    allowance: { Confirm: 2 },
+    budget: faults({ txns: 2 }),
   },
   "deposed-leader": { ...deposed, features: ["leases", "early commit"], allowance: { Confirm: 1 }, budget: faults({ txns: 2 }) },
   "deposed-five": {

@@ -71,12 +71,29 @@ const changeTo = (free: number, spares: number, voters: readonly number[]): Way 
   opening: [rest(), reconfigures(3 - spares, 0)],
 })
 
+/** All servers see that server 4 is added. Then `free` is cut off during these events, and is the only victim of faults when it returns. */
+const missesChange = (free: number, events: Way["opening"]): Way => {
+  const all = [1, 2, 3, 4]
+  const others = all.filter((id) => id !== free)
+  const healing = others.map((id) => heals(Math.min(id, free), Math.max(id, free)))
+  return {
+    free,
+    victims: [free],
+    voters: 4,
+    changes: { spares: 1, voters: [all, [1, 2, 3]] },
+    opening: [rest(), reconfigures(2, 0), rest(), ...cuts([free], others), ...events, rest(), ...healing],
+  }
+}
+
 const changes = {
   add: changeTo(4, 1, [1, 2, 3, 4]),
   "remove-follower": changeTo(4, 0, [1, 2, 3]),
   // With four voters, the handover has too many states.
   "remove-leader": { free: 3, changes: { spares: 0, voters: [[1, 3]] }, opening: [rest(), reconfigures(2, 0)] },
   observer: { free: 4, observers: 1, changes: { spares: 0, voters: [[1, 2, 4]] }, opening: [rest(), reconfigures(2, 0)] },
+  "missed-diff": missesChange(1, [reconfigures(2, 1), rest(), writes(2)]),
+  "missed-snap": { ...missesChange(1, [reconfigures(2, 1), rest(), writes(2)]), windowSize: 1 },
+  truncated: missesChange(2, [reconfigures(2, 1)]),
   restarts: { free: 3, recordedVoters: [1, 2], opening: [rest(3)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 

@@ -34,7 +34,11 @@ const modules: readonly Rules<string>[] = [
 ]
 
 /** The properties that the host of a default server checks. */
-export const decisionProperties: readonly string[] = [...modules.flatMap(({ formulas }) => Object.keys(formulas)), "ConfirmsOnlyLatest"]
+export const decisionProperties: readonly string[] = [
+  ...modules.flatMap(({ formulas }) => Object.keys(formulas)),
+  "ConfirmsOnlyLatest",
+  "KnowsItsMembers",
+]
 
 /** The module defines the names of the properties itself. */
 const renamed = (rules: Rules<string>): Rules<string> => ({

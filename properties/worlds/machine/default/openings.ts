@@ -40,6 +40,8 @@ export const loses = (id: number, kind: keyof typeof files = "gone"): Event => (
 
 export const writes = (id: number): Event => ({ _tag: "Propose", server: id - 1, other: 0 })
 
+export const confirms = (id: number): Event => ({ _tag: "Confirm", server: id - 1, other: 0 })
+
 export const heals = (one: number, other: number): Event => ({ _tag: "Heal", server: one - 1, other: other - 1 })
 
 export const reconfigures = (id: number, change: number): Event => ({ _tag: "Reconfigure", server: id - 1, other: change })

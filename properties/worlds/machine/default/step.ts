@@ -33,7 +33,7 @@ export const applyEvent = (stage: Stage, event: Event, draft: Draft): string => 
     if (_tag === "Replace") spend(draft, stage, _tag)
     return _tag
   }
-  if (applyFault(stage, event, draft)) {
+  if (applyFault(stage, event, draft, stage.constants.keepsUnread)) {
     resetLinks(draft, stage, event)
     return _tag
   }

@@ -11,6 +11,7 @@ import { standing } from "../../../../src/protocol/zookeeper/election/election.t
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import {
   committedConfiguration,
+  isInitial,
   type Members,
   type VersionedConfiguration,
 } from "../../../../src/protocol/zookeeper/reconfiguration/membership.ts"
@@ -70,7 +71,11 @@ export class DefaultTurn extends Turn {
   // The start
 
   override start(): void {
-    if (this.server.isStandalone === true) this.#change({ isStandalone: false })
+    // The standalone server is down for a while before it starts as a member.
+    if (this.server.isStandalone === true) {
+      this.action = "StopStandalone"
+      return this.#change({ isStandalone: false })
+    }
     super.start()
     if (this.#beats) this.beat()
   }
@@ -79,6 +84,7 @@ export class DefaultTurn extends Turn {
   override end(): void {
     const { peer } = this.server
     if (peer?.pacing !== undefined) this.#change({ peer: { ...peer, pacing: noMessages } })
+    this.#judgeMembers()
     super.end()
   }
 
@@ -268,6 +274,17 @@ export class DefaultTurn extends Turn {
   }
 
   // The members
+
+  /** While its disk is idle, a server goes by the last configuration in its log, or by that of its files if that one is newer. */
+  #judgeMembers(): void {
+    const { peer, disk, todo } = this.server
+    if (peer?.members === undefined || todo.length > 0) return
+    const { last, inFiles } = peer.members
+    const inLog = this.stage.configurations.lastIn(historyOf(disk))
+    const right = inLog === undefined || (!isInitial(inFiles) && inFiles.version > inLog.version) ? inFiles : inLog
+    if (last.version !== right.version)
+      this.#object("KnowsItsMembers", `server ${this.id} goes by the configuration ${last.text}, but its last one is ${right.text}`)
+  }
 
   /** A removed server keeps its files. */
   #keep(configuration: VersionedConfiguration | undefined): void {

@@ -92,6 +92,8 @@ export type Constants = Bound & {
   readonly opening?: readonly (Event | { readonly _tag: "Rest"; readonly paused: readonly ServerId[] })[]
   /** The servers that do not notice the opening until the exploration begins. */
   readonly paused?: readonly ServerId[]
+  /** True if the packets on the quorum port have reached their receivers when a link is cut, so that these can still read them. */
+  readonly keepsUnread?: boolean
   /** True if no cut heals. */
   readonly staysCut?: boolean
 }
