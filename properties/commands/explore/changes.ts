@@ -97,8 +97,8 @@ export type Effect = {
   readonly notRun: readonly Gap[]
   /** The changed files that no bound has loaded. */
   readonly notLoaded: readonly string[]
-  /** The changed files of the storage. The bounds of `explore disk` run them in another thread, and have no state graphs. */
-  readonly notMeasured: readonly string[]
+  /** True if the bounds of `explore disk` have run changed lines. They have no state graphs. */
+  readonly isOnDisk: boolean
   /** The bounds whose state graphs differ from those of the last commit; null if these are unknown. */
   readonly changedBounds: readonly string[] | null
   /** The command that goes further; null if the bounds show the whole edit. */
@@ -112,11 +112,10 @@ export const effectOf = (
   now: readonly Passed[],
   before: readonly Passed[] | undefined,
   near: readonly Passed[],
+  isOnDisk = false,
 ): Effect => {
-  const notMeasured = [...edits.keys()].filter((file) => file.startsWith("src/store/storage/"))
-  const measured = [...edits].filter(([file]) => !notMeasured.includes(file))
-  const notLoaded = measured.map(([file]) => file).filter((file) => !executed.has(file))
-  const notRun = measured.flatMap(([file, lines]) =>
+  const notLoaded = [...edits.keys()].filter((file) => !executed.has(file))
+  const notRun = [...edits].flatMap(([file, lines]) =>
     executed.has(file)
       ? gapsIn(file, executed.get(file)!).filter((gap) => lines.some((line) => gap.line <= line && line <= gap.lastLine))
       : [],
@@ -125,10 +124,10 @@ export const effectOf = (
     before?.some((one) => one.bound === bound && one.fingerprint === fingerprint) === true
   const changedBounds = before === undefined ? null : now.filter((one) => !isSame(one)).map(({ bound }) => bound)
   const [smallest] = near.filter(({ bound }) => bound.startsWith("machine")).toSorted((one, other) => one.states - other.states)
-  const campaign = `npm run campaign -- ${notMeasured.length > 0 ? "disk" : "server"}`
+  const campaign = `npm run campaign -- ${isOnDisk ? "disk" : "server"}`
   const further = smallest === undefined ? campaign : `npm run explore -- ${smallest.bound} --more leave,rounds`
-  const isWhole = notRun.length + notLoaded.length + notMeasured.length === 0 && changedBounds !== null && changedBounds.length > 0
-  return { notRun, notLoaded, notMeasured, changedBounds, next: isWhole ? null : further }
+  const isWhole = notRun.length + notLoaded.length === 0 && changedBounds !== null && changedBounds.length > 0
+  return { notRun, notLoaded, isOnDisk, changedBounds, next: isWhole ? null : further }
 }
 
 const comparison = (changed: Effect["changedBounds"]): string => {
@@ -138,12 +137,12 @@ const comparison = (changed: Effect["changedBounds"]): string => {
   return `The edit changes the state graphs of ${counted(changed.length, "bound")}, such as ${changed[0]}.`
 }
 
-export const effectLines = ({ notRun, notLoaded, notMeasured, changedBounds, next }: Effect): readonly string[] => {
+export const effectLines = ({ notRun, notLoaded, isOnDisk, changedBounds, next }: Effect): readonly string[] => {
   const missed = [...notRun.map(gapText), ...notLoaded.map((file) => `${file}: no bound loads this file`)]
   return [
     ...(missed.length === 0 ? [] : ["NOT EXERCISED: no bound has run this part of the edit:", ...missed.map((line) => `  ${line}`)]),
-    ...notMeasured.map((file) => `NOT MEASURED: the bounds of explore disk hold, but may not have run the edit of ${file}.`),
-    ...(notMeasured.length > 0 && changedBounds?.length === 0 ? [] : [comparison(changedBounds)]),
+    ...(isOnDisk ? ["The bounds of explore disk have run changed lines. They have no state graphs that would show an effect."] : []),
+    ...(isOnDisk && changedBounds?.length === 0 ? [] : [comparison(changedBounds)]),
     ...(next === null ? [] : [`Go further with: ${next}`]),
   ]
 }

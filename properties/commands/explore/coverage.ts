@@ -1,7 +1,7 @@
 /** Measures which code of `src` this thread runs. V8 counts only in modules that are loaded later, so this file imports none of them. */
 import { readFileSync } from "node:fs"
-import { type Profiler, Session } from "node:inspector"
 import { fileURLToPath } from "node:url"
+import { type BlockCounts, startCounting } from "../../engine/block-counts.ts"
 
 const root = new URL("../../../", import.meta.url)
 
@@ -19,7 +19,7 @@ export type Gap = {
 
 export const sourceOf = (file: string): string => readFileSync(fileURLToPath(new URL(file, root)), "utf8")
 
-const painted = ({ functions }: Profiler.ScriptCoverage, length: number): Uint8Array => {
+const painted = ({ functions }: BlockCounts[number], length: number): Uint8Array => {
   const ran = new Uint8Array(length)
   // An inner range overrides those around it.
   const ranges = functions.flatMap((one) => one.ranges).toSorted((a, b) => a.startOffset - b.startOffset || b.endOffset - a.endOffset)
@@ -28,17 +28,11 @@ const painted = ({ functions }: Profiler.ScriptCoverage, length: number): Uint8A
 }
 
 export class Coverage {
-  readonly #session = new Session()
+  readonly #counts = startCounting()
   readonly #total = new Map<string, Uint8Array>()
 
-  constructor() {
-    this.#session.connect()
-    this.#session.post("Profiler.enable")
-    this.#session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true })
-  }
-
   /** Adds counts, also those of another thread, and returns the code that they have run. */
-  add(scripts: readonly Profiler.ScriptCoverage[]): Executed {
+  add(scripts: BlockCounts): Executed {
     const executed = new Map<string, Uint8Array>()
     for (const script of scripts) {
       if (!script.url.startsWith(`${root.href}src/`)) continue
@@ -52,14 +46,9 @@ export class Coverage {
     return executed
   }
 
-  /** The code that has run since the last call. V8 answers a session of the same thread at once. */
+  /** The code that this thread has run since the last call. */
   take(): Executed {
-    let scripts: readonly Profiler.ScriptCoverage[] = []
-    this.#session.post("Profiler.takePreciseCoverage", (error, taken) => {
-      if (error !== null) throw error
-      scripts = taken.result
-    })
-    return this.add(scripts)
+    return this.add(this.#counts())
   }
 
   /** The code that has run so far. */

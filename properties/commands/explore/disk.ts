@@ -4,6 +4,7 @@ import { reportLines, styleOf, testedBy } from "../../../src/cli/report/layout.t
 import { diskMutantNames } from "../../campaigns/disk/mutants.ts"
 import { reportOf } from "../../campaigns/disk/report.ts"
 import { simulator } from "../../campaigns/disk/tests.ts"
+import type { BlockCounts } from "../../engine/block-counts.ts"
 import {
   integer,
   known,
@@ -48,6 +49,8 @@ export type DiskSearch = {
   readonly only?: Choice | undefined
   readonly mutant?: string | undefined
   readonly verbose?: boolean
+  /** Gets the code that the bounds have run, if all of them hold. */
+  readonly ran?: ((counts: BlockCounts) => void) | undefined
 }
 
 const report = async (thread: Thread, name: string, finding: Finding, search: DiskSearch): Promise<readonly string[]> => {
@@ -76,8 +79,8 @@ const report = async (thread: Thread, name: string, finding: Finding, search: Di
 
 /** Returns the exit code. */
 export const exploreDisk = async (search: DiskSearch, print: Print): Promise<number> => {
-  const { names = Object.keys(quickBounds), only, mutant } = search
-  const thread = simulator(mutant)
+  const { names = Object.keys(quickBounds), only, mutant, ran } = search
+  const thread = simulator(mutant, ran !== undefined)
   let [allPoints, allImages, incomplete] = [0, 0, 0]
   try {
     for (const name of names) {
@@ -93,6 +96,7 @@ export const exploreDisk = async (search: DiskSearch, print: Print): Promise<num
         { passed: { bound: `disk --bound ${name}`, disks: images, crashPoints: found.points, sequences, seconds } },
       )
     }
+    ran?.(await thread.call("blockCounts", undefined))
   } finally {
     await thread.close()
   }

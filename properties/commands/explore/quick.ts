@@ -9,7 +9,7 @@ import { quickBounds } from "../../worlds/machine/default/bounds.ts"
 import * as Service from "../../worlds/service/bounds.ts"
 import { committedResults, effectLines, effectOf, type Passed, touches, uncommittedEdits } from "./changes.ts"
 import type { Coverage } from "./coverage.ts"
-import { exploreDisk } from "./disk.ts"
+import { type DiskSearch, exploreDisk } from "./disk.ts"
 import { exploreFailover } from "./failover.ts"
 import { machineExploration } from "./machine.ts"
 import { type Format, formatOptions, outputOf, type Print } from "./output.ts"
@@ -48,7 +48,7 @@ export const partOf =
     return missing.size > 0 ? 1 : 0
   }
 
-const partsOf = (format: Format): readonly Part[] => [
+const partsOf = (format: Format, ran: DiskSearch["ran"]): readonly Part[] => [
   partOf(machineExploration as Exploration<string, string>, Object.keys(quickBounds), actionNames, format),
   partOf(
     serviceExploration as Exploration<string, string>,
@@ -57,7 +57,7 @@ const partsOf = (format: Format): readonly Part[] => [
     format,
   ),
   (print, passed) => exploreFailover(undefined, undefined, print, passed),
-  (print) => exploreDisk({}, print),
+  (print) => exploreDisk({ ran }, print),
 ]
 
 const options = { changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"), ...formatOptions }
@@ -78,8 +78,10 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
     if (edits !== undefined && touches(edits, coverage!.take())) near.push(one)
     if (!format.json) print(`${one.bound.padEnd(46)}${count(one.states).padStart(9)} states${one.seconds.toFixed(1).padStart(7)} s`)
   }
+  let isOnDisk = false
+  const ran: DiskSearch["ran"] = edits && ((counts) => (isOnDisk = touches(edits, coverage!.add(counts))))
   coverage?.take()
-  for (const part of parts(format)) {
+  for (const part of parts(format, ran)) {
     let hasPrinted = false
     const code = await part((...line) => {
       hasPrinted = true
@@ -93,7 +95,7 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   }
   const states = bounds.reduce((sum, one) => sum + one.states, 0)
   print(`\n${machineExploration.caveat}\n\nAll properties hold in the ${count(states)} states of ${counted(bounds.length, "bound")}.`)
-  const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near)
+  const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near, isOnDisk)
   for (const line of effect === undefined ? [] : effectLines(effect)) print(line)
   if (!format.json) return output.end(0)
   console.log(JSON.stringify({ verdict: "holds", bounds, ...(effect && { changes: effect }) }))

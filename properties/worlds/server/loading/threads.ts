@@ -1,7 +1,6 @@
 /** Starts threads in which functions of Node.js are simulated. */
 import { type Functions, startThreads, type Threads } from "../../../engine/threads.ts"
-import type { ThreadData } from "./thread.ts"
-import type { Simulator } from "../../../engine/scenarios/code.ts"
+import type { Counting, ThreadData } from "./thread.ts"
 
 /** The file that each thread executes first. In an installed package, this file is a part of the bundle. */
 const thread = new URL("thread.ts", import.meta.url)
@@ -13,10 +12,11 @@ export const simulationThreads = <Program extends Functions>(
   program: URL,
   count: number,
   mutant?: ThreadData["mutant"],
-): Threads<Program> => startThreads(thread, count, { program: program.href, mutant } satisfies ThreadData)
+  isCounted = false,
+): Threads<Program & Counting> => startThreads(thread, count, { program: program.href, mutant, isCounted } satisfies ThreadData)
 
 /** The simulator of a campaign. */
 export const simulatorOf =
-  <Program extends Functions>(program: URL): Simulator<Program> =>
-  (mutant) =>
-    simulationThreads(program, 1, mutant)
+  <Program extends Functions>(program: URL) =>
+  (mutant: ThreadData["mutant"], isCounted = false): Threads<Program & Counting> =>
+    simulationThreads<Program>(program, 1, mutant, isCounted)

@@ -43,9 +43,9 @@ it("names changed code that has not run, and files that no bound loads", () => {
   ])
 })
 
-it("claims nothing about an edit of the storage", () => {
-  expect(effectLines(effectOf(new Map([["src/store/storage/log.ts", [1]]]), executed, before, before, []))).toEqual([
-    expect.stringMatching(/^NOT MEASURED: .* src\/store\/storage\/log.ts/),
+it("compares no state graphs for an edit that the bounds of the disk have run", () => {
+  expect(effectLines(effectOf(editOf("export const slowBeats"), executed, before, before, [], true))).toEqual([
+    expect.stringMatching(/^The bounds of explore disk have run changed lines/),
     "Go further with: npm run campaign -- disk",
   ])
 })
@@ -54,7 +54,7 @@ it("suggests the smallest bound that runs an edit without effect", () => {
   expect(effectOf(editOf("export const slowBeats"), executed, before, before, before)).toEqual({
     notRun: [],
     notLoaded: [],
-    notMeasured: [],
+    isOnDisk: false,
     changedBounds: [],
     next: "npm run explore -- machine --bound small --more leave,rounds",
   })

@@ -1,6 +1,7 @@
 /** The command line of `explore disk`. */
 import { afterEach, expect, it, vi } from "vitest"
-import { diskCommand } from "../../../../properties/commands/explore/disk.ts"
+import { diskCommand, exploreDisk } from "../../../../properties/commands/explore/disk.ts"
+import type { BlockCounts } from "../../../../properties/engine/block-counts.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -13,6 +14,17 @@ const run = async (...args: readonly string[]): Promise<{ readonly code: number;
 
 it("counts the disks of a bound in which all properties hold", async () => {
   expect(await run("--bound", "new-server")).toEqual({ code: 0, text: expect.stringMatching(/hold for the [\d,]{3,} disks/) as string })
+})
+
+it("tells which code of the storage a bound has run", async () => {
+  const calls = new Map<string, number>()
+  const ran = (counts: BlockCounts): void => {
+    for (const { functionName, ranges } of counts.flatMap(({ url, functions }) => (url.includes("/src/") ? functions : [])))
+      calls.set(functionName, ranges[0]!.count)
+  }
+  expect(await exploreDisk({ names: ["new-server"], ran }, () => undefined)).toBe(0)
+  expect(calls.get("openDatabase")).toBeGreaterThan(0)
+  expect([...calls.values()]).toContain(0)
 })
 
 it("reports the tasks, the crash and the false formula, and a command that repeats them", async () => {

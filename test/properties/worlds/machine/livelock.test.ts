@@ -5,6 +5,7 @@ import { Packing } from "../../../../properties/worlds/machine/packing.ts"
 import { comingToRest } from "../../../../properties/worlds/machine/running.ts"
 import { first, protocol, type Rules, stageOf } from "../../../../properties/worlds/machine/world.ts"
 import type { Server } from "../../../../src/protocol/server/state.ts"
+import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
 
 /** Each learner loses its leader at NEWLEADER. */
 const around = ({ start, step }: Server): Server => ({
@@ -25,6 +26,19 @@ const violatedWith = (rules: Rules) => {
 
 it("ServesAtRest refuses a livelock that the limit of rounds has stopped", () => {
   expect(violatedWith({ ...protocol, around })).toEqual(["ServesAtRest"])
+})
+
+it("ServesAtRest refuses notifications without end", () => {
+  const echoing = (server: Server): Server => ({
+    start: server.start,
+    step: (state, input) => {
+      const result = around(server).step(state, input)
+      if (input._tag !== "Notified") return result
+      const output = { _tag: "Send", to: input.notification.from, notification: standing(result.state.election) } as const
+      return { ...result, outputs: [...result.outputs, { _tag: "Election", output }] }
+    },
+  })
+  expect(violatedWith({ ...protocol, around: echoing })).toEqual(["ServesAtRest"])
 })
 
 it("it accepts the same state if the servers go on to serve", () => {
