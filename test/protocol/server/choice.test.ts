@@ -1,5 +1,6 @@
 /** The election among zoocheck's servers, at server 1 of three. test/spec/rules compares its rules with the specification. */
 import { describe, expect, it } from "vitest"
+import { majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
 import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"
@@ -131,6 +132,11 @@ describe("a server that cannot hear an established leader", () => {
   it("keeps its read-only clients if it has missed the election", () => {
     const readOnly: State = { ...run(beside, beat, beat, beat, beat).state, isReadOnly: true }
     expect([roleAfter(readOnly, ...waits(4, 5)), roleAfter(readOnly, chooses(2, 3), ...waits(4, 5))]).toEqual(["LOOKING", "FOLLOWING"])
+  })
+
+  it("keeps its read-only clients if it reaches no quorum", () => {
+    const { state } = run(lookingWith({}, majority([1, 2, 3, 4, 5])), beat, ...connects(2), chooses(2, 2))
+    expect([true, false].map((isReadOnly) => roleAfter({ ...state, isReadOnly }, ...waits(4, 5)))).toEqual(["LOOKING", "FOLLOWING"])
   })
 
   it("takes no word about its own former role", () => {

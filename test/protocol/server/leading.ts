@@ -60,7 +60,8 @@ export const run = (first: State, ...inputs: readonly Input[]): Run => {
   return { state, outputs, lines }
 }
 
-export const lookingWith = (files: Partial<Parameters<typeof start>[1]>): State => start(settings, { ...recovered, ...files }).state
+export const lookingWith = (files: Partial<Parameters<typeof start>[1]>, ensemble = three): State =>
+  start({ ...settings, election: { ...settings.election, ensemble }, zab: { ...settings.zab, ensemble } }, { ...recovered, ...files }).state
 
 export const looking = lookingWith({})
 const [connected, info, promise] = joins(2) as readonly [Input, Input, Input]
