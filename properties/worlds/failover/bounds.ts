@@ -11,7 +11,8 @@ const servers = (count: number, ...marks: readonly Mark[]): Bound["marks"] => [
 const restart = { start: "restart", states: statesOf.restart } as const
 const failure = { start: "failure", states: statesOf.failure } as const
 const first = { start: "first", states: statesOf.first } as const
-const change = { start: "restart", states: statesOf.change } as const
+const change = { start: "restart", states: statesOf.change.filter((state) => state !== "relisted") } as const
+const byRestarts = { start: "restart", states: ["current", "down", "relisted"] } as const
 
 /** The states that change the quorums. */
 const absent = ["current", "down", "promised", "emptied"] as const
@@ -31,6 +32,8 @@ export const quickBounds = {
   "removal-3": { ...change, marks: servers(3, "removed") },
   "removal-4-linked": { ...change, marks: servers(4, "removed"), cutsMax: 0 },
   "addition-3": { ...change, marks: servers(3, "added") },
+  "relisted-addition": { ...byRestarts, marks: servers(4, "added"), cutsMax: 0 },
+  "relisted-removal": { ...byRestarts, marks: servers(4, "removed"), cutsMax: 0 },
   "observer-3-one": { ...restart, marks: servers(4, "observer"), unusualMax: 1, cutsMax: 1 },
   "apache-3-one": { ...failure, marks: servers(3, "leader", "apache"), unusualMax: 1 },
   "ports-3-first": { ...first, marks: servers(3), isMuted: true },

@@ -28,6 +28,7 @@ const constantsOf = (situation: Situation, isPlain: boolean): Constants => {
     observers: count("observer"),
     apache: idsWith(situation, ({ mark }) => isPlain || mark === "apache"),
     ...(count("removed") + count("added") > 0 && { spares: count("added") }),
+    ...(situation.servers.some(({ state }) => state === "relisted") && { byRestarts: true }),
     isNew: situation.start === "first",
     isPlain,
     tickMs: 2000,
@@ -122,6 +123,8 @@ const withDisks = (first: World, situation: Situation): World => {
     parts[stage.layout.server(at)] = down(files)
     if (state === "applied" && voters.includes(at + 1))
       parts[processPlace(stage, at)] = { ...processAt(first, at), inFiles: stage.configurations.lastIn(files.disk.log) }
+    if (state === "relisted" && voters.includes(at + 1))
+      parts[processPlace(stage, at)] = { ...processAt(first, at), inFiles: stage.configurations.inTxn(write(0, 0, change))! }
   }
   return { stage, parts }
 }

@@ -79,8 +79,9 @@ const oracleWith =
     if (!reaches(running)) return "NoQuorum"
     if (!reaches(intact))
       return groups.some((group) => (!isMixed && !changes && allows("Fills", group)) || allows("GivesUp", group)) ? "due" : "TooFewIntact"
-    // A candidate counts by the last configuration in its own log. (Spec: CanLead in module Borrowing.)
-    const votersFor = (id: number): readonly number[] => (historyOf(serverAt(world, id - 1).disk).some(changesMembers) ? after : before)
+    // A candidate counts by the last configuration in its own log or files. (Spec: CanLead in module Borrowing.)
+    const votersFor = (id: number): readonly number[] =>
+      stateOf(id) === "relisted" || historyOf(serverAt(world, id - 1).disk).some(changesMembers) ? after : before
     const leadsAmong = (among: readonly number[]): boolean => among.some((s) => holds("MayLead", s, among, votersFor(s)))
     const isInGroup = groups.some((group) => leadsAmong(group.filter((id) => intact.includes(id))))
     if (isMixed) return isInGroup ? "due" : "BesideApache"

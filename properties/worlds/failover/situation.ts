@@ -26,6 +26,7 @@ export const states = {
   standalone: "has the files of a standalone server",
   changed: "has the membership change in its log",
   applied: "has committed the membership change",
+  relisted: "has the new members in its zoo.cfg, as in a membership change by restarts",
   misled: "has missed the last epoch, and has an uncommitted membership change of the one before",
 } as const
 
@@ -90,7 +91,7 @@ export const statesOf = {
   first: ["new", "down", "standalone"],
   restart: ["current", "down", "behind", "ahead", "outdated", "promised", "emptied", "damaged", "hung"],
   failure: ["current", "down", "behind", "emptied", "hung", "restarted"],
-  change: ["current", "down", "changed", "applied", "misled"],
+  change: ["current", "down", "changed", "applied", "misled", "relisted"],
 } as const satisfies Readonly<Record<Start | "change", readonly State[]>>
 
 const checked = (situation: Situation): Situation => {

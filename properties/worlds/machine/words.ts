@@ -53,7 +53,7 @@ export const eventText = (world: World, { _tag, server, other }: Event): string 
       return isDefault(world.stage) ? `a timing extension of ${id(server)} ${world.stage.commands[other]?.text}` : id(server)
     case "Reconfigure":
       return isDefault(world.stage)
-        ? `${id(server)}: the voters become ${world.stage.constants.changes?.voters[other]?.join(", ")}`
+        ? `${id(server)}: changes the voters toward ${world.stage.constants.changes?.voters[other]?.join(", ")}`
         : id(server)
     case "Cut":
     case "Heal":

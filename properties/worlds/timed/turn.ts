@@ -89,7 +89,7 @@ export class TimedTurn extends Turn {
       { ...settings[this.at]!, role },
       this.process.inFiles,
       this.server.tree,
-      constants.spares !== undefined,
+      constants.spares !== undefined && constants.byRestarts !== true,
     )
   }
 

@@ -33,6 +33,8 @@ export type Constants = Bound & {
   readonly observerDelayMs: number
   /** Only with `reconfigEnabled`: the number of voters that are no members at the start. */
   readonly spares?: number
+  /** True if the servers lack `reconfigEnabled` despite `spares`, because their files list different members. */
+  readonly byRestarts?: boolean
 }
 
 /** The highest counter of a zxid in the models of module SyncProperties. */

@@ -221,6 +221,16 @@ export const quickBounds = {
     budget: faults({ txns: 1 }),
     fastDisks: all,
   },
+  // Two of three voters are replaced, which takes several steps.
+  "member-chain": {
+    ...serving,
+    features: ["membership change"],
+    voters: 5,
+    changes: { spares: 2, voters: [[2, 4, 5]] },
+    allowance: { Reconfigure: 4 },
+    prompt: [1, 2, 3, 4, 5],
+    maxRound: 4,
+  },
   // The leader fails during its own removal, so the servers elect with different configurations.
   "member-crash": {
     ...serving,

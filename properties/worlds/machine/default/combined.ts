@@ -61,6 +61,7 @@ const starts = {
   foreign: startsWith("foreign"),
   copy: startsWith("copy"),
   "same-zxids": startsWith("sameZxids"),
+  "without-ids": { free: 1, withId: [], opening: [rest(1)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 
 /** Server 2 leads three voters, and server 3 four. */

@@ -9,9 +9,9 @@ export const shortageUnused =
 const modules: readonly Rules<string>[] = [
   {
     module: "Identity",
-    variables: ["Server", "id", "stored", "self"],
-    unused: ["Voter", "MaxIds", "leader", "learners", "told", "drawn", "history"],
-    formulas: { OneId: "OneId", IdIsRecorded: "MayTell(self)" },
+    variables: ["Server", "Voter", "id", "stored", "learners", "self"],
+    unused: ["MaxIds", "leader", "told", "drawn", "history"],
+    formulas: { OneId: "OneId", IdIsRecorded: "MayTell(self)", MayDraw: "MayDraw(self)" },
   },
   {
     module: "StartingAnew",

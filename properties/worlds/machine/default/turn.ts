@@ -1,6 +1,6 @@
 /** The host of a default server during one event. It lets the modules of the extensions judge the decisions that it sees. */
 import type { PlainData } from "../../../../packages/tla/src/index.ts"
-import { ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
+import { type Ensemble, ensembleOf, type Member } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { noMessages } from "../../../../src/protocol/extensions/heartbeats/pacing.ts"
 import { extensionOf, type Heartbeat, heartbeatVersion, noId } from "../../../../src/protocol/extensions/messages.ts"
@@ -39,6 +39,7 @@ const treeOf = (isEmpty: boolean | undefined, peerEpoch: number): string =>
   isEmpty !== true ? "nodes" : peerEpoch < 0 ? "unknown" : "empty"
 
 const storedId = ({ identity }: Server): number => identity?.id ?? noId
+const knownId = (server: Server): number => server.peer?.identity?.id ?? storedId(server)
 const isStandalone = (server: Server): boolean => server.isStandalone === true
 const lostFilesOf = ({ loss, disk }: Server): PlainData => {
   const history = historyOf(disk).length
@@ -107,6 +108,7 @@ export class DefaultTurn extends Turn {
     if (actions.includes("StopWaiting")) this.#judgeGivingUp(result.state)
     if (input?._tag === "Truncated" || input?._tag === "SnapshotInstalled")
       this.inputs.push({ _tag: "LogReplaced", configuration: this.stage.configurations.lastIn(this.server.tree) })
+    if (before?.identity?.id === noId && result.state.zab.role === "LEADING") this.#judgeDrawing(result.state)
     if (input?._tag === "IdentityStored") this.#judgeIds()
     super.done(before, input, result)
   }
@@ -231,6 +233,19 @@ export class DefaultTurn extends Turn {
     this.#judge("OneId", { Server: setOf(stored.flatMap((id, at) => (id === foreignId ? [] : [at + 1]))), stored })
   }
 
+  /** A leader has drawn its id if no other server has it. */
+  #judgeDrawing({ identity, zab: { learners, settings } }: State): void {
+    if (identity === undefined || identity.id === noId) return
+    const idOf = (id: number): number => this.#read(id - 1, knownId)
+    if (positionsOf(this.stage).some((at) => at !== this.at && idOf(at + 1) === identity.id)) return
+    const synchronized = settings.ensemble.members.filter((_, at) => learners[at]?.progress === "SERVING")
+    this.#judge("MayDraw", {
+      self: this.id,
+      Voter: votersOf(settings.ensemble),
+      learners: { "#fn": [[this.id, setOf(synchronized.map(({ id }) => ({ server: id, id: idOf(id) })))]] },
+    })
+  }
+
   startAnew(): void {
     const { peer, tree, todo, loss, identity, reports = {} } = this.server
     const { id = noId } = todo.findLast((task) => task._tag === "StoreIdentity") ?? identity ?? {}
@@ -279,11 +294,18 @@ export class DefaultTurn extends Turn {
   #judgeMembers(): void {
     const { peer, disk, todo } = this.server
     if (peer?.members === undefined || todo.length > 0) return
-    const { last, inFiles } = peer.members
+    const { last, inFiles, borrowed } = peer.members
     const inLog = this.stage.configurations.lastIn(historyOf(disk))
     const right = inLog === undefined || (!isInitial(inFiles) && inFiles.version > inLog.version) ? inFiles : inLog
-    if (last.version !== right.version)
-      this.#object("KnowsItsMembers", `server ${this.id} goes by the configuration ${last.text}, but its last one is ${right.text}`)
+    const othersIn = ({ members }: Ensemble): string =>
+      members.flatMap(({ id, role }) => (id !== this.id && role === "participant" ? id : [])).join(", ")
+    // A learner keeps the members with which its role began, and the rule CountsLastConfiguration checks a leader.
+    const counted = peer.zab.role !== "LOOKING" || borrowed !== undefined ? last.ensemble : peer.zab.settings.ensemble
+    if (last.version !== right.version || othersIn(counted) !== othersIn(right.ensemble))
+      this.#object(
+        "KnowsItsMembers",
+        `server ${this.id} counts the voters ${othersIn(counted)} of ${last.text}, but has ${othersIn(right.ensemble)} in ${right.text}`,
+      )
   }
 
   /** A removed server keeps its files. */
@@ -296,14 +318,17 @@ export class DefaultTurn extends Turn {
     if (isCommitted) this.#keep(this.stage.configurations.inTxn(txn))
   }
 
-  /** Proposes these members. Returns false if the leader must refuse, or would need several steps. */
+  /** Proposes these members, or the next step toward them. Returns false if the leader must refuse. */
   reconfigure(members: readonly Member[]): boolean {
     const peer = this.server.peer!
     const { last } = peer.members!
     const after = ensembleOf(members)
     if (turnOf(members, peer.zab, last.version, undefined, changesMembers) === "blocked") return false
-    if (nextMembers(peer.zab, { before: last.ensemble, after, participantsMin: 2 }) !== after) return false
-    const input = proposalOf(peer, () => this.stage.configurations.payloadOf(this.id, after, false))
+    const next = nextMembers(peer.zab, { before: last.ensemble, after, participantsMin: 2 })
+    if (typeof next === "string") return false
+    const input = proposalOf(peer, () =>
+      this.stage.configurations.payloadOf(this.id, ensembleOf(next.members.toSorted((one, other) => one.id - other.id)), false),
+    )
     if (input !== undefined) this.feed(input)
     return input !== undefined
   }

@@ -149,6 +149,9 @@ const machineFor = (constants: Constants, rules: Machine.Rules, usual: StateMach
 
 const ensembleId = 0x100
 
+const subsetsOf = (members: readonly Member[]): readonly (readonly Member[])[] =>
+  members.reduce<readonly (readonly Member[])[]>((sets, member) => sets.flatMap((set) => [set, [...set, member]]), [[]])
+
 /** The initial state: all servers are down. */
 export const first = (constants: Constants, rules: Machine.Rules, judge: Judge): Machine.World => {
   const usual = Machine.stageOf(settingOf(constants), rules)
@@ -158,7 +161,8 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
   const ids = ensemble.members.map(({ id }) => id)
   const targets = (changes?.voters ?? []).map((voters) => ensemble.members.filter(({ id }) => voters.includes(id)))
   // The numbers of configurations must not depend on the order of the search.
-  for (const members of targets) configurations.payloadOf(0, ensembleOf(members), false)
+  for (const members of [...targets, ...(changes === undefined ? [] : subsetsOf(ensemble.members))])
+    if (members.some(({ role }) => role === "participant")) configurations.payloadOf(0, ensembleOf(members), false)
   const alone = replacements[standalone]!.of(Machine.down({ disk: Machine.partOf(Machine.first(usual), layout.server(0)).disk }))
   const stage: Stage = {
     ...usual,
