@@ -36,7 +36,7 @@ export const exemptions = {
   },
   PartialPartition: {
     reason: "No leader is due while each server that reaches a quorum needs a newer history than its own for it",
-    limit: ["the-service-can-pause", "needs a server with a newer history"],
+    limit: ["the-service-can-pause", "A server with a newer history cannot"],
     run: "timed/exempt-PartialPartition.json",
   },
   ChangeInProgress: {
@@ -67,7 +67,7 @@ export const exemptions = {
   },
   RemovedWithId: {
     reason: "Runs omit a change of members after which only removed servers would know the id",
-    limit: ["the-service-can-pause", "can keep an ID of its own"],
+    limit: ["the-service-can-pause", "can keep another ensemble ID"],
     run: "timed/exempt-RemovedWithId.json",
   },
   FirstWritesSeemBackup: {

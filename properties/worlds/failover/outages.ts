@@ -2,7 +2,7 @@
 import { exemptions } from "../../engine/exemptions.ts"
 
 export const outages = {
-  NoQuorum: { text: "no server reaches a quorum", limit: "if no server reaches a quorum" },
+  NoQuorum: { text: "no server reaches a quorum", limit: "a candidate must reach a quorum" },
   TooFewIntact: { text: "each quorum needs a server that has lost its files", limit: exemptions.TooFewIntact.limit[1] },
   PartialPartition: {
     text: "a partial partition hides a newer history, or divides a new ensemble",
