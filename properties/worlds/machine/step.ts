@@ -149,7 +149,7 @@ const deliver = (turn: Turn, stage: Stage, draft: Draft, at: Position, from: Pos
   if (replaced === undefined) {
     const packet = draft.read(channel, firstOf)
     draft.removeFirst(channel)
-    return packet === undefined ? undefined : turn.feed({ _tag: "Received", from: id, packet: asReceived(packet) })
+    return packet === undefined ? undefined : turn.receive(id, asReceived(packet))
   }
   const isLast = arrived + 1 === replaced.inputs.length
   turn.server = { ...turn.server, arrived: isLast ? 0 : arrived + 1 }

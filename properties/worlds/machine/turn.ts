@@ -85,6 +85,10 @@ export class Turn implements Host {
     return this.stage.identities
   }
 
+  receive(from: number, packet: Packet): void {
+    this.feed({ _tag: "Received", from, packet })
+  }
+
   /** True if this leader synchronizes its learners as Apache's do. */
   isApache(_leader: Position): boolean {
     return this.stage.apacheLeaders

@@ -93,6 +93,17 @@ export class TimedTurn extends Turn {
     )
   }
 
+  /** A process compares its leader's fingerprint before it continues its history. That matters after a majority has lost its files. */
+  override receive(from: number, packet: Packet): void {
+    const leader = this.positionOf(from)
+    if ((packet._tag !== "DIFF" && packet._tag !== "TRUNC") || !this.knowsIds() || this.isApache(leader)) return super.receive(from, packet)
+    const zxid = packet._tag === "TRUNC" ? packet.zxid : this.server.peer!.zab.processed
+    const payloadIn = ({ disk }: Server): unknown => historyOf(disk).find((txn) => Zxid.equal(txn.zxid, zxid))?.payload
+    const [own, leaders] = [this.server, this.#part<Server>(this.stage.layout.server(leader))].map(payloadIn)
+    if (own === undefined || leaders === undefined || own === leaders) return super.receive(from, packet)
+    this.feed({ _tag: "TruncationImpossible", from, zxid, why: "the leader has another history" })
+  }
+
   protected override knowsIds(): boolean {
     return !isApache(this.stage, this.at)
   }
