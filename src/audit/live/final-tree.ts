@@ -33,6 +33,7 @@ const pollIntervalMs = 200
  * leader can answer before it has applied the last transactions.
  */
 const readingsMin = 4
+const leaderChanges = "the leader keeps changing after the workload, so abandoned sessions cannot expire; end the faults with the workload"
 const decoder = new TextDecoder()
 
 /** Waits until each server answers. @throws NotAudited after the time limit */
@@ -64,14 +65,23 @@ const ownersOf = async (client: Client, root: string): Promise<ReadonlySet<strin
   return new Set(owners.flat().map(sessionText))
 }
 
-/** Waits until only active sessions have ephemeral nodes, or until the time limit. */
+/**
+ * Waits until only active sessions have ephemeral nodes, or until the time limit, which allows for one new leader.
+ * @throws NotAudited if more leaders have restarted the timeouts of the sessions
+ */
 const untilExpired = async ({ servers, root, living, timeoutMs, expiryMaxMs, signal }: FinalTreeOptions): Promise<void> => {
   const until = performance.now() + expiryMaxMs
   const [{ name, client }] = servers as readonly [Server]
+  const epochs = new Set<number>()
   for (;;) {
     const sessions = await living()
     const owners = await replyTo(`${name}: the ephemeral nodes`, ownersOf(client, root), timeoutMs, signal)
-    if ([...owners].every((owner) => owner === "" || sessions.has(owner)) || performance.now() >= until) return
+    if ([...owners].every((owner) => owner === "" || sessions.has(owner))) return
+    epochs.add(client.session.lastZxid.epoch)
+    if (performance.now() >= until) {
+      if (epochs.size <= 2) return
+      throw new NotAudited(leaderChanges)
+    }
     await sleep(pollIntervalMs, undefined, { signal })
   }
 }
@@ -174,7 +184,7 @@ export const readFinalTree = async (options: FinalTreeOptions): Promise<FinalTre
         reason = undefined
       }
     } catch (error) {
-      if (!(error instanceof NotAudited)) throw error
+      if (!(error instanceof NotAudited) || error.message === leaderChanges) throw error
       reason = error.message
     }
     if (reason !== undefined && performance.now() >= until && reading >= readingsMin)

@@ -1,5 +1,5 @@
 // The final tree and the list of active sessions belong together, even if sessions expire meanwhile.
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { readFinalTree } from "../../../src/audit/live/final-tree.ts"
 import type { Client } from "../../../src/client/client.ts"
 import { ConnectionLoss } from "../../../src/client/error.ts"
@@ -41,6 +41,23 @@ describe("the final tree", () => {
     expect(differences).toEqual([])
     const owners = [...last.nodes.values()].flatMap(({ owner }) => (owner === "" ? [] : [owner]))
     expect(new Set(owners)).toEqual(last.sessions)
+  })
+
+  it.each([
+    [1, "a tree"],
+    [3, expect.stringContaining("the leader keeps changing") as string],
+  ])("with the node of an abandoned session after %i new leaders is %s", async (leaders, expected) => {
+    const server = serverWith(new Set([2n]))
+    let polls = 0
+    const living = async (): Promise<ReadonlySet<string>> => {
+      Object.assign(server.client.session, { lastZxid: { epoch: 1 + Math.min(polls++, leaders), counter: 1 } })
+      return new Set()
+    }
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => polls)
+    onTestFinished(() => clock.mockRestore())
+    const { signal } = new AbortController()
+    const reading = readFinalTree({ servers: [server], root: "/root", living, timeoutMs: 1000, expiryMaxMs: 3, signal })
+    expect(await reading.then(() => "a tree", String)).toEqual(expected)
   })
 
   it("has no difference that disappears after several failed readings", async () => {

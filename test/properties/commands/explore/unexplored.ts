@@ -12,7 +12,11 @@ export const unexplored: readonly Exception[] = [
   {
     why: "Defaults for values that only their types allow to be missing",
     check: "npm run types",
-    where: [/: \?[?.]/, /learner.ts createLearner: (\|\| state.mode|: state.window)/, /rules.ts rules: \? undefined/],
+    where: [
+      /: \?[?.]/,
+      /learner.ts createLearner: (\|\| state.mode|: state.window)/,
+      /(rules.ts rules|leader.ts createLeader): \? undefined/,
+    ],
   },
   {
     why: "Packets that no correct server sends",
@@ -27,7 +31,7 @@ export const unexplored: readonly Exception[] = [
       /peer.ts take: (return$|[?:] undefined)/,
       /(introduced|noticeReceived|forgetStranger|store|refuse|count|propose): return$/,
       /yieldIfDue: : undefined/,
-      /zab.ts createZab: return \{ state: written/,
+      /zab.ts createZab: (return \{ state: written|: state$)/,
     ],
   },
   {
@@ -62,6 +66,21 @@ export const unexplored: readonly Exception[] = [
     why: "A truncation between two transactions of one epoch, which needs a gap in the leader's zxids",
     check: "test/protocol/zookeeper/zab/sync-decision.test.ts",
     where: [/walk: return \{ header: "TRUNC"/],
+  },
+  {
+    why: "A leader that reads its log while it has no recent commit in memory, or finds a gap there",
+    check: "test/protocol/zookeeper/zab/sync-decision.test.ts",
+    where: [/sync-decision.ts withOlder:/],
+  },
+  {
+    why: "An observer that gets INFORM before NEWLEADER, which only Apache's leader sends",
+    check: "test/protocol/zookeeper/zab/arrival.test.ts",
+    where: [/arrival.ts arrival: const \{ txn \} = packet/],
+  },
+  {
+    why: "A server with a backup beside an empty leader, which has too many states",
+    check: "npm run explore -- machine --bound backup-start",
+    where: [/votes.ts mayChoose: return false/],
   },
   {
     why: "Waits and modes that need a clock",
