@@ -78,8 +78,8 @@ export const unexplored: readonly Exception[] = [
     where: [/arrival.ts arrival: const \{ txn \} = packet/],
   },
   {
-    why: "A server with a backup beside an empty leader, which has too many states",
-    check: "npm run explore -- machine --bound backup-start",
+    why: "A server with a backup beside an empty leader",
+    check: "test/protocol/server/identity.test.ts",
     where: [/votes.ts mayChoose: return false/],
   },
   {
