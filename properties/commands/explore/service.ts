@@ -2,9 +2,11 @@
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { plant } from "../../engine/mutants/loader.ts"
 import { UsageError } from "../../engine/options.ts"
+import { startThreads } from "../../engine/threads.ts"
 import { leasesMutants } from "../../worlds/server/mutants/leases.ts"
 import { serviceMutants } from "../../worlds/server/mutants/service.ts"
 import { type BoundName, boundNames, bounds } from "../../worlds/service/bounds.ts"
+import type { Path, reactionsOf } from "../../worlds/service/deviation.ts"
 import type { Replayed } from "../../worlds/service/exploration.ts"
 import { boundsOfMutants } from "../../worlds/service/mutants.ts"
 import { runOf } from "../../worlds/service/picture.ts"
@@ -15,6 +17,14 @@ const mutants = Object.fromEntries(
     edits.every(({ file }) => /^(?:service|request|server\/extensions\/holds)\//.test(file)),
   ),
 )
+
+/** A mutant changes the modules of its thread, so another thread runs the correct service. */
+const compare = async (path: Path) => {
+  const worker = new URL("../../worlds/service/worker.ts", import.meta.url)
+  const thread = startThreads<{ reactionsOf: typeof reactionsOf }>(worker, 1, undefined)
+  const correct = await thread.call("reactionsOf", path).finally(thread.close)
+  return (await import("../../worlds/service/deviation.ts")).deviationOf(path, correct)
+}
 
 let isLoaded = false
 
@@ -75,6 +85,6 @@ Leases, Confirmation and EarlyReads.`,
   },
   replay: ({ bound }, path) => ({
     ...runOf(replayLast(path)),
-    compare: async () => (await import("../../worlds/service/deviation.ts")).deviationOf({ bound, path }),
+    compare: () => compare({ bound, path }),
   }),
 }

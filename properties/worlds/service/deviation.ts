@@ -1,7 +1,6 @@
 /** Finds the first call to which a mutant of the service reacts differently. The service hides its state, so its outputs are compared. */
 import type { DeviatingStep } from "../../../src/cli/report/deviation.ts"
 import { briefText } from "../../engine/report/brief-text.ts"
-import { startThreads } from "../../engine/threads.ts"
 import { type BoundName, bounds } from "./bounds.ts"
 import { eventsIn, stepperOf } from "./events.ts"
 import { type Histories, historiesOf } from "./histories.ts"
@@ -33,7 +32,7 @@ const outputText = (output: Output): string => {
   }
 }
 
-type Path = { readonly bound: BoundName; readonly path: readonly number[] }
+export type Path = { readonly bound: BoundName; readonly path: readonly number[] }
 
 /** The outputs of one call of a service, in the step with this index. */
 type Reaction = { readonly step: number; readonly what: string; readonly outputs: readonly string[] }
@@ -64,10 +63,7 @@ export const reactionsOf = async ({ bound, path: [index = 0, ...codes] }: Path):
   return reactions
 }
 
-/** A mutant changes the modules of its thread, so another thread runs the correct service. */
-export const deviationOf = async (path: Path): Promise<DeviatingStep | undefined> => {
-  const thread = startThreads<{ reactionsOf: typeof reactionsOf }>(new URL("worker.ts", import.meta.url), 1, undefined)
-  const correct = await thread.call("reactionsOf", path).finally(thread.close)
+export const deviationOf = async (path: Path, correct: readonly Reaction[]): Promise<DeviatingStep | undefined> => {
   for (const [at, { step, what, outputs }] of (await reactionsOf(path)).entries()) {
     const other = correct[at]?.outputs ?? outputs
     if (other.join() === outputs.join()) continue

@@ -30,7 +30,7 @@ describe("a campaign", () => {
   it("fails if an expected coverage point never occurred", () => {
     const tally = everything(minCpuSeconds + 1)
     tally.points["two leaders"] = 0
-    expect(judgementOf(tally, any, 0, undefined)).toMatchObject({ exitCode: 1, missing: [{ kind: "points", name: "two leaders" }] })
+    expect(judgementOf(tally, any, 0, undefined)).toMatchObject({ exitCode: 1, missing: [{ kind: "coverage point", name: "two leaders" }] })
   })
 
   it("reports that the time was too short to decide", () => {
