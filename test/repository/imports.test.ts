@@ -173,7 +173,7 @@ it("each file of properties is in a layer", () => {
 })
 
 it("the map of the checks has a row for each world, and no world imports from a later row", () => {
-  const worlds = Array.from(read("docs/evidence.md").matchAll(/^\| \[`(\w+)`\]\(\.\.\/properties\/worlds\/\1\)/gm), ([, name]) => name)
+  const worlds = Array.from(read("docs/evidence.md").matchAll(/^\| \[`(\w+)`\]\(\.\.\/properties\/worlds\/\1\)/gm), ([, name]) => name!)
   expect(worlds.toSorted()).toEqual(readdirSync("properties/worlds").toSorted())
   const rowOf = (file: string): number => worlds.findIndex((world) => isIn(file, `properties/worlds/${world}`))
   const upward = filesIn("properties/worlds").flatMap((file) =>
