@@ -100,8 +100,8 @@ const gaps = {
 }
 
 /**
- * With two crashes, the second one interrupts the start, and the server also continues its tasks after the first. With damage, files are
- * also missing after each crash, and damaged or missing at the end.
+ * With two crashes, the second one interrupts the start, and the server also continues its tasks after the first, which can be a failed
+ * sync. With damage, files are also missing after each crash, and damaged or missing at the end.
  */
 type Faults = "one crash" | "two crashes" | "damage"
 

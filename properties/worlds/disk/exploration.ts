@@ -14,7 +14,7 @@ import { contentKey, copyOf, directoriesOf, type Image, imageKey, withFile } fro
 import { type Expectation, expectationKey, judge, judgeCrash, nothing, type Verdict, type Violation } from "./judging.ts"
 import { machineOf } from "./machine.ts"
 import { continuations } from "./script.ts"
-import { afterKill, everyPowerLoss, type Survivor } from "./survivors.ts"
+import { afterFailedSync, afterKill, everyPowerLoss, type Survivor } from "./survivors.ts"
 import { type Description, descriptionOf } from "./trail.ts"
 
 /** Something to check, and the way to it. `violation` comes from the checks of the campaign `disk`, and `events` follow the last process. */
@@ -145,7 +145,7 @@ const casesOf = (enterWorld: EnterWorld, sequence: Sequence, isNew: (key: string
       const rests = resumptions.map((next) => JSON.stringify(script.slice(next)))
       if (!isTried || !isNew(`point ${imageKey(moment.image)} ${moment.next?.text} ${expectationKey(expected)} ${rests.join()}`)) continue
       counts.points += 1
-      for (const survivor of survivorsOf(moment, counts)) {
+      for (const survivor of [...survivorsOf(moment, counts), ...(resumptions.length > 0 ? afterFailedSync(moment) : [])]) {
         const { image } = survivor
         const legs = [...earlier, crashedLeg(leg, at, survivor)]
         const found = await started(legs, image, expected)

@@ -4,8 +4,8 @@ import { hasChanged, type Image, photographer } from "./images.ts"
 
 export type Write = { readonly folder: string; readonly name: string; readonly offset: number; readonly bytes: Uint8Array }
 
-/** A change of the disk. Only writes have `write`. */
-type Change = { readonly text: string; readonly write?: Write }
+/** A change of the disk. Only writes have `write`, and only syncs of files have `synced`. */
+type Change = { readonly text: string; readonly write?: Write; readonly synced?: Pick<Write, "folder" | "name"> }
 
 /**
  * Called after each change, with the number of the change, its description, and the disk before it. It may change the disk again.
@@ -22,7 +22,7 @@ export type Moment<Situation> = {
 
 const changeOfFile = (folder: string, name: string, before: File, now: File): Change => {
   const last = now.changes.length > before.changes.length ? now.changes.at(-1) : undefined
-  if (last === undefined) return { text: `sync ${name}` }
+  if (last === undefined) return { text: `sync ${name}`, synced: { folder, name } }
   if (last._tag === "Size") return { text: `truncate ${name} to ${last.size} bytes` }
   const { offset, bytes } = last
   return { text: `write ${bytes.length} bytes at ${offset} of ${name}`, write: { folder, name, offset, bytes } }

@@ -3,10 +3,10 @@
  * durable is left, and any subset of the other sectors and names.
  */
 import { isTemporary } from "../../../src/store/storage/directory.ts"
-import { indivisibleBytes, loseChanges, type Node, write } from "../server/system/disk.ts"
+import { forgetData, indivisibleBytes, loseChanges, type Node, write } from "../server/system/disk.ts"
 import type { Random } from "../../../src/base/random.ts"
 import { isKept } from "./harm.ts"
-import { copyForPowerLoss, copyOf, fileIn, filesIn, isDurable, type Image } from "./images.ts"
+import { contentKey, copyForPowerLoss, copyOf, fileIn, filesIn, isDurable, type Image } from "./images.ts"
 import type { Moment, Write } from "./recording.ts"
 
 /** A disk after a crash, and a description of the crash. */
@@ -82,6 +82,14 @@ export const afterKill = ({ image, next }: Pick<Moment<unknown>, "image" | "next
   ]
 }
 
+/** The image of a process that ends because the sync that follows fails. Only a later power loss tells it from the image of a kill. */
+export const afterFailedSync = ({ image, next }: Pick<Moment<unknown>, "image" | "next">): readonly Survivor[] => {
+  if (next?.synced === undefined) return []
+  const left = copyOf(image)
+  forgetData(fileIn(left, next.synced.folder, next.synced.name)!)
+  return [{ image: left, how: "this sync fails, and no later one writes its data" }]
+}
+
 /** All images for a power loss. An interrupted write is among those of the next moment. (Spec: PowerLoss in module Recovery.) */
 export const afterPowerLoss = (image: Image, random: Random, draws: Draws): readonly Survivor[] => {
   const { length } = powerLoss(image, () => true).signs
@@ -116,9 +124,9 @@ export function* everyPowerLoss(image: Image): Generator<Survivor, void, undefin
       return isLeft
     })
     const last = decisions.lastIndexOf(false)
-    // If all changes are left, the disk is the same as after a kill.
+    // If all changes are left, the disk is the same as after a kill, unless a sync has failed.
+    if (last >= 0 || contentKey(left.image) !== contentKey(image)) yield survivorOf(left)
     if (last < 0) return
-    yield survivorOf(left)
     planned = [...decisions.slice(0, last), true]
   }
 }

@@ -76,6 +76,13 @@ store/storage/recovery-steps.ts
   ],
   [
     "two-crashes",
+    mutant("a start does not write again what a failed sync has left in the page cache")`
+store/storage/recovery-steps.ts
+-datasyncAgain(file, Math.max(durable, headerBytes), end)
++datasync(file)`,
+  ],
+  [
+    "two-crashes",
     mutant("a start removes the temporary snapshot before its marker")`
 store/storage/recovery-steps.ts
 -removal(leftOver.filter(isMark))
