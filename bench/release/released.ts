@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
 /** The commits of the releases that are baselines, the newest first. The older one shows losses that are too small in each single release. */
-export const releases = { "0.3.0": "d21a92a3", "0.2.0": "91215037" } as const
+export const releases = { "0.4.0": "a68c666f", "0.3.0": "d21a92a3" } as const
 
 export type Version = keyof typeof releases
 

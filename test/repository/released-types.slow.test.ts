@@ -10,7 +10,7 @@ import { entryPoints } from "../../tools/api-reference/page.ts"
 import { needs } from "../needs.ts"
 
 /** The comparisons that fail on purpose, each with a step in docs/upgrading.md. */
-const accepted: Readonly<Record<Version, readonly string[]>> = { "0.3.0": [], "0.2.0": [] }
+const accepted: Readonly<Record<Version, readonly string[]>> = { "0.4.0": [], "0.3.0": [] }
 
 /** Arguments for the type parameters without a default. */
 const typeArguments: Readonly<Record<string, string>> = { Answer: "<1, 2>", CodedError: '<"A">', Part: "<1, 2, 3, 4, 5>", Told: '<"A">' }
