@@ -1,2 +1,2 @@
 /** The name and version of the checker. */
-export const version = "zoocheck 0.4.0"
+export const version = "zoocheck 0.5.0"
