@@ -52,6 +52,9 @@ const play = async (campaign: Options, runs: number, first: number): Promise<Tal
   return tally
 }
 
+/** Scripts of earlier releases search the table for this spelling. */
+const unit = "fail-overs"
+
 /**
  * Runs the benchmark, and prints a table or a JSON object. A missed target does not fail the benchmark, because the machine may be slow.
  */
@@ -61,7 +64,7 @@ export const benchCampaigns = async ({ runs, json }: { readonly runs: number; re
   else
     for (const { what, steps, failovers, stepsPerSecond, failoversPerHour } of rates)
       process.stdout.write(
-        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} failovers per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} failovers)\n`,
+        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} ${unit} per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} ${unit})\n`,
       )
   return 0
 }
