@@ -6,7 +6,7 @@ import { nobody, type ServerId } from "../../base/ensemble.ts"
 import * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
 import type { Commands } from "../extensions/border.ts"
 import { statusOf } from "../extensions/heartbeats/links.ts"
-import { isMember, peerOf } from "../extensions/peers.ts"
+import { configurationWith, isMember } from "../extensions/peers.ts"
 import { isUnderRepair } from "../extensions/repair/state.ts"
 import { seesQuorum, wouldLoseHistory } from "../extensions/repair/votes.ts"
 import type { Vote } from "../zookeeper/election/notification.ts"
@@ -70,13 +70,10 @@ const mayTakeRole = (step: Step, leader: ServerId): boolean => {
 
 /** Carries out the command `appoint`. */
 export const appoint = (step: Step, leader: ServerId): void => {
-  const { repair, members, reader, peers, zab } = step.state
+  const { repair, members, zab } = step.state
   const history = zab.role === "LOOKING" && mayTakeRole(step, leader) ? voteFor(step, leader) : undefined
   if (history === undefined) return
-  // Only the notification of a leader that is no member here has its address.
-  const foundWith = isMember(step.state, leader)
-    ? undefined
-    : reader?.inText(peerOf(peers, leader).last?.configuration ?? "")
+  const foundWith = isMember(step.state, leader) ? undefined : configurationWith(step.state, leader)
   if (foundWith !== undefined) step.emit({ _tag: "MembersChanged" })
   const fills = isUnderRepair(repair) && step.epochOf(leader) === 0
   step.set({ nominee: undefined, ...(isUnderRepair(repair) && { repair: { ...repair, fills } }) })

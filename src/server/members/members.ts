@@ -1,5 +1,6 @@
 /** Reads configurations of the ensemble from transactions, the tree and notifications, and adds the addresses of the members. */
 import {
+  addressBook,
   committedConfiguration,
   type Members as Known,
   type VersionedConfiguration,
@@ -84,13 +85,10 @@ export const lastMembers = ({ last }: Known): Membership => membershipOf(last)
 /** The members in the last committed configuration of a server that leads or follows in an established epoch. */
 export const committedMembers = (known: Known): Membership => membershipOf(committedConfiguration(known))
 
-/**
- * The addresses of all servers that this server may need to reach. If several configurations contain the same server, its address comes from
- * the newest one. The configuration in the tree counts as well, because a later, uncommitted one in the log may not contain the leader.
- */
-export const reachableServers = ({ inFiles, inTree, last, borrowed, foundWith }: Known): readonly ServerLine[] => {
-  const oldestFirst = [inFiles, inTree, last, borrowed ?? foundWith]
-    .flatMap((one) => (one === undefined ? [] : membershipOf(one)))
+/** The addresses of all servers that this server may need to reach. The newest configuration that contains a server has its address. */
+export const reachableServers = (known: Known): readonly ServerLine[] => {
+  const oldestFirst = addressBook(known)
+    .map(membershipOf)
     .sort((a, b) => (a.version < b.version ? -1 : Number(a.version > b.version)))
   return [...new Map(oldestFirst.flatMap(({ servers }) => servers).map((line) => [line.id, line])).values()]
 }

@@ -95,6 +95,12 @@ const changes = {
   "missed-diff": missesChange(1, [reconfigures(2, 1), rest(), writes(2)]),
   "missed-snap": { ...missesChange(1, [reconfigures(2, 1), rest(), writes(2)]), windowSize: 1 },
   truncated: missesChange(2, [reconfigures(2, 1)]),
+  // Server 4 waits to be added, and logs the leader's removal. Servers 1 and 3 miss it, cannot reach each other, and do not know server 4.
+  "missed-removal": {
+    ...changeTo(1, 1, [1, 3]),
+    victims: [1],
+    opening: [rest(), reconfigures(2, 0), rest(1, 3), ...cuts([1], [2, 3]), ...cuts([2], [3]), heals(1, 2), heals(2, 3)],
+  },
   restarts: { free: 3, recordedVoters: [1, 2], opening: [rest(3)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 

@@ -10,6 +10,7 @@ import type { Input, Output, Settings, State, StepResult } from "../../../../src
 import { standing } from "../../../../src/protocol/zookeeper/election/election.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import {
+  addressBook,
   committedConfiguration,
   isInitial,
   type Members,
@@ -290,10 +291,17 @@ export class DefaultTurn extends Turn {
 
   // The members
 
-  /** While its disk is idle, a server goes by the last configuration in its log, or by that of its files if that one is newer. */
+  /**
+   * A server can call its leader. While its disk is idle, it goes by the last configuration in its log, or by that of its files if that one
+   * is newer.
+   */
   #judgeMembers(): void {
     const { peer, disk, todo } = this.server
-    if (peer?.members === undefined || todo.length > 0) return
+    if (peer?.members === undefined) return
+    const { role, epoch, leader } = peer.zab
+    if (role === "FOLLOWING" && epoch === 0 && !addressBook(peer.members).some(({ ensemble }) => ensemble.positions.has(leader)))
+      this.#object("KnowsItsMembers", `server ${this.id} follows server ${leader}, whose address it lacks`)
+    if (todo.length > 0) return
     const { last, inFiles, borrowed } = peer.members
     const inLog = this.stage.configurations.lastIn(historyOf(disk))
     const right = inLog === undefined || (!isInitial(inFiles) && inFiles.version > inLog.version) ? inFiles : inLog

@@ -1,6 +1,7 @@
 /** The records on a server's disk agree with its conduct: the mark of a loss, the id of its ensemble, and its members. */
 import * as Zxid from "../../../../src/base/zxid.ts"
 import { extensionOf } from "../../../../src/protocol/extensions/messages.ts"
+import { addressBook } from "../../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import { historyOf } from "../../zab/world/world.ts"
 import { isGivenUp } from "../predicates.ts"
 import { positionsOf, serverAt } from "../world.ts"
@@ -50,6 +51,13 @@ const knowsItsMembers: Property = {
       })
     }),
   ofOutput: {
+    Connect: ({ step: { state } }, _, course) =>
+      state.members === undefined ||
+      allHold(course, {
+        "a server has the address of its leader": addressBook(state.members).some(({ ensemble }) =>
+          ensemble.positions.has(state.zab.leader),
+        ),
+      }),
     Established: (
       {
         at,

@@ -7,7 +7,7 @@ import { mayLead } from "../../zookeeper/election/vote.ts"
 import { hasEnded } from "../../zookeeper/peer/roles.ts"
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
-import { otherVoters, peerOf } from "../peers.ts"
+import { configurationWith, isMember, otherVoters, peerOf } from "../peers.ts"
 import * as Choice from "./choice.ts"
 import { beatsInState, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
 import { failuresOf, hearsayEpoch, noteHearsay, type State, type Step, type View } from "./state.ts"
@@ -30,9 +30,11 @@ export const usesVotes = (state: State): boolean =>
   hearsOldVoter(state) ||
   [...statusesOf(state).values()].some((other) => other.hearsOldVoter)
 
-/** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one. */
-export const omits = ({ members, election }: State, id: ServerId): boolean =>
-  members === undefined && !mayLead(election.settings.ensemble, id)
+/** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one, so its address suffices. */
+export const omits = (state: State, id: ServerId): boolean =>
+  state.members === undefined
+    ? !mayLead(state.election.settings.ensemble, id)
+    : !isMember(state, id) && configurationWith(state, id) === undefined
 
 const standingOf = ({ election: { settings }, members }: State): Choice.Situation["stands"] => {
   const { ensemble, self } = settings
