@@ -94,20 +94,30 @@ export const ensembleIn = async (cluster: Cluster, namespace: string, level: "re
     return report
   }
 
-  /** Deletes pods without a wait for their hooks, and waits until their successors have other volumes. */
+  /** Deletes pods without a wait for their hooks. kubectl can miss the end of a pod whose successor has the same name, and then waits for ever. */
+  const deletePods = async (...pods: readonly string[]): Promise<void> => {
+    const uids = async (): Promise<readonly string[]> =>
+      (await run(`kubectl get pod ${pods.join(" ")} --ignore-not-found --output custom-columns=:metadata.uid`)).match(/[\w-]{36}/g) ?? []
+    const old = await uids()
+    expect(old).toHaveLength(pods.length)
+    await run(`kubectl delete pod ${pods.join(" ")} --grace-period 1 --wait=false`)
+    await until(async () => !(await uids()).some((uid) => old.includes(uid)))
+  }
+
+  /** Deletes pods, and waits until their successors have other volumes. */
   const loseVolumes = async (...pods: readonly string[]): Promise<void> => {
     const claims = pods.map((pod) => `data-${pod}`).join(" ")
     const volumes = async (): Promise<readonly string[]> =>
       (await run(`kubectl get pvc ${claims} --ignore-not-found --output custom-columns=:spec.volumeName`)).match(/volume-\d+/g) ?? []
     const old = await volumes()
-    // kubectl can miss the end of a pod whose successor has the same name, and then waits for ever.
-    await run(`kubectl delete pvc ${claims} --wait=false; kubectl delete pod ${pods.join(" ")} --grace-period 1 --wait=false`)
+    await run(`kubectl delete pvc ${claims} --wait=false`)
+    await deletePods(...pods)
     await until(async () => (await volumes()).filter((volume) => !old.includes(volume)).length === pods.length)
   }
 
   const apply = (manifest: string): Promise<string> => run("kubectl apply --filename -", manifest)
 
-  return { run, apply, until, statusOf, untilServing, shell, lostIn, measure, losingNothing, loseVolumes }
+  return { run, apply, until, statusOf, untilServing, shell, lostIn, measure, losingNothing, deletePods, loseVolumes }
 }
 
 export type Ensemble = Awaited<ReturnType<typeof ensembleIn>>

@@ -56,7 +56,7 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
   }
 
   it("gives a pod no token and no other AdminServer, starts no pod without a line, and allows a drain without a quorum", async () => {
-    const { run, until, statusOf } = await install("policies")
+    const { run, until, statusOf, deletePods } = await install("policies")
     await expect(run("kubectl exec zookeeper-0 -- ls /var/run/secrets")).rejects.toThrow("No such file")
     const address = await run("kubectl get pod zookeeper-1 --output jsonpath={.status.podIP}")
     await run(`kubectl exec zookeeper-0 -- nc -z ${address} 2181`)
@@ -68,7 +68,8 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
 
     // The deleted pods cannot return to a cordoned node.
     try {
-      await run("kubectl cordon node; kubectl delete pod zookeeper-1 zookeeper-2 --grace-period 1")
+      await run("kubectl cordon node")
+      await deletePods("zookeeper-1", "zookeeper-2")
       await run("kubectl wait --for condition=Ready=false pod/zookeeper-0 --timeout -1s")
       expect(await statusOf("zookeeper-0")).toContain("not currently serving")
       expect(await run("kubectl drain node --pod-selector statefulset.kubernetes.io/pod-name=zookeeper-0")).toContain("drained")
@@ -90,10 +91,10 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
   })
 
   it("loses no write with the leader's pod, with its volume, or with all pods", async () => {
-    const { run, untilServing, losingNothing, loseVolumes } = await install("deletions")
-    await losingNothing("leader deleted", async () => run(`kubectl delete pod ${await untilServing()} --grace-period 1`))
+    const { untilServing, losingNothing, deletePods, loseVolumes } = await install("deletions")
+    await losingNothing("leader deleted", async () => deletePods(await untilServing()))
     await losingNothing("leader's volume lost", async () => loseVolumes(await untilServing()))
-    await losingNothing("all pods deleted", () => run("kubectl delete pods --all --grace-period 1"))
+    await losingNothing("all pods deleted", () => deletePods(...podsOf(3)))
   })
 
   it("keeps the tree if two pods repeatedly lose their volumes while the third runs", async () => {
@@ -161,7 +162,7 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
   })
 
   it("replaces Apache ZooKeeper in ordered pods whose service names only ready ones", async () => {
-    const { run, apply, statusOf, untilServing, losingNothing } = await ensembleIn(cluster, "migration", "baseline")
+    const { run, apply, statusOf, untilServing, losingNothing, deletePods } = await ensembleIn(cluster, "migration", "baseline")
     const apache = readFileSync(join(import.meta.dirname, "apache.yaml"), "utf8")
     const versions = async (): Promise<readonly boolean[]> =>
       (await Promise.all(podsOf(3).map(statusOf))).map((status) => status.includes("zoocheck"))
@@ -189,7 +190,7 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
     expect(await versions()).toEqual([true, true, true])
     expect(await run("kubectl logs --selector app=zookeeper --tail=-1")).not.toContain("has lost files")
     // Ordered pods would wait for each other here.
-    await losingNothing("all pods deleted", () => run("kubectl delete pods --all --grace-period 1"))
+    await losingNothing("all pods deleted", () => deletePods(...podsOf(3)))
   })
 
   it("passes audit live with the faults kubernetes", async () => {
