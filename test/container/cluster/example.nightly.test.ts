@@ -194,10 +194,13 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
   })
 
   it("passes audit live with the faults kubernetes", async () => {
-    const { run } = await install("audit")
+    const { run, until } = await install("audit")
     const identities = async (): Promise<string> => run("kubectl get pods --output jsonpath={..metadata.uid}")
     const before = await identities()
-    const hosts = podsOf(3).map((pod) => `${pod}.zookeeper-servers.audit.svc:2181`)
+    const names = podsOf(3).map((pod) => `${pod}.zookeeper-servers.audit.svc`)
+    // The DNS cache also remembers that a name was missing before its pod existed.
+    for (const name of names) await until(async () => (await run(`getent hosts ${name} || true`)) !== "")
+    const hosts = names.map((name) => `${name}:2181`)
     const report = await run(
       `${executable} audit live ${hosts.join()} --faults kubernetes --linearizable-sync --seconds 90 --timeout 300 --quiet`,
     )
