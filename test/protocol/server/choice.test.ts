@@ -6,6 +6,7 @@ import type { Heartbeat } from "../../../src/protocol/extensions/messages.ts"
 import { shortageText } from "../../../src/protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../src/protocol/server/facts.ts"
 import type { Input, State } from "../../../src/protocol/server/state.ts"
+import { type ConfigurationReader, membersAtStart } from "../../../src/protocol/zookeeper/reconfiguration/membership.ts"
 import { beat, chooses, connects, lastStatus, leads } from "./choosing.ts"
 import { at, heartbeat, looking, lookingWith, received, run, tags } from "./leading.ts"
 import { lost } from "./role-settings.ts"
@@ -215,4 +216,32 @@ it("the facts about a server's files expire with its link", () => {
 it("a stranger is forgotten with its connection", () => {
   const { state } = run(connected, ...connects(9), chooses(9, 9), { _tag: "PeerDisconnected", peer: 9 }, beat)
   expect([9 in state.peers, 9 in state.heartbeats!.links]).toEqual([false, false])
+})
+
+describe("with reconfigEnabled, a candidate that is no member here, and whose log ends with its removal,", () => {
+  const inText = (text: string) => ({ text, version: 5n, ensemble: majority(text.split(",").map(Number)) })
+  const members = membersAtStart({ id: 1, role: "participant" }, { ...inText("1,2,3"), version: 0n }, undefined)
+  const reader = { inText, inTxn: () => undefined, withVersion: (one) => one, isForAll: () => true } satisfies ConfigurationReader
+  const afterNotification = (configuration: string) =>
+    run(
+      { ...looking, members, reader },
+      beat,
+      ...connects(2, { configuration }),
+      ...connects(9, { configuration: "1,2,3" }),
+      chooses(2, 9, { isFit: false }),
+      leads(9, { zxid: at(1, 8), isFit: true, asks: true }),
+    )
+
+  it("is not followed without its address, and learns that", () => {
+    const result = afterNotification("1,2,3")
+    expect(result.state.zab.role).toBe("LOOKING")
+    expect(result.outputs.findLast((output) => output._tag === "Heartbeat" && output.to === 9)).toMatchObject({
+      heartbeat: { omitsReceiver: true },
+    })
+  })
+
+  it("is followed at the address that another voter tells", () => {
+    const { zab, members: after } = afterNotification("1,2,3,9").state
+    expect([zab.role, zab.leader, after?.foundWith?.text]).toEqual(["FOLLOWING", 9, "1,2,3,9"])
+  })
 })
