@@ -298,8 +298,8 @@ export class DefaultTurn extends Turn {
   #judgeMembers(): void {
     const { peer, disk, todo } = this.server
     if (peer?.members === undefined) return
-    const { role, epoch, leader } = peer.zab
-    if (role === "FOLLOWING" && epoch === 0 && !addressBook(peer.members).some(({ ensemble }) => ensemble.positions.has(leader)))
+    const { epoch, leader } = peer.zab
+    if (peer.zab.role === "FOLLOWING" && epoch === 0 && !addressBook(peer.members).some(({ ensemble }) => ensemble.positions.has(leader)))
       this.#object("KnowsItsMembers", `server ${this.id} follows server ${leader}, whose address it lacks`)
     if (todo.length > 0) return
     const { last, inFiles, borrowed } = peer.members
