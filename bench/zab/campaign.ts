@@ -1,4 +1,5 @@
 /** Measures the failovers that a thread simulates in an hour of processor time, including all checks of a campaign. */
+import { releasedUnit } from "../../properties/engine/former-names.ts"
 import { runSeedOf } from "../../properties/engine/run-seed.ts"
 import { playRun } from "../../properties/engine/walk/play.ts"
 import { type Options, type Tally, zabWalk } from "../../properties/campaigns/zab/walk.ts"
@@ -52,9 +53,6 @@ const play = async (campaign: Options, runs: number, first: number): Promise<Tal
   return tally
 }
 
-/** Scripts of earlier releases search the table for this spelling. */
-const unit = "fail-overs"
-
 /**
  * Runs the benchmark, and prints a table or a JSON object. A missed target does not fail the benchmark, because the machine may be slow.
  */
@@ -64,7 +62,7 @@ export const benchCampaigns = async ({ runs, json }: { readonly runs: number; re
   else
     for (const { what, steps, failovers, stepsPerSecond, failoversPerHour } of rates)
       process.stdout.write(
-        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} ${unit} per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} ${unit})\n`,
+        `${what.padEnd(9)}  ${stepsPerSecond.toLocaleString("en-US").padStart(8)} steps/s  ${failoversPerHour.toLocaleString("en-US").padStart(10)} ${releasedUnit} per hour and thread (${steps.toLocaleString("en-US")} steps, ${failovers.toLocaleString("en-US")} ${releasedUnit})\n`,
       )
   return 0
 }

@@ -34,6 +34,9 @@ const hyphenated = /^failover(?:$|: )|^(?:an? |stop or )?handover\b|part in a ha
 const releasedSpellingOf = (name: string): string =>
   hyphenated.test(name) ? name.replaceAll("failover", "fail-over").replaceAll("handover", "hand-over") : name
 
+/** Scripts search the table of `bench -- campaigns` for this spelling. */
+export const releasedUnit = "fail-overs"
+
 const releasedKinds: Readonly<Record<string, string>> = { "coverage point": "sometimes", guarantee: "promise" }
 
 const withReleasedKind = <One extends object>(one: One): One =>

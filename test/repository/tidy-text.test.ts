@@ -129,8 +129,8 @@ describe("docs/campaigns.md", () => {
 
 describe("the vocabulary", () => {
   const former = /fail-over|hand-over|\bcomplete.?server|seeded.?fault|StopLeading|expected situation|\b(?:four|broken) promise/i
-  // The command and its files keep their released name, and so does the unit of `bench -- campaigns`.
-  const command = /(?:\.sh |server |`|[|"] ?|it\(")hand-over|unit = "fail-overs"/g
+  // The command and its files keep their released name.
+  const command = /(?:\.sh |server |`|[|"] ?|it\(")hand-over/g
   // The first two quote the names of earlier versions, and the others are copies.
   const exempt = /former-names|tidy-text|node_modules|^spec\/(?:models\/|\w+\.tla)/
 
