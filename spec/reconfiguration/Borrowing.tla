@@ -44,7 +44,8 @@ vars == <<disk, epoch, changes, running, loan, leader, chosen, isQuiet>>
 (* The rules, which the code must equal. A view v has `self`, its `epoch`, *)
 (* `last` and `loan`, and `isUnlisted` if only its own files list it. A    *)
 (* notification n has its sender's last `configuration`, and its `epoch`   *)
-(* if it proposes itself, or else 0. `follows` is the sender's leader.     *)
+(* if it proposes itself, or else 0. `follows` is the sender's leader, and *)
+(* `hasOtherAddresses` compares its configuration with the receiver's.     *)
 (***************************************************************************)
 None   == [version |-> 0, voters |-> {}]
 NoLoan == [borrowed |-> None, postponed |-> None, isPausing |-> FALSE, tried |-> None]
@@ -55,6 +56,7 @@ Voters(v) == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.v
 
 HasOtherVoters(v, n) == n.configuration.voters # v.last.voters
 IsNewer(v, n)        == n.configuration.version > v.last.version
+HasMoved(v, n)       == IsNewer(v, n) /\ n.hasOtherAddresses
 
 \* The initial configuration of a server that joins is only a guess, so it counts only as an answer.
 HasRole(v, n) == ~n.isLooking /\ (n.configuration.version > 0 \/ n.from \in Voters(v))
@@ -84,7 +86,8 @@ AfterNotification(v, n) ==
         isNext  == IF answers
                    THEN v.loan.postponed.version # n.configuration.version \/ Replaces(n.configuration, v.loan.postponed, v.loan.borrowed)
                    ELSE Replaces(n.configuration, v.loan[field], v.loan.tried)
-    IN  IF /\ HasOtherVoters(v, n) /\ n.follows # v.self
+    IN  IF /\ HasOtherVoters(v, n) \/ HasMoved(v, n)
+           /\ n.follows # v.self
            /\ n.configuration.version >= v.loan.borrowed.version
            /\ HasRole(v, n) \/ (IsNewer(v, n) /\ MayConcern(v, n)) \/ LacksChange(v, n)
            /\ isNext
@@ -176,9 +179,13 @@ Elected  == {l \in running : chosen[l] = l}
 \* A looking server sends to its voters, and a server with a role answers.
 Reaches(t, s) == IF t \in Looking THEN s \in Voters(View(t)) ELSE t \in Voters(View(s))
 
+\* Servers are reached by their IDs. With Moves <- AlwaysMoves, they borrow as if each change had new addresses.
+Moves(c, d)       == FALSE
+AlwaysMoves(c, d) == c.version # d.version
+
 Heard(s, t) ==
     AfterNotification(View(s), [from |-> t, isLooking |-> chosen[t] = Nobody, follows |-> chosen[t],
-                                configuration |-> disk[t].last,
+                                configuration |-> disk[t].last, hasOtherAddresses |-> Moves(disk[t].last, disk[s].last),
                                 epoch |-> IF Stands(View(t)) THEN disk[t].epoch ELSE 0])
 
 HasNews(s, t) == s # t /\ disk[s].last # disk[t].last /\ Reaches(t, s) /\ Heard(s, t) # loan[s]
@@ -302,10 +309,10 @@ VotersJoin == <>[](leader # Nobody => \A s \in Looking \cap disk[leader].last.vo
 LeaderUsesOwnVoters ==
     [][running # {} => \A l \in Looking : chosen'[l] = l => ~IsUnlisted(l) /\ Voters(View(l)) = disk[l].last.voters]_vars
 
-\* An attempt interrupts the server's own election. So while all servers look, it needs other voters.
+\* An attempt interrupts the server's own election. So while all servers look, it needs other voters or addresses.
 \* They are newer, or those of a server that is ahead and could not get this server's vote otherwise.
 MayNeed(t, s) ==
-    /\ disk[t].last.voters # disk[s].last.voters
+    /\ disk[t].last.voters # disk[s].last.voters \/ Moves(disk[t].last, disk[s].last)
     /\ disk[t].last.version > disk[s].last.version \/ (IsAhead(t, s) /\ t \notin disk[s].last.voters)
 
 NoNeedlessAttempt ==

@@ -114,6 +114,19 @@ describe("reconfiguration", () => {
     expect((await there.getData("/before")).data.toString()).toBe("x")
   })
 
+  it("is noticed by a member that was stopped while the only other running one got new addresses", async () => {
+    const { all } = await three(4)
+    await all.kill(1)
+    await all.leads(2, 3)
+    await all.change(await all.client(2), { add: all.line(3, "participant", 4) })
+    await all.serves(4, /leader|follower/)
+    await (await all.client(4)).create("/after-the-move", "x")
+    await all.kill(2)
+    await all.start(1, [])
+    await all.serves(1, "follower")
+    expect((await (await all.client(1)).getData("/after-the-move")).data.toString()).toBe("x")
+  })
+
   it("has no effect if the request changes nothing or has no quorum", async () => {
     const { all } = await three(5)
     const { leader, others } = await rolesOf(all)

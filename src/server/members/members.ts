@@ -73,9 +73,11 @@ export const hasWildcard = (configuration: VersionedConfiguration): boolean =>
 export const haveSameAddresses = (text: string, otherText: string): boolean => {
   const [one, other] = [membershipIn(text), membershipIn(otherText)]
   if (one === undefined || other === undefined) return false
-  return one.servers.every(({ id, host, electionPort }) => {
+  return one.servers.every(({ id, host, quorumPort, electionPort }) => {
     const line = other.servers.find((server) => server.id === id)
-    return line === undefined || (line.electionPort === electionPort && (line.host === host || isWildcard(line.host) || isWildcard(host)))
+    if (line === undefined) return true
+    const isSameHost = line.host === host || isWildcard(line.host) || isWildcard(host)
+    return isSameHost && line.quorumPort === quorumPort && line.electionPort === electionPort
   })
 }
 

@@ -6,7 +6,7 @@ import { bootstrapMs } from "../../protocol/extensions/bootstrap/bootstrap.ts"
 import type { Settings } from "../../protocol/server/state.ts"
 import { times } from "../../protocol/zookeeper/election/election.ts"
 import { pauses } from "../../protocol/zookeeper/peer/roles.ts"
-import { effectiveConfiguration, type Members } from "../../protocol/zookeeper/reconfiguration/membership.ts"
+import { announcedText, effectiveConfiguration, type Members } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import { contentBytesOf } from "../../store/tree/limits.ts"
 import type { Pool } from "../../store/tree/pool.ts"
 import { frozenBytesOf } from "../../store/tree/snapshot.ts"
@@ -46,7 +46,7 @@ export const stateMachineSettings = (
     election: {
       ensemble,
       self,
-      configuration,
+      configuration: announcedText(members, members.inFiles),
       finalizeWaitMs: times.finalizeWaitMs,
       minNotificationIntervalMs: settings.minNotificationIntervalMs,
       maxNotificationIntervalMs: settings.maxNotificationIntervalMs,

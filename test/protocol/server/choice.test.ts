@@ -240,6 +240,11 @@ describe("with reconfigEnabled, a candidate that is no member here, and whose lo
     })
   })
 
+  it("is followed at the address that a server tells which is no member here either", () => {
+    const { zab } = run(afterNotification("1,2,3").state, ...connects(8, { configuration: "2,3,8,9" }), beat).state
+    expect([zab.role, zab.leader]).toEqual(["FOLLOWING", 9])
+  })
+
   it("is followed at the address that another voter tells", () => {
     const { zab, members: after } = afterNotification("1,2,3,9").state
     expect([zab.role, zab.leader, after?.foundWith?.text]).toEqual(["FOLLOWING", 9, "1,2,3,9"])

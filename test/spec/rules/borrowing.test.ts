@@ -31,7 +31,7 @@ const ofJoiner = { ...configurationOf(0, 0, [2, 4]), text: "joiner" }
 const all = [inFiles, configurationOf(1, 1, [1, 2]), configurationOf(1, 2, [1, 2, 3]), configurationOf(2, 1, [2, 4])]
 
 /** The configurations that other servers can offer. */
-const offers = [...all, ofJoiner]
+const offers = [...all, ofJoiner, configurationOf(1, 3, [1, 2])]
 
 const versionOf = (version: bigint): number => Number(16n * (version >> 32n) + BigInt.asUintN(32, version))
 
@@ -67,12 +67,16 @@ const known = combinations({
 
 const peer = createPeer(rules)
 
+/** Only the configuration 1.2 has new addresses. */
+const haveSameAddresses = (one: string, other: string): boolean => (one === "1.2") === (other === "1.2")
+const reader = { ...readerOf(offers), haveSameAddresses }
+
 const started = (members: Members, epoch: number) => {
   const { ensemble, text: configuration } = effectiveConfiguration(members)
   const election = { ...settingsOf(1, ensemble), configuration }
   const zab = { ensemble, configuration, self: 1, windowSize: 5, lastCounter: 0xffff_ffff, lastEpoch: 0x7fff_ffff }
   const files = { currentEpoch: epoch, acceptedEpoch: epoch, lastZxid: at(1, 0), base: at(0, 0), window: [] }
-  return peer.start({ election, zab, role: roleSettings, members, reader: readerOf(offers) }, files).state
+  return peer.start({ election, zab, role: roleSettings, members, reader }, files).state
 }
 
 it("a server borrows the configuration in a notification of server 3 by AfterNotification", () =>
@@ -99,6 +103,7 @@ it("a server borrows the configuration in a notification of server 3 by AfterNot
           isLooking: role === "LOOKING",
           follows: role === "LOOKING" ? 0 : leader,
           configuration: specified(offered),
+          hasOtherAddresses: !haveSameAddresses(offered.text, members.last.text),
           epoch: leader === 3 ? peerEpoch : 0,
         },
         answer: loanOf(state.members!),

@@ -39,15 +39,18 @@ const swapped = [
 
 const { start, step } = server
 
-const begin = (self: number, inFiles = three): State => {
+/** Only version 4 has new addresses. */
+const haveSameAddresses = (one: string, other: string): boolean => (one === "version=4") === (other === "version=4")
+
+const begin = (self: number, inFiles = three, inLog?: VersionedConfiguration): State => {
   const common = { ensemble: inFiles.ensemble, self, configuration: inFiles.text }
   return start(
     {
       election: { ...settingsOf(self), ...common },
       zab: { ...common, windowSize: 5, lastCounter: 9, lastEpoch: 9 },
       role: roleSettings,
-      members: membersAtStart({ id: self, role: "participant" }, inFiles, undefined),
-      reader: readerOf([...all, ...swapped]),
+      members: membersAtStart({ id: self, role: "participant" }, inFiles, inLog),
+      reader: { ...readerOf([...all, ...swapped]), haveSameAddresses },
     },
     { currentEpoch: 0, acceptedEpoch: 0, lastZxid: zero, base: zero, window: [] },
   ).state
@@ -204,7 +207,42 @@ describe("a leader that commits a reconfiguration", () => {
   })
 })
 
+it("a leader that logs its own move keeps its old addresses in its notifications, but not in NEWLEADER", () => {
+  const texts = (configuration: VersionedConfiguration) => {
+    const { election, zab } = take(leading(all[4]).state, [{ _tag: "Propose", payload: configuration }]).state
+    return [election.settings.configuration, zab.settings.configuration]
+  }
+  expect(texts(version(4n, [1, 2, 3], true))).toEqual(["first", "version=4"])
+  expect(texts(version(4n, [1, 2, 3]))).toEqual(["version=4", "version=4"])
+  // The others need the new members to find a leader.
+  expect(texts(version(3n, [1, 2, 3, 4], true))).toEqual(["version=3", "version=3"])
+})
+
+it.each([
+  [1, "LOOKING"],
+  [3, "FOLLOWING"],
+])("a follower of server %i, whose new epoch commits the removal of server 1, is then %s", (leader, role) => {
+  const { state } = take(begin(2, three, version(2n, [2, 3])), [
+    ...[1, 3].map((from) => notified(from, says(from === leader ? "LEADING" : "FOLLOWING", voteFor(leader), 1))),
+    received(leader, { _tag: "LEADERINFO", epoch: 1, protocolVersion: 0x1_0000 }),
+    { _tag: "AcceptedEpochWritten", epoch: 1 },
+    received(leader, { _tag: "DIFF", zxid: zero }),
+    received(leader, { _tag: "NEWLEADER", epoch: 1, config: "version=2" }),
+    { _tag: "CurrentEpochWritten", epoch: 1 },
+    received(leader, { _tag: "UPTODATE" }),
+  ])
+  expect([state.zab.currentEpoch, state.zab.role]).toEqual([1, role])
+})
+
 describe("a server that looks for a leader", () => {
+  it("borrows a configuration with its own members only if that is newer, and has other addresses", () => {
+    const borrowed = (own: VersionedConfiguration, configuration: string) =>
+      take(begin(1, own), [notified(2, { ...says("FOLLOWING", voteFor(3), 1), configuration })]).state.members?.borrowed?.text
+    expect(borrowed(three, "version=4")).toBe("version=4")
+    expect(borrowed(three, "first")).toBeUndefined()
+    expect(borrowed(version(7n, [1, 2, 3]), "version=4")).toBeUndefined()
+  })
+
   it("counts quorums with the configuration that follows from everything it has heard", () => {
     const heard = fc
       .tuple(fc.constantFrom(2, 3), fc.constantFrom(...all))
