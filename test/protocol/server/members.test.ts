@@ -38,6 +38,13 @@ const received = (
 ): MembersInput => ({ _tag: "NotificationReceived", from, state, configuration, ownEpoch, candidateEpoch })
 const replaced = (configuration?: VersionedConfiguration): MembersInput => ({ _tag: "LogReplaced", configuration })
 
+it("a server does not borrow the addresses of a change that its own, later epoch lacks", () => {
+  const moved = version(0x1_0000_0005n, [1, 2, 3])
+  const borrowedIn = (ownEpoch: number) =>
+    after(start(), { ...received(moved, "LOOKING", 3, ownEpoch), hasOtherAddresses: true } as MembersInput).borrowed
+  expect([borrowedIn(1), borrowedIn(2)]).toEqual([moved, undefined])
+})
+
 describe("effectiveConfiguration", () => {
   it("returns the last appended configuration, even before it is durable, or that of the files if it is newer", () => {
     expect(effectiveConfiguration(start())).toBe(inFiles)
