@@ -110,7 +110,8 @@ export const measure = async (seed: number, isEnough: (measured: Measured) => bo
         .filter((one) => one !== "operator" && one !== "aimed" && !alone.includes(one))
         .filter((_, index) => index % conditionRounds === round)
       const conditions = round < conditionRounds ? shared : [alone[round - conditionRounds]!]
-      const tracesFailOver = campaign === "service" && round === 0
+      // Some conditions disable leases, so a single round could leave nothing to trace.
+      const tracesFailOver = campaign === "service"
       const plan = { seed: runSeed, seconds: 0, subject: campaign, conditions }
       const [violation] = await thread.call("servers", { scenario: scenarioOf(plan), tracesFailOver })
       if (violation !== undefined)
