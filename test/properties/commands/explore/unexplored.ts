@@ -84,11 +84,11 @@ export const unexplored: readonly Exception[] = [
   },
   {
     why: "Waits and modes that need a clock",
-    check: `${withClock}; test/protocol/server/bootstrap.test.ts, server.test.ts`,
+    check: `${withClock}; test/protocol/server/bootstrap.test.ts`,
     where: [
       /bootstrap.ts (hasSilentVoter|startingEnded|isLeftBehind|awaitsStandalone):/,
       /ReadOnly|"readOnly"/,
-      /timers.ts (halfTick:|phaseEnded: case "HandingOver")/,
+      /timers.ts halfTick:/,
       /repair.ts poll:/,
     ],
   },
