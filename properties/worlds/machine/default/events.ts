@@ -1,7 +1,17 @@
 /** The possible events of the default server: those of server state machines that the bound allows, and the further ones. */
 import { acceptsWrites } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Place, Reader } from "../../../engine/explorer/cached.ts"
-import { type Event, isFault, isUp, type Listing, listings as usualListings, positionsOf, type Tag, withinBound } from "../events.ts"
+import {
+  type Event,
+  hasRounds,
+  isFault,
+  isUp,
+  type Listing,
+  listings as usualListings,
+  positionsOf,
+  type Tag,
+  withinBound,
+} from "../events.ts"
 import type { Position } from "../world.ts"
 import { portListings } from "./port.ts"
 import { type Allowance, files, hasHeartbeats, type Rest, type Server, type Stage } from "./world.ts"
@@ -15,6 +25,8 @@ const situationOf = ({ peer, serving, startsAnew = false }: Server) => ({
   leads: serving === "leader",
   proposes: peer !== undefined && acceptsWrites(peer),
   startsAnew,
+  awaitsLastPackets: peer?.rolePhase._tag === "HandingOver",
+  clock: peer?.election.clock,
 })
 
 const serverAt = ({ layout }: Stage, at: Position): Place<Server> => layout.server(at)
@@ -50,6 +62,7 @@ const furtherEvents = (reader: Reader, stage: Stage, server: Position): readonly
   const add = (_tag: keyof Allowance, others: Iterable<number>): void => {
     if ((spent[_tag] ?? 0) < (allowance[_tag] ?? 0)) for (const other of others) events.push({ _tag, server, other })
   }
+  if (own.awaitsLastPackets && hasRounds(stage, own.clock)) events.push({ _tag: "TimerEnds", server, other: 0 })
   if (own.leads) add("Confirm", [0])
   if (own.proposes) add("Reconfigure", stage.targets.keys())
   if (server + 1 === late) return events
