@@ -61,7 +61,7 @@ const main = async (args: readonly string[]): Promise<number> => {
     console.error(`\nnpm start: step ${at + 1} has not passed (exit code ${code}).`)
     return code
   }
-  console.log("\nAll three checks have passed. README.md explains them, and docs/tour.md the protocol.")
+  console.log("\nNo check has found a violation. README.md explains the checks, and docs/tour.md the protocol.")
   return 0
 }
 
