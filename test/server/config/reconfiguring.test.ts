@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import type { ReconfigRequest } from "../../../src/request/prepare/draft.ts"
 import { configurationText, type Membership } from "../../../src/server/config/membership.ts"
 import { membersAfter } from "../../../src/server/config/reconfiguring.ts"
-import { membershipIn } from "../../../src/server/members/members.ts"
+import { haveSameAddresses, membershipIn } from "../../../src/server/members/members.ts"
 
 const line = (id: number, role = "participant"): string => `server.${id}=zoo${id}:2888:3888:${role};0.0.0.0:2181`
 const textOf = (lines: readonly string[], version = "0"): string => [...lines, `version=${version}`].join("\n")
@@ -70,5 +70,20 @@ describe("a reconfig request", () => {
   it("is not possible with a text without participants", () => {
     for (const text of ["", "version=0", line(1), textOf([line(1, "observer")]), textOf([line(1)], "x"), textOf(["server.1=a"])])
       expect(membershipIn(text)).toBeUndefined()
+  })
+})
+
+describe("two configurations have the same addresses", () => {
+  it.each([
+    ["server.1=a:2888:3888;2181", true],
+    ["server.1=a:2888:3888:observer;2182", true],
+    ["server.1=0.0.0.0:2888:3888;2181", true],
+    ["server.3=b:2889:3889;2181", true],
+    ["server.1=b:2888:3888;2181", false],
+    ["server.1=a:2889:3888;2181", false],
+    ["server.1=a:2888:3889;2181", false],
+  ])("if one has server.1=a:2888:3888;2181 and the other %s: %s", (other, expected) => {
+    const texts = [textOf(["server.1=a:2888:3888;2181", line(2)]), textOf([other, line(2)])] as const
+    expect([haveSameAddresses(texts[0], texts[1]), haveSameAddresses(texts[1], texts[0])]).toEqual([expected, expected])
   })
 })
