@@ -279,6 +279,28 @@ describe("a server that looks for a leader", () => {
     expect(take(lost.state, [{ _tag: "TimePassed", timer: "members" }]).state.members?.borrowed?.text).toBe("version=3")
   })
 
+  it("has the addresses looked up again before it connects to its next leader, if it found the last one with a borrowed configuration", () => {
+    const decided = (state: "FOLLOWING" | "LEADING", leader: number, configuration: string) => ({
+      ...says(state, voteFor(leader), 1),
+      configuration,
+    })
+    const nextLeader = (first: number, configuration: string) => {
+      const lost = take(begin(1), [
+        notified(2, decided("FOLLOWING", first, configuration)),
+        notified(first, decided("LEADING", first, configuration)),
+        { _tag: "ConnectionLost", other: first, why: "refused", isReplaced: false },
+      ])
+      const { state, outputs } = take(lost.state, [
+        notified(2, decided("FOLLOWING", 3, three.text)),
+        notified(3, decided("LEADING", 3, three.text)),
+      ])
+      expect(state.members?.foundWith).toBeUndefined()
+      return outputs.filter(({ _tag }) => _tag === "MembersChanged" || _tag === "Connect")
+    }
+    expect(nextLeader(4, "version=3")).toEqual([{ _tag: "MembersChanged" }, { _tag: "Connect", leader: 3 }])
+    expect(nextLeader(3, three.text)).toEqual([{ _tag: "Connect", leader: 3 }])
+  })
+
   it("borrows the newer configuration in a notification for a second, and then pauses", () => {
     const newer = { ...says("LOOKING", voteFor(4), 1), configuration: "version=3" }
     const { state, outputs } = take(begin(1), [notified(2, newer)])
