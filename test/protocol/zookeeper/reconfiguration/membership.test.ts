@@ -284,11 +284,11 @@ describe("a server that looks for a leader", () => {
       ...says(state, voteFor(leader), 1),
       configuration,
     })
-    const nextLeader = (first: number, configuration: string) => {
+    const nextLeader = (former: number, configuration: string) => {
       const lost = take(begin(1), [
-        notified(2, decided("FOLLOWING", first, configuration)),
-        notified(first, decided("LEADING", first, configuration)),
-        { _tag: "ConnectionLost", other: first, why: "refused", isReplaced: false },
+        notified(2, decided("FOLLOWING", former, configuration)),
+        notified(former, decided("LEADING", former, configuration)),
+        { _tag: "ConnectionLost", other: former, why: "refused", isReplaced: false },
       ])
       const { state, outputs } = take(lost.state, [
         notified(2, decided("FOLLOWING", 3, three.text)),
