@@ -171,15 +171,20 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
     return inTurns(comparison.end())
   }
 
-  /** Reads a file from `start` on. Leaves out all parts but the last that are only zeros: most of a log is preallocated. */
-  const readParts = async (file: FileName, start: number, visit: (offset: number, bytes: Uint8Array) => Promise<void>): Promise<void> => {
+  /** Reads a file from `start` to `end`. Leaves out all parts but the last that are only zeros: most of a log is preallocated. */
+  const readParts = async (
+    file: FileName,
+    start: number,
+    end: number,
+    visit: (offset: number, bytes: Uint8Array) => Promise<void>,
+  ): Promise<void> => {
     const path = pathOf(file)
     const handle = await waits.during("read", path, promises.open(path, "r"))
     try {
-      const { size } = await waits.during("stat", path, handle.stat())
+      const size = Math.min(end, (await waits.during("stat", path, handle.stat())).size)
       const [part, zeros] = [Buffer.alloc(sizes.snapshotPartBytes), Buffer.alloc(sizes.snapshotPartBytes)]
       for (let offset = start; offset < size;) {
-        const { bytesRead } = await waits.during("read", path, handle.read(part, 0, part.length, offset))
+        const { bytesRead } = await waits.during("read", path, handle.read(part, 0, Math.min(part.length, size - offset), offset))
         if (bytesRead === 0) throw new Error(`${path} has become shorter while it was copied`)
         const isHole = offset + bytesRead < size && part.equals(zeros)
         if (!isHole) await visit(offset, part.subarray(0, bytesRead))
@@ -192,7 +197,7 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
 
   const copy = async (from: FileName, to: FileName): Promise<void> => {
     await disk.run([create(to)])
-    await readParts(from, 0, (offset, bytes) => disk.run(writePart(to, offset, bytes, sizes)))
+    await readParts(from, 0, Infinity, (offset, bytes) => disk.run(writePart(to, offset, bytes, sizes)))
     await disk.run([datasync(to)])
   }
 
@@ -200,7 +205,7 @@ export const keeperOf = ({ system, folders, waits, disk, names, setAside }: Keep
   const copyTail = async (tail: LogTail, after: Zxid.Zxid): Promise<void> => {
     const to = inLog(replacedPrefix + logName(tail.first))
     await disk.run([create(to), writeAt(to, 0, logHeader(linkOf(after)))])
-    await readParts(inLog(tail.name), tail.offset, async (offset, bytes) => {
+    await readParts(inLog(tail.name), tail.offset, tail.end, async (offset, bytes) => {
       const used = bytes.subarray(0, lastUsed(bytes) + 1)
       if (used.length > 0) await disk.run(writePart(to, headerBytes + offset - tail.offset, used, sizes))
     })

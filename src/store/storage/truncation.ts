@@ -25,8 +25,11 @@ import { recordLog } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { reachOf } from "./snapshot-file.ts"
 
-/** The end of a log that a truncation cuts off: its offset, and its first transaction. */
-export type LogTail = { readonly name: string; readonly offset: number; readonly first: Zxid.Zxid }
+/**
+ * The end of a log that a truncation cuts off: its first transaction, and the offsets between which its entries are. `end` excludes a torn
+ * write, which would look like damage at another position in a sector. It is infinite if the tail is damaged.
+ */
+export type LogTail = { readonly name: string; readonly offset: number; readonly end: number; readonly first: Zxid.Zxid }
 
 /** The steps of a truncation. `tail` is undefined if they only remove whole files. */
 export type Removal = { readonly steps: readonly FileStep[]; readonly tail?: LogTail | undefined }
@@ -56,18 +59,21 @@ function* cutOf(
   const input = fileInput(inLog(name))
   let at = 0
   let last: Zxid.Zxid | undefined
-  let tail: LogTail | undefined
-  const end = yield* scanEntries(input, (epoch, counter, _, to) => {
-    if (Zxid.compare({ epoch, counter }, zxid) > 0) {
-      tail = { name, offset: Math.max(at, headerBytes), first: { epoch, counter } }
-      return false
-    }
-    last = { epoch, counter }
-    at = input.offset + to + 1
-    return true
-  })
-  if (end.why._tag === "Damaged") return { offset: end.offset, record: end.records + 1, what: end.why.what }
-  return { at, last, tail }
+  let first: Zxid.Zxid | undefined
+  let end = Infinity
+  try {
+    const { offset, records, why } = yield* scanEntries(input, (epoch, counter, _, to) => {
+      if (Zxid.compare({ epoch, counter }, zxid) > 0) first ??= { epoch, counter }
+      if (first === undefined) [last, at] = [{ epoch, counter }, input.offset + to + 1]
+      return true
+    })
+    if (why._tag !== "Damaged") end = offset
+    else if (first === undefined) return { offset, record: records + 1, what: why.what }
+  } catch (error) {
+    // A defect in the part that is cut off does not prevent the truncation.
+    if (first === undefined || !(error instanceof Unreadable)) throw error
+  }
+  return { at, last, tail: first && { name, offset: Math.max(at, headerBytes), end, first } }
 }
 
 /**

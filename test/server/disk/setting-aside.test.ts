@@ -1,5 +1,5 @@
 /** The files that a server keeps before a leader replaces its history, and the number of logs that it needs. */
-import { readdirSync, readFileSync, rmSync } from "node:fs"
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import type { Zxid } from "../../../src/base/zxid.ts"
@@ -11,6 +11,7 @@ import { linesFor, type SetAside } from "../../../src/server/disk/setting-aside.
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
+import { lastUsed, sectorBytes } from "../../../src/store/storage/torn-tail.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import type { Txn as Change } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -144,9 +145,16 @@ describe("kept files", () => {
     ])
   })
 
-  it("of a routine truncation are only its tail, which continues the rescued history", async () => {
+  it.each([
+    ["zeros", 0],
+    ["the later sectors of a torn write", 0xff],
+  ])("of a routine truncation are only its tail, which continues the rescued history, if %s follow it", async (_, byte) => {
     const tail = [at(1, 3, create("/app/b", 2)), txn(4, 300_000)]
     const { dataDir, database, reports } = await memberWith([...common, ...tail])
+    const path = join(folderOf(dataDir), "log.100000001")
+    const log = readFileSync(path)
+    const sector = (Math.floor(lastUsed(log) / sectorBytes) + 2) * sectorBytes
+    writeFileSync(path, Buffer.concat([log], sector + sectorBytes).fill(byte, sector), { flag: "r+" })
     const digest = database.digest()
     await execute(database, trunc({ epoch: 1, counter: 2 }))
     await logAll(database, [laterEpoch], true)
