@@ -307,6 +307,13 @@ describe("the published package", () => {
     },
   )
 
+  it.each(["explore service --mutant SyncForgotten", "explore --changed", "campaign coverage"])(
+    "refuses %s, which needs the source files",
+    (command) => {
+      expect(zoocheck(...command.split(" "))).toMatchObject({ status: 2, output: expect.stringContaining("needs the source files") })
+    },
+  )
+
   it("can check models, explore states, run campaigns and check traces", () => {
     const expected = (text: string) => ({ status: 0, output: expect.stringContaining(text) as unknown })
     expect(zoocheck("check-model", "--engine", "embedded", "--model", "vote-order")).toMatchObject(expected("All as expected"))

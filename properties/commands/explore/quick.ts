@@ -67,7 +67,8 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   const { changed, ...format } = readOptions(args, options)
   const output = outputOf(args, format)
   const { print } = output
-  if (changed && coverage === undefined) throw new UsageError("--changed needs the sources; run npm run explore in a clone")
+  if (changed && coverage === undefined)
+    throw new UsageError("--changed needs the source files, so it only works with the npm script explore of a clone")
   const edits = changed ? uncommittedEdits() : undefined
   if (edits?.size === 0) throw new UsageError("no file in src differs from the last commit; check:model --changed checks edits of spec")
   const end = new AbortController()

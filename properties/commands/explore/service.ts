@@ -1,6 +1,6 @@
 /** `npm run explore -- service`: the client service, with leases, holds and early commits. */
 import type { Exploration } from "../../engine/explorer/command.ts"
-import { plant } from "../../engine/mutants/loader.ts"
+import { plant, runsFromSources } from "../../engine/mutants/loader.ts"
 import { UsageError } from "../../engine/options.ts"
 import { startThreads } from "../../engine/threads.ts"
 import { leasesMutants } from "../../worlds/server/mutants/leases.ts"
@@ -31,7 +31,7 @@ let isLoaded = false
 /** A mutant changes the sources while they are loaded, so no static import may lead from this file to the service. */
 const load = async (mutant: string | undefined) => {
   if (mutant !== undefined) {
-    if (!import.meta.url.endsWith(".ts")) throw new UsageError("--mutant needs the sources of the service; run npm run explore in a clone")
+    if (!runsFromSources) throw new UsageError("--mutant needs the source files, so it only works with the npm script explore of a clone")
     if (isLoaded) throw new UsageError("--mutant needs a process that has not explored the service yet")
     plant(mutants[mutant]!.edits)
   }

@@ -30,6 +30,9 @@ type Load = (url: string, context: object, nextLoad: (url: string, context: obje
 /** Node.js has this function since version 22.15. The installed type definitions are for an older version. */
 const registerHooks = Reflect.get(nodeModule, "registerHooks") as (hooks: { readonly load: Load }) => void
 
+/** False in the built program. Its `import.meta.url` would not tell, because the build replaces that by the place of the source file. */
+export const runsFromSources = import.meta.filename.endsWith(".ts")
+
 /** Applies the edits to the modules that this thread imports from now on. */
 export const plant = (edits: readonly Edit[]): void => {
   const sources = new URL("../../../src/", import.meta.url)
