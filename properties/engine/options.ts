@@ -233,7 +233,11 @@ const endWithReader = (error: NodeJS.ErrnoException): void => {
   process.exit(2)
 }
 
-/** Runs a command, or prints its help text. Returns the exit code, which is 2 for a usage error. */
+/** True for an error in the specification. One from another thread has kept its name, but neither its class nor its methods. */
+const isTlaError = (error: unknown): error is Error & { readonly format?: () => string } =>
+  error instanceof Error && error.name === "TlaError"
+
+/** Runs a command, or prints its help text. Returns the exit code, which is 2 for an error in the usage or in the specification. */
 export const runWithHelp = async (
   args: readonly string[],
   help: string,
@@ -248,8 +252,9 @@ export const runWithHelp = async (
   try {
     return await run()
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-    complain(`${error.message}\n--help lists the options`)
+    if (error instanceof UsageError) complain(`${error.message}\n--help lists the options`)
+    else if (isTlaError(error)) complain(error.format?.() ?? error.message)
+    else throw error
     return 2
   }
 }

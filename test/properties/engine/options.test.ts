@@ -1,5 +1,6 @@
 /** The options of all commands in `properties` and `bench`. */
 import { describe, expect, it } from "vitest"
+import { TlaError } from "../../../packages/tla/src/index.ts"
 import {
   decimal,
   flag,
@@ -77,5 +78,14 @@ Exit codes: 0.
     expect(await runWithHelp([], help, () => Promise.reject(new UsageError("wrong")), printer)).toBe(2)
     expect(lines).toEqual([help.trimEnd(), "wrong\n--help lists the options"])
     await expect(runWithHelp([], help, () => Promise.reject(new Error("other")), printer)).rejects.toThrow("other")
+  })
+
+  it("exits with 2 for an error in the specification, also if another thread has sent it", async () => {
+    const error = new TlaError("semantic", "unknown name 'X'", null, "define it")
+    const sent = Object.assign(new Error(error.message), { name: error.name })
+    const lines: string[] = []
+    const printer = { log: () => undefined, error: (line: string) => void lines.push(line) }
+    for (const one of [error, sent]) expect(await runWithHelp([], "", () => Promise.reject(one), printer)).toBe(2)
+    expect(lines).toEqual([expect.stringContaining("define it"), "unknown name 'X'"])
   })
 })

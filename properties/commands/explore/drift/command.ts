@@ -1,5 +1,4 @@
 /** `npm run explore -- drift`: finds the first step in which code and specification differ. */
-import { TlaError } from "../../../../packages/tla/src/index.ts"
 import { mutantNames } from "../../../worlds/elections/mutants/election.ts"
 import { serverMutantNames } from "../../../worlds/machine/mutants/server.ts"
 import { zabMutantNames } from "../../../worlds/zab/mutants/zab.ts"
@@ -114,9 +113,4 @@ const run = async (args: readonly string[]): Promise<number> => {
 }
 
 /** Runs the command, and returns its exit code. */
-export const driftCommand = (args: readonly string[]): Promise<number> =>
-  runWithHelp(args, help, () =>
-    run(args).catch((error: unknown) => {
-      throw error instanceof TlaError ? new UsageError(error.format(), { cause: error }) : error
-    }),
-  )
+export const driftCommand = (args: readonly string[]): Promise<number> => runWithHelp(args, help, () => run(args))
