@@ -12,8 +12,6 @@ const doneWithinMs = 30_000
 
 const lookEveryMs = 50
 
-const modeIn = (answer: string): string | undefined => parseSrvr(answer)?.mode
-
 /** Asks the leader to hand over, to the server `to` if that is given. `ask` returns the server's answer to `srvr`. Returns the exit code. */
 export const requestHandOver = async (
   file: string,
@@ -27,8 +25,9 @@ export const requestHandOver = async (
   }
   const answer = await ask()
   if (answer === "") return fail(`no server answers; start it with \`zkServer.sh start ${file}\``)
-  if (modeIn(answer) === "standalone") return fail("nothing was changed: a standalone server has no follower")
-  if (modeIn(answer) !== "leader") {
+  const before = parseSrvr(answer)
+  if (before?.mode === "standalone") return fail("nothing was changed: a standalone server has no follower")
+  if (before?.mode !== "leader") {
     if (to !== undefined) return fail("nothing was changed: this server does not lead; run this command on the leader")
     out("This server does not lead.\n")
     return 0
@@ -44,11 +43,18 @@ export const requestHandOver = async (
   } catch (error) {
     return fail(`${(error as Error).message}; run this command as the user that runs the server`)
   }
+  let epoch = before.zxid?.epoch ?? Infinity
   try {
     for (const untilMs = performance.now() + doneWithinMs; performance.now() < untilMs; await sleep(lookEveryMs)) {
       const why = existsSync(refusal) ? readFileSync(refusal, "utf8") : ""
       if (why.endsWith("\n")) return fail(`nothing was changed: ${why.trim()}`)
-      if (modeIn(await ask()) !== "follower") continue
+      const now = parseSrvr(await ask())
+      if (now?.mode === "leader" && now.zxid !== undefined) {
+        // An election before the server takes the request says nothing about the handover.
+        if (existsSync(request)) epoch = now.zxid.epoch
+        else if (now.zxid.epoch > epoch) return fail("the handover has failed, and this server was elected again; its log has the reason")
+      }
+      if (now?.mode !== "follower") continue
       out("This server follows the next leader now.\n")
       return 0
     }

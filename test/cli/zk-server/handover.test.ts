@@ -1,0 +1,37 @@
+/** What `hand-over` concludes from the answers of its server. */
+import { rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { requestHandOver } from "../../../src/cli/zk-server/handover.ts"
+import { handOverFile } from "../../../src/server/config/data-folders.ts"
+import { newFolder } from "../../server/disk/folder.ts"
+
+/** The server gives these answers to `srvr`, and takes the request at "takes". */
+const outcomeOf = async (...steps: string[]) => {
+  const dataDir = newFolder()
+  const file = join(dataDir, "zoo.cfg")
+  writeFileSync(file, `dataDir=${dataDir}\nclientPort=2181\n`)
+  const ask = async (): Promise<string> => {
+    const [mode, zxid] = (steps.shift() ?? expect.fail("the command still waits")).split(" ")
+    if (mode !== "takes") return `Zxid: ${zxid}\nMode: ${mode}\n`
+    rmSync(join(dataDir, handOverFile))
+    return ask()
+  }
+  let text = ""
+  const print = (line: string): void => void (text += line)
+  return { code: await requestHandOver(file, 2, ask, { out: print, err: print, environment: {} }), text }
+}
+
+it("fails as soon as the leader is elected again", async () => {
+  expect(await outcomeOf("leader 0x100000005", "takes", "leader 0x100000006", "leader 0x200000000")).toEqual({
+    code: 1,
+    text: "the handover has failed, and this server was elected again; its log has the reason\n",
+  })
+})
+
+it("keeps waiting after an election that precedes the handover", async () => {
+  expect(await outcomeOf("leader 0x100000005", "leader 0x200000000", "takes", "leader 0x200000001", "follower 0x300000000")).toEqual({
+    code: 0,
+    text: "This server follows the next leader now.\n",
+  })
+})
