@@ -11,6 +11,7 @@ const truth = leaf(boolean, "TRUE")
 const integers: readonly Node[] = [
   tla(integer)`${one} \div ${zero}`,
   tla(integer)`${one} % ${zero}`,
+  tla(integer)`${zero} ^ ${zero}`,
   tla(integer)`${number(2_147_483_647)} + ${one}`,
   tla(integer)`${one} + ${word}`,
   leaf(integer, "Cardinality(Nat)"),

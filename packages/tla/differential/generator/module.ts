@@ -3,6 +3,7 @@ import { type Action, conjunction, type SpecificationCase } from "./specificatio
 import type { Node } from "./node.ts"
 import { print } from "./print.ts"
 import type { Variable } from "./actions.ts"
+import { withoutConstants } from "./temporal.ts"
 
 /** The modules and the configuration of a specification. `prelude` contains the operators that generated expressions can call. */
 export const write = (
@@ -25,7 +26,11 @@ export const write = (
     "Spec == Init /\\ [][Next]_vars",
     ...(temporal === undefined
       ? []
-      : [define("Fair", conjunction(temporal.fairness)), define("Lives", temporal.property), "FairSpec == Spec /\\ Fair"]),
+      : [
+          define("Fair", conjunction(temporal.fairness)),
+          define("Lives", withoutConstants(temporal.property)),
+          "FairSpec == Spec /\\ Fair",
+        ]),
     "TypeOK ==",
     ...value.variables.map(({ name, set }) => `  /\\ ${name} \\in ${set}`),
     ...(predicates.invariant === undefined ? [] : [define("Checked", predicates.invariant)]),

@@ -46,6 +46,12 @@ const division: Production = (at) => {
   return at.tla`${at.part(integer)} ${symbol} ${number(at.random.integer(1, 4))}`
 }
 
+const power: Production = (at) => {
+  const exponent = at.random.integer(0, 3)
+  // 0 ^ 0 causes an error.
+  return at.tla`${exponent === 0 ? number(at.random.integer(1, 4)) : at.part(integer)} ^ ${number(exponent)}`
+}
+
 const recursive: Production = (at) =>
   at.random.chance(0.5)
     ? at.tla`${at.random.pick(["Factorial", "Fibonacci"])}[Small(${integer})]`
@@ -54,7 +60,7 @@ const recursive: Production = (at) =>
 export const integerProductions: Weighted = [
   [6, (at) => at.tla`${integer} ${at.random.pick(["+", "-", "*", "+", "-", "++", "\\sqcup"])} ${integer}`],
   [2, division],
-  [1, (at) => at.tla`${at.part(integer)} ^ ${number(at.random.integer(0, 3))}`],
+  [1, power],
   [2, (at) => at.tla`-${integer}`],
   [3, call],
   [2, higherOrder],

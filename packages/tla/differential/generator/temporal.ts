@@ -105,3 +105,16 @@ const property = (parts: Parts, depth: number): Node => {
     [1, () => not(part())],
   )
 }
+
+const isTemporal = ({ text, children }: Node): boolean => /^(?:\[\]|<>|[WS]F_)|~>/.test(text.join("")) || children.some(isTemporal)
+
+/**
+ * An equivalent property whose predicates all read the state. TLC gives wrong verdicts for constants in temporal formulas: version 2.18 reports
+ * that `<>TRUE` is violated.
+ */
+export const withoutConstants = (node: Node): Node => {
+  const hasSubscript = /(?:[WS]F|\]|>>)_/.test(node.text.join(""))
+  if (hasSubscript || node.type._tag !== boolean._tag) return node
+  if (isTemporal(node)) return { ...node, children: node.children.map(withoutConstants) }
+  return formula`(${formula`${node} /\ ${leaf(boolean, "(vars = vars)")}`})`
+}
