@@ -22,7 +22,7 @@ import { datasync, type FileStep, inData, inLog, syncDirectory, truncateTo, unli
 import { headerBytes, linkOf, readMark } from "./log-entry.ts"
 import { areSeparate, latest } from "./log-order.ts"
 import { recordLog } from "./log-record.ts"
-import { scanEntries } from "./log-scan.ts"
+import { scanEntries, type Visit } from "./log-scan.ts"
 import { reachOf } from "./snapshot-file.ts"
 
 /**
@@ -61,12 +61,13 @@ function* cutOf(
   let last: Zxid.Zxid | undefined
   let first: Zxid.Zxid | undefined
   let end = Infinity
+  const visit: Visit = (epoch, counter, _, to) => {
+    if (Zxid.compare({ epoch, counter }, zxid) > 0) first ??= { epoch, counter }
+    if (first === undefined) [last, at] = [{ epoch, counter }, input.offset + to + 1]
+    return true
+  }
   try {
-    const { offset, records, why } = yield* scanEntries(input, (epoch, counter, _, to) => {
-      if (Zxid.compare({ epoch, counter }, zxid) > 0) first ??= { epoch, counter }
-      if (first === undefined) [last, at] = [{ epoch, counter }, input.offset + to + 1]
-      return true
-    })
+    const { offset, records, why } = yield* scanEntries(input, visit, { readsPadding: false })
     if (why._tag !== "Damaged") end = offset
     else if (first === undefined) return { offset, record: records + 1, what: why.what }
   } catch (error) {

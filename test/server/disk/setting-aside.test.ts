@@ -9,12 +9,15 @@ import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import type { DatabaseOptions } from "../../../src/server/disk/database.ts"
 import { linesFor, type SetAside } from "../../../src/server/disk/setting-aside.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
+import { directoryOf, oneDirectory } from "../../../src/store/storage/directory.ts"
 import { entryFrameBytes, headerBytes } from "../../../src/store/storage/log-entry.ts"
 import { treeReplica } from "../../../src/store/storage/replica.ts"
 import { lastUsed, sectorBytes } from "../../../src/store/storage/torn-tail.ts"
+import { planTruncation } from "../../../src/store/storage/truncation.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import type { Txn as Change } from "../../../src/store/tree/txn.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
+import { readWith } from "../../../src/wire/input.ts"
 import { printed } from "../../cli/audit/copies.ts"
 import { newFolder, openAsFound, type Opened, openIn, txn, write } from "./folder.ts"
 
@@ -168,6 +171,19 @@ describe("kept files", () => {
     expect(await printed((out, err) => runRescue(given, out, err))).toMatchObject({ status: 0 })
     write(to, { "log.100000003": kept })
     expect((await openAsFound(to, { alone: true })).digest()).toBe(digest)
+  })
+
+  it("of a routine truncation are found without reading the preallocated part of the log", async () => {
+    const { dataDir } = await memberWith(withB)
+    const files = new Map(namesIn(dataDir, /^(?:log|snapshot)\./).map((name) => [name, readFileSync(join(folderOf(dataDir), name))]))
+    files.set("log.100000001", Buffer.concat([files.get("log.100000001") ?? expect.fail()], 2 ** 20))
+    const offsets: number[] = []
+    const plan = readWith(planTruncation(oneDirectory(directoryOf(files)), { epoch: 1, counter: 2 }), ({ file, offset }) => {
+      offsets.push(offset)
+      return (files.get(file.name) ?? expect.fail()).subarray(offset, offset + 4096)
+    })
+    expect(plan).toMatchObject({ _tag: "Steps", tail: { first: { epoch: 1, counter: 3 } } })
+    expect(Math.max(...offsets)).toBeLessThanOrEqual(4096)
   })
 
   it("of a truncation of committed data are a whole backup, also beside five lost histories", async () => {
