@@ -1,4 +1,4 @@
-/** What `hand-over` concludes from the answers of its server. */
+/** Tests the verdict of `hand-over` for sequences of answers to `srvr`. */
 import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
