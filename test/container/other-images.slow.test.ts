@@ -53,6 +53,7 @@ describe("the variables", () => {
       { ZOO_ENABLE_ADMIN_SERVER: "no", ZOO_CFG_admin_idleTimeout: "5" },
       { ZOO_ADMINSERVER_ENABLED: "false", "admin.idleTimeout": "5" },
     ],
+    [{ ZOO_CFG_ssl_keyStore_password_FILE: "/secret" }, { "ssl.keyStore.password": "hidden" }],
     [{ ZOOKEEPER_CLIENT_PORT: "tcp://10.0.0.1:2181", ZOOKEEPER_SERVICE_PORT: "2181", ZOOKEEPER_PORT_2181_TCP_PORT: "2181" }, {}],
   ])("%j are translated", (variables, values) => {
     expect(translated(variables)).toEqual({ values, warnings: [], problems: [] })

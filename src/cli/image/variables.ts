@@ -229,7 +229,10 @@ const translateBitnami = (reading: Translator): void => {
   }
   for (const side of ["CLIENT", "QUORUM"] as const) translateBitnamiTls(reading, side)
   translateBitnamiLogins(reading)
-  for (const name of unread) if (name.startsWith("ZOO_CFG_")) set(name.slice("ZOO_CFG_".length).replaceAll("_", "."), take(name))
+  for (const name of unread) {
+    const [, key] = /^ZOO_CFG_(.+?)(?:_FILE)?$/.exec(name) ?? []
+    if (key !== undefined) set(key.replaceAll("_", "."), take(`ZOO_CFG_${key}`))
+  }
 }
 
 /** Translates the variables. `readFile` reads the files that they name. */
