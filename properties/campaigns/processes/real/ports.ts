@@ -13,7 +13,8 @@ const blockCount = 50
 /** Listens on a port. Returns undefined if another server has it. */
 const listen = (port: number): Promise<Server | undefined> =>
   new Promise((resolve) => {
-    const server = createServer().unref()
+    // A stray connection would otherwise stay open, and keep `close` waiting.
+    const server = createServer((socket) => socket.destroy()).unref()
     server.once("error", () => resolve(undefined))
     server.listen(port, "127.0.0.1", () => resolve(server))
   })
