@@ -234,7 +234,7 @@ const endWithReader = (error: NodeJS.ErrnoException): void => {
 }
 
 /** True for an error in the specification. One from another thread has kept its name, but neither its class nor its methods. */
-const isTlaError = (error: unknown): error is Error & { readonly format?: () => string } =>
+export const isTlaError = (error: unknown): error is Error & { readonly format?: () => string } =>
   error instanceof Error && error.name === "TlaError"
 
 /** Runs a command, or prints its help text. Returns the exit code, which is 2 for an error in the usage or in the specification. */

@@ -33,7 +33,9 @@ files. The specification checks each step of leases and holds, and the replies t
   play: async (scenario, { code, only }) => {
     const playWith = (some: Code, isRecorded: boolean) =>
       withSignsOfLife((signs) => threadOf(some).call("play", { scenario, signs, isRecorded }))
-    const [recording, judged] = await Promise.all([playWith(code, false), (judge ??= openJudge())])
+    // The specification loads first: after an error in it, an unfinished run would keep the process alive.
+    const judged = await (judge ??= openJudge())
+    const recording = await playWith(code, false)
     const verdict = await judged(scenario, recording, only)
     return {
       violations: verdict === undefined ? [] : [violation(verdict.property, verdict.message)],

@@ -1,6 +1,6 @@
 /** Plays the scenarios of a campaign one after the other, with one mutant. */
 import { addCoverage, type ExemptionName } from "../exemptions.ts"
-import { UsageError } from "../options.ts"
+import { isTlaError, UsageError } from "../options.ts"
 import { violation } from "../violation.ts"
 import { closeCode, type Code, openCode } from "./code.ts"
 import type { AnyCampaign, Configured, Played } from "./definition.ts"
@@ -36,7 +36,7 @@ export const createPlayers = ({ own, mutant, only, without }: Tested = {}) => {
           if (result.coverage !== undefined) addCoverage(result.coverage)
           return only === undefined ? result : { ...result, violations: result.violations.filter(({ property }) => property === only) }
         } catch (error) {
-          if (error instanceof UsageError) throw error
+          if (error instanceof UsageError || isTlaError(error)) throw error
           // The thread may be in any state.
           await close()
           const message = error instanceof Error ? (error.stack ?? error.message) : String(error)
