@@ -39,7 +39,7 @@ const refusalOf = (view: View, to: ServerId | undefined): string | undefined => 
     return `server ${to} is no participant that can lead; name another one, or none`
   const candidates = upToDateCandidates(view)
   if (candidates.length === 0)
-    return "too few followers are up to date, and run a version of zoocheck that can take over; stop this server to cause an election"
+    return "too few followers are up to date, and can take over, which needs a recent zoocheck and keepConnections=true; stop this server to cause an election"
   if (to === undefined || candidates.includes(to)) return undefined
   return `server ${to} is not up to date, or cannot take over; name server ${candidates.join(" or ")}, or none`
 }
