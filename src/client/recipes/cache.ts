@@ -202,13 +202,13 @@ export type CacheChange =
  * TreeCache; kazoo: DataWatch, ChildrenWatch, TreeCache.)
  */
 export type Cache = AsyncDisposable & {
-  /** The cached node at a path. The default is the path of the cache. @throws NoAuth if the node exists, but this client was never allowed to read it */
+  /** The cached node at a path. The default is the path of the cache. @throws NoAuth if the node is in `unreadable`, and has no known state */
   readonly get: (path?: string) => CachedNode | undefined
   /** All cached nodes by their paths. */
   readonly nodes: ReadonlyMap<string, CachedNode>
   /**
-   * The errors of the nodes that exist but that this client may not read, by path. `nodes` keeps the last known state of these nodes. The cache reads
-   * them again as soon as the client may.
+   * The errors of the nodes that the cache has failed to read for lack of permission, by path. `nodes` keeps their last known state, and the cache
+   * tries again periodically. Servers send no events for unreadable nodes, so a new one can be absent until the next reconnection.
    */
   readonly unreadable: ReadonlyMap<string, NoAuth>
   /** Calls the listener with each later change. Returns a function that removes the listener. */

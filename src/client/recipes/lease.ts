@@ -16,9 +16,9 @@ export type Lease = AsyncDisposable & {
   readonly token: bigint
   /**
    * Aborted when the client has lost the lease: its session has ended, or may have ended, because no server has replied to the client for
-   * about two thirds of the session timeout. The signal is aborted before another client can get the lease, with two exceptions: the
-   * client's server fails immediately after a reply, or has lost its leader and still answers the client for `syncLimit` ticks. Also
-   * aborted when the lease's node is deleted. Reading `aborted` checks the clock, so the value is correct after a pause of the process.
+   * about two thirds of the session timeout. The signal is aborted before another client can get the lease, except in the cases that
+   * docs/limits.md lists under "A lock can have two holders". Also aborted when the lease's node is deleted. Reading `aborted` checks the
+   * clock, so the value is correct after a pause of the process.
    */
   readonly lost: AbortSignal
   /** Ends the lease. Without a connection, `release` resolves at once, and the node is deleted as soon as there is a connection. */
