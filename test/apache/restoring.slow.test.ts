@@ -33,7 +33,7 @@ it("a follower of Apache's leader refuses to restore a backup", { timeout: 600_0
   await using client = await connect(`127.0.0.1:${ensemble.place(2).clientPort}`)
   await client.create("/later")
   await ensemble.untilSame("all have the node")
-  const refusal = "the leader cannot restore backups for this server"
+  const refusal = "the leader cannot restore backups for this server; if it runs zoocheck, send the backup to it"
   expect(await admin("restore")).toEqual({ code: 1, text: expect.stringContaining(refusal) })
   expect(await ensemble.untilServing("all still serve")).not.toBe(1)
 })

@@ -82,7 +82,9 @@ const refusals = {
     "still differs from the backup. Either clients change it, or the servers refuse it because of their memory, its time to live " +
     "(extendedTypesEnabled) or a scheme in its access control list; correct that, and repeat the command",
   ended: "this server has lost its leader, or no longer leads, and has restored only a part; repeat the command",
-  unsupported: "the leader cannot restore backups for this server; send the backup to the leader, and all servers get it",
+  unsupported:
+    "the leader cannot restore backups for this server; if it runs zoocheck, send the backup to it, and otherwise stop it until a " +
+    "zoocheck server leads, because Apache ZooKeeper would restore only its own tree",
 } as const
 
 /** Creates the functions for backups of a server. */

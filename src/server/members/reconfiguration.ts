@@ -143,7 +143,9 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       const why = error instanceof Error ? error.message : String(error)
       const result = isInitial(membership)
         ? `the version ${membership.version.toString(16)} of the configuration may change after a restart of all servers`
-        : "this server uses them anyway, because they are in the transaction log"
+        : hasNewAddresses(line)
+          ? "this server keeps its old addresses; make the file writable, and restart the server"
+          : "this server uses them anyway, because they are in the transaction log"
       log("WARN", `cannot write the ${isInitial(membership) ? "" : "new "}members to ${file}: ${why}; ${result}`)
     }
   }
