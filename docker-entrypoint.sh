@@ -95,10 +95,21 @@ END
   case "$lines $ZOO_CFG_EXTRA" in *[pP]assword=*) chmod 600 "$config" ;; esac
 fi
 
-# Prints N of the first server.N line whose id and address match these patterns.
-id_of() {
+# Prints N of each server.N line whose id and address match these patterns.
+ids_of() {
   dynamic=$(sed -n 's/^dynamicConfigFile *= *//p' "$config")
-  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | head -n 1
+  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | sort -nu | paste -sd ' ' -
+}
+
+# Prints the ids of the lines that share the most labels with the name of this host. Servers in several domains can have the same first label.
+ids_by_name() {
+  name=$HOSTNAME.
+  while [ "$name" != "${name%.*}" ]; do
+    name=${name%.*}
+    found=$(ids_of '[0-9]+' "${name}[.:]")
+    [ -z "$found" ] || { echo "$found" && return; }
+  done
+  ids_of '[0-9]+' '0\.0\.0\.0:'
 }
 
 # Without ZOO_MY_ID, the id is that of the server.N line with the name of this host, or with 0.0.0.0. If the lines have other names, such as those of
@@ -106,23 +117,24 @@ id_of() {
 myid=$ZOO_DATA_DIR/myid
 host=${HOSTNAME%%.*}
 if [ ! -f "$myid" ] && [ -w "$ZOO_DATA_DIR" ]; then
-  own=${ZOO_MY_ID:-$(id_of '[0-9]+' "${host}[.:]|0\.0\.0\.0:")}
+  own=${ZOO_MY_ID:-$(ids_by_name)}
+  case ${ZOO_MY_ID:-}:$own in :*" "*) refuse "$HOSTNAME: the lines of servers $own all match this host; set ZOO_MY_ID" ;; esac
   case $own:$host in :*-[0-9] | :*-[1-9][0-9])
     next=$((${host##*-} + 1)) sibling="${host%-*}-[0-9]+[.:]"
-    [ -n "$(id_of "$next" "$sibling")" ] || own=$(id_of "$next" .)
+    [ -n "$(ids_of "$next" "$sibling")" ] || own=$(ids_of "$next" .)
     # A further pod of an ensemble would keep the default id, which belongs to another pod.
-    if [ -z "$own" ] && [ -n "$(id_of '[0-9]+' "$sibling")${KUBERNETES_SERVICE_HOST:+$(id_of '[2-9]|[1-9][0-9]+' .)}" ]; then
+    if [ -z "$own" ] && [ -n "$(ids_of '[0-9]+' "$sibling")${KUBERNETES_SERVICE_HOST:+$(ids_of '[2-9]|[1-9][0-9]+' .)}" ]; then
       refuse "$host: no server.N line names this host; add its line to the members, or set ZOO_MY_ID"
     fi
     ;;
   esac
   echo "${own:-1}" >"$myid"
 elif [ -r "$myid" ]; then
-  kept=$(head -n 1 "$myid" | tr -cd 0-9) own=$(id_of '[0-9]+' "${host}[.:]" 2>/dev/null)
+  kept=$(head -n 1 "$myid" | tr -cd 0-9) own=$(ids_of '[0-9]+' "${host}[.:]" 2>/dev/null)
   if [ "${ZOO_MY_ID:-$kept}" != "$kept" ]; then
     echo "$myid: contains $kept, so ZOO_MY_ID=$ZOO_MY_ID has no effect; correct one of them" >&2
-  elif [ -n "$own" ] && [ -z "$(id_of "$kept" "${host}[.:]|0\.0\.0\.0:")" ]; then
-    echo "$myid: contains $kept, but the line of $host is server.$own; correct the line, or use another volume" >&2
+  elif [ -n "$own" ] && [ -z "$(ids_of "$kept" "${host}[.:]|0\.0\.0\.0:")" ]; then
+    echo "$myid: contains $kept, but the line of $host is server.${own%% *}; correct the line, or use another volume" >&2
   fi
 fi
 

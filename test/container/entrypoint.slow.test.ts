@@ -94,6 +94,7 @@ it("creates missing folders inside a volume", async () => {
 describe("myid", () => {
   const byAddress = [1, 2, 3].map((id) => `server.${id}=10.0.0.${id}:2888:3888;2181`).join(" ")
   const ZOO_SERVERS = [1, 2, 3].map((id) => `server.${id}=zookeeper-${id - 1}.zookeeper:2888:3888;2181`).join(" ")
+  const byZone = [1, 2, 3].map((id) => `server.${id}=zookeeper-0.zone${id}:2888:3888;2181`).join(" ")
 
   it.each([
     ["1 by default", {}, "1"],
@@ -101,6 +102,8 @@ describe("myid", () => {
     ["the id of the line with the host name in a stateful set", { ZOO_SERVERS, HOSTNAME: "zookeeper-2" }, "3"],
     ["the id of the line with the address 0.0.0.0", { ZOO_SERVERS: ZOO_SERVERS.replace("zookeeper-1.zookeeper", "0.0.0.0") }, "2"],
     ["that id if the host name is complete", { ZOO_SERVERS, HOSTNAME: "zookeeper-1.zookeeper.default.svc.cluster.local" }, "2"],
+    ["the id of the line that shares most of the host name", { ZOO_SERVERS: byZone, HOSTNAME: "zookeeper-0.zone2.example.org" }, "2"],
+    ["ZOO_MY_ID if several lines have the host name", { ZOO_MY_ID: "3", ZOO_SERVERS: byZone, HOSTNAME: "zookeeper-0" }, "3"],
     ["the number of the pod plus 1 if no line has its name", { ZOO_SERVERS: byAddress, HOSTNAME: "zookeeper-2" }, "3"],
     ["1 outside Kubernetes if the lines have other names", { ZOO_SERVERS: byAddress, HOSTNAME: "host-57" }, "1"],
     ["1 for a standalone server in any pod", { HOSTNAME: "zookeeper-3", KUBERNETES_SERVICE_HOST: "192.0.2.1" }, "1"],
@@ -120,6 +123,19 @@ describe("myid", () => {
     expect([await ended, err(), existsSync(join(folder, "data/myid"))]).toEqual([
       2,
       "zookeeper-3: no server.N line names this host; add its line to the members, or set ZOO_MY_ID\n",
+      false,
+    ])
+  })
+
+  it.each([
+    ["the host name", byZone],
+    ["the address 0.0.0.0", byAddress.replaceAll(/10\.0\.0\.\d/g, "0.0.0.0")],
+  ])("is not written if several lines have %s", async (_name, lines) => {
+    const { folder, start } = containerWith({ ZOO_SERVERS: lines, HOSTNAME: "zookeeper-0" })
+    const { ended, err } = start("true")
+    expect([await ended, err(), existsSync(join(folder, "data/myid"))]).toEqual([
+      2,
+      "zookeeper-0: the lines of servers 1 2 3 all match this host; set ZOO_MY_ID\n",
       false,
     ])
   })
