@@ -189,6 +189,8 @@ const readHttpSecurity = (reading: SettingsReader): HttpSettings["secure"] | "no
   const isRequired = get("admin.forceHttps", flag(false), false)
   const isAccepted = get("admin.portUnification", flag(false), false)
   const clientCertificate = get("admin.needClientAuth", flag(false), false) ? "need" : "none"
+  if (clientCertificate === "need" && !isRequired)
+    warn("admin.needClientAuth", "does not apply to plain HTTP, which the AdminServer still accepts; set admin.forceHttps=true")
   if (!isRequired && !isAccepted) return null
   // If the connections between servers use TLS, problems with these keys are already reported.
   const isShared = isGiven("sslQuorum") || isGiven("portUnification")

@@ -321,6 +321,11 @@ describe("the warnings", () => {
       ["zoo.cfg:3: admin.forceHttps: needs ssl.quorum.keyStore.location, so the AdminServer is disabled"],
     ],
     [
+      "say that the AdminServer asks for no certificate without HTTPS",
+      ["admin.needClientAuth=true"],
+      ["zoo.cfg:3: admin.needClientAuth: does not apply to plain HTTP, which the AdminServer still accepts; set admin.forceHttps=true"],
+    ],
+    [
       "say that the AdminServer cannot check certificates without trusted authorities",
       ["admin.forceHttps=true", "admin.needClientAuth=true", "ssl.quorum.keyStore.location=/k.pem"],
       ["zoo.cfg:3: admin.forceHttps: needs ssl.quorum.trustStore.location, so the AdminServer is disabled"],
