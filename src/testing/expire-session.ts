@@ -19,12 +19,15 @@ export const expireSession = async (client: Pick<Client, "onState" | "session">,
     if (state === "expired") resolve()
   })
   try {
-    // A second client takes the session over and closes it. For the first client, this looks like an expired session.
     const at = server === undefined ? "" : formatAddress(server)
+    const { session: _, ...anew } = options
+    // `close` reports no error, so without this request, a missing login would make the wait below endless.
+    const trial = await connect(at, anew)
+    await trial.exists("/zookeeper/absent").finally(() => trial.close())
+    // A second client takes the session over and closes it. For the first client, this looks like an expired session.
     await (await connect(at, { ...options, session: { id, password } })).close()
     await expired
     // Servers refuse a session before its end is committed. The beginning of another session is committed after it.
-    const { session: _, ...anew } = options
     await (await connect(at, anew)).close()
   } finally {
     forget()

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { AuthFailed, type Client, connect, permission, SessionClosedRequireSaslAuth } from "../../../src/client/index.ts"
 import { askWord } from "../../../src/server/administration/word-client.ts"
-import { standalone } from "../../../src/testing/index.ts"
+import { expireSession, standalone } from "../../../src/testing/index.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { findApache } from "../../../properties/campaigns/processes/tools/installation.ts"
 import { apacheWith } from "../../../src/testing/programs.ts"
@@ -116,6 +116,12 @@ describe.each([
       status: 1,
       stderr: expect.stringMatching(/^connect to .* refused the login of "eve".*\n$/) as unknown,
     })
+  })
+
+  it("is needed by `expireSession`, which fails without it", needs("apache", !isMissing), async () => {
+    await using client = await connect(server.connectString, { sasl: bob })
+    await expect(expireSession(client)).rejects.toBeInstanceOf(SessionClosedRequireSaslAuth)
+    expect(await identities(client)).toContain("sasl:bob")
   })
 
   it("is required", needs("apache", !isMissing), async () => {
