@@ -144,7 +144,7 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       const result = isInitial(membership)
         ? `the version ${membership.version.toString(16)} of the configuration may change after a restart of all servers`
         : hasNewAddresses(line)
-          ? "this server keeps its old addresses; make the file writable, and restart the server"
+          ? "this server keeps its old addresses; make the file and its folder writable, and restart the server"
           : "this server uses them anyway, because they are in the transaction log"
       log("WARN", `cannot write the ${isInitial(membership) ? "" : "new "}members to ${file}: ${why}; ${result}`)
     }
