@@ -98,18 +98,20 @@ fi
 # Prints N of each server.N line whose id and address match these patterns.
 ids_of() {
   dynamic=$(sed -n 's/^dynamicConfigFile *= *//p' "$config")
-  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | sort -nu | paste -sd ' ' -
+  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | paste -sd ' ' -
 }
 
-# Prints the ids of the lines that share the most labels with the name of this host. Servers in several domains can have the same first label.
-ids_by_name() {
-  name=$HOSTNAME.
-  while [ "$name" != "${name%.*}" ]; do
+# Prints the ids of the lines with 0.0.0.0, or else of those that share the most labels with the name of this host. Servers in several domains can
+# have the same first label.
+own_ids() {
+  found=$(ids_of '[0-9]+' '0\.0\.0\.0:') name=$HOSTNAME.
+  while [ -z "$found" ] && [ "$name" != "${name%.*}" ]; do
     name=${name%.*}
-    found=$(ids_of '[0-9]+' "${name}[.:]")
-    [ -z "$found" ] || { echo "$found" && return; }
+    pattern=$(echo "$name" | sed 's/\./\\./g')
+    found=$(ids_of '[0-9]+' "$pattern:")
+    [ -n "$found" ] || found=$(ids_of '[0-9]+' "$pattern\.")
   done
-  ids_of '[0-9]+' '0\.0\.0\.0:'
+  echo "$found"
 }
 
 # Without ZOO_MY_ID, the id is that of the server.N line with the name of this host, or with 0.0.0.0. If the lines have other names, such as those of
@@ -117,8 +119,12 @@ ids_by_name() {
 myid=$ZOO_DATA_DIR/myid
 host=${HOSTNAME%%.*}
 if [ ! -f "$myid" ] && [ -w "$ZOO_DATA_DIR" ]; then
-  own=${ZOO_MY_ID:-$(ids_by_name)}
-  case ${ZOO_MY_ID:-}:$own in :*" "*) refuse "$HOSTNAME: the lines of servers $own all match this host; set ZOO_MY_ID" ;; esac
+  own=${ZOO_MY_ID:-$(own_ids)}
+  case ${ZOO_MY_ID:-}:$own in :*" "*)
+    echo "$myid: the lines of servers $own all match $HOSTNAME, so the first one counts; if that is wrong, remove this file and set ZOO_MY_ID" >&2
+    own=${own%% *}
+    ;;
+  esac
   case $own:$host in :*-[0-9] | :*-[1-9][0-9])
     next=$((${host##*-} + 1)) sibling="${host%-*}-[0-9]+[.:]"
     [ -n "$(ids_of "$next" "$sibling")" ] || own=$(ids_of "$next" .)

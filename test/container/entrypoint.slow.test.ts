@@ -128,16 +128,22 @@ describe("myid", () => {
   })
 
   it.each([
-    ["the host name", byZone],
-    ["the address 0.0.0.0", byAddress.replaceAll(/10\.0\.0\.\d/g, "0.0.0.0")],
-  ])("is not written if several lines have %s", async (_name, lines) => {
-    const { folder, start } = containerWith({ ZOO_SERVERS: lines, HOSTNAME: "zookeeper-0" })
-    const { ended, err } = start("true")
-    expect([await ended, err(), existsSync(join(folder, "data/myid"))]).toEqual([
-      2,
-      "zookeeper-0: the lines of servers 1 2 3 all match this host; set ZOO_MY_ID\n",
-      false,
-    ])
+    ["zk-0", "0.0.0.0 zk-1.east zk-0.west", "1"],
+    ["zk-0", "zk-0.east zk-1.east 0.0.0.0", "3"],
+    ["zk", "zk.b.example zk", "2"],
+    ["zk.a.example", "zk.b.example zk", "2"],
+    ["zk.1", "zk-1 zk.1", "2"],
+  ])("of host %s among %s contains %s", async (HOSTNAME, hosts, id) => {
+    const lines = hosts.split(" ").map((host, at) => `server.${at + 1}=${host}:2888:3888;2181`)
+    expect(await myidOf(containerWith({ ZOO_SERVERS: lines.join(" "), HOSTNAME }))).toBe(id)
+  })
+
+  it("contains the first id if several lines match equally, and a warning names them", async () => {
+    const { folder, start } = containerWith({ ZOO_SERVERS: byZone, HOSTNAME: "zookeeper-0" })
+    const file = join(folder, "data/myid")
+    const { ended, out, err } = start("cat", file)
+    const warning = `${file}: the lines of servers 1 2 3 all match zookeeper-0, so the first one counts; if that is wrong, remove this file and set ZOO_MY_ID\n`
+    expect([await ended, out(), err()]).toEqual([0, "1\n", warning])
   })
 
   it("is not changed if it exists, and a warning names the line of this host with another id", async () => {
