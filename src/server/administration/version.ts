@@ -4,7 +4,7 @@
 export const release = "0.5.0"
 
 /** The date of the release. ZooKeeper reports its build date here. */
-const releaseDate = "2027-01-05 00:00 UTC"
+const releaseDate = "2027-01-06 00:00 UTC"
 
 /** The build defines this name, except for the simulation, whose runs must not depend on the commit. */
 declare const builtCommit: string | undefined
