@@ -12,7 +12,7 @@ export const wireRules = {
   },
   "epoch-decreases": { guarantee: "a server never reports a lower epoch than before", property: "EpochsNeverRegress" },
   "epoch-accepted": {
-    guarantee: "a learner promises only epochs that its leader has proposed and that are not below its last promise",
+    guarantee: "a learner promises as new only an epoch above the one that it reported on this connection, and never a lower one",
     property: "EpochFilesSane",
   },
   "epoch-history": {
