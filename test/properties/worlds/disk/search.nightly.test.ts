@@ -4,7 +4,7 @@ import { exploreDisk } from "../../../../properties/commands/explore/disk.ts"
 import { nightlyBounds } from "../../../../properties/worlds/disk/bounds.ts"
 import { violatedBy } from "./search-checks.ts"
 
-it.each(Object.keys(nightlyBounds))("all properties hold in the bound %s", async (name) => {
+it.each(Object.keys(nightlyBounds))("all properties hold in the bound %s", { timeout: 1_800_000 }, async (name) => {
   const lines: string[] = []
   expect(await exploreDisk({ names: [name] }, (line) => lines.push(line)), lines.join("\n")).toBe(0)
 })

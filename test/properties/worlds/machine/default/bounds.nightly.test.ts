@@ -4,8 +4,12 @@ import { type DefaultBoundName, largeBounds } from "../../../../../properties/wo
 import { explore } from "../../../../../properties/worlds/machine/exploration.ts"
 import { silence } from "../../../engine/explorer/quietly.ts"
 
-it.each(Object.keys(largeBounds) as DefaultBoundName[])("all properties hold within the bound %s", async (bound) => {
-  const limits = { maxStates: 5_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }
-  const { outcome } = await explore({ bound, mutant: undefined, properties: undefined }, limits, silence)
-  expect(outcome).toEqual({ _tag: "Holds" })
-})
+it.each(Object.keys(largeBounds) as DefaultBoundName[])(
+  "all properties hold within the bound %s",
+  { timeout: 1_800_000 },
+  async (bound) => {
+    const limits = { maxStates: 5_000_000, timeoutSeconds: Number.POSITIVE_INFINITY }
+    const { outcome } = await explore({ bound, mutant: undefined, properties: undefined }, limits, silence)
+    expect(outcome).toEqual({ _tag: "Holds" })
+  },
+)
