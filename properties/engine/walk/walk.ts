@@ -4,6 +4,9 @@
  *
  * The search has no coverage feedback, because only a few hundred runs fit into a minute, and a variation of an earlier run must first
  * repeat its prefix.
+ *
+ * A walk shares the engine of campaign.ts with a `Definition`, but is not built on one. It also tests other implementations, writes traces and
+ * shrinks single events, and the authors of simple campaigns would otherwise meet all those fields.
  */
 import * as fc from "fast-check"
 import { Random } from "../../../src/base/random.ts"
