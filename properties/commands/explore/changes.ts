@@ -1,4 +1,4 @@
-/** `npm run explore -- --changed`: tells whether the quick bounds have exercised the uncommitted edits of `src`. */
+/** `npm run explore -- --changed`: tells whether the quick bounds have exercised the edits of `src` since a commit. */
 import { execFile, execFileSync } from "node:child_process"
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -21,9 +21,14 @@ const git = (args: readonly string[], more: NodeJS.ProcessEnv = {}): string => {
   try {
     return execFileSync("git", args, { cwd: root, env: { ...process.env, ...more }, encoding: "utf8", maxBuffer: 2 ** 26, stdio: "pipe" })
   } catch (error) {
-    throw new UsageError(`--changed needs a clone with a commit: ${String(error).split("\n").at(1) ?? String(error)}`, { cause: error })
+    throw new UsageError(`--changed and --since need a clone that has the commit: ${String(error).split("\n").at(1) ?? String(error)}`, {
+      cause: error,
+    })
   }
 }
+
+/** @throws UsageError if Git does not know the commit */
+const treeOf = (commit: string): string => git(["rev-parse", "--verify", "--end-of-options", `${commit}^{tree}`]).trim()
 
 /** The changed lines in the output of `git diff --unified=0` for one file. */
 export const linesIn = (diff: string): readonly number[] =>
@@ -31,15 +36,16 @@ export const linesIn = (diff: string): readonly number[] =>
     count === "0" ? [Number(first) + 1] : Array.from({ length: Number(count) }, (_, at) => Number(first) + at),
   )
 
-/** @throws UsageError outside a clone */
-export const uncommittedEdits = (): Edits => {
+/** The differences between a commit and the working tree, with untracked files. @throws UsageError outside a clone */
+export const editsSince = (commit: string): Edits => {
+  const tree = treeOf(commit)
   const files = (...args: readonly string[]): readonly string[] =>
     git([...args, "-z", "--", "src/*.ts"])
       .split("\0")
       .filter(Boolean)
   return new Map([
-    ...files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", "HEAD").map(
-      (file) => [file, linesIn(git(["diff", "--no-color", "--no-ext-diff", "--unified=0", "HEAD", "--", file]))] as const,
+    ...files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", tree).map(
+      (file) => [file, linesIn(git(["diff", "--no-color", "--no-ext-diff", "--unified=0", tree, "--", file]))] as const,
     ),
     ...files("ls-files", "--others", "--exclude-standard").map(
       (file) => [file, [...sourceOf(file).split("\n").keys()].map((at) => at + 1)] as const,
@@ -47,16 +53,16 @@ export const uncommittedEdits = (): Edits => {
   ])
 }
 
-/** The results of the last commit, from another process; undefined if it has none. They are kept for the next edit. */
-export const committedResults = async (signal: AbortSignal): Promise<readonly Passed[] | undefined> => {
+/** The results of a commit, from another process; undefined if it has none. They are kept for the next edit. */
+export const committedResults = async (commit: string, signal: AbortSignal): Promise<readonly Passed[] | undefined> => {
   const kept = join(root, ".cache", "explore.json")
-  const tree = git(["rev-parse", "HEAD^{tree}"]).trim()
+  const tree = treeOf(commit)
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-explore-"))
   try {
     const known = existsSync(kept) ? (JSON.parse(readFileSync(kept, "utf8")) as { tree: string; bounds: readonly Passed[] }) : undefined
     if (known?.tree === tree) return known.bounds
     for (const args of [
-      ["read-tree", "HEAD"],
+      ["read-tree", tree],
       ["checkout-index", "--all", `--prefix=${folder}/`],
     ])
       git(args, { GIT_INDEX_FILE: join(folder, "index") })
@@ -99,7 +105,7 @@ export type Effect = {
   readonly notLoaded: readonly string[]
   /** True if the bounds of `explore disk` have run changed lines. They have no state graphs. */
   readonly isOnDisk: boolean
-  /** The bounds whose state graphs differ from those of the last commit; null if these are unknown. */
+  /** The bounds whose state graphs differ from those before the edit; null if these are unknown. */
   readonly changedBounds: readonly string[] | null
   /** The command that goes further; null if the bounds show the whole edit. */
   readonly next: string | null
@@ -131,9 +137,9 @@ export const effectOf = (
 }
 
 const comparison = (changed: Effect["changedBounds"]): string => {
-  if (changed === null) return "The state graphs were not compared, because the bounds do not pass in the last commit."
+  if (changed === null) return "The state graphs were not compared, because the bounds do not pass without the edit."
   if (changed.length === 0)
-    return "NO EFFECT: all state graphs are the same as in the last commit. The edit is a refactoring, or the bounds are too small."
+    return "NO EFFECT: all state graphs are the same as before the edit. The edit is a refactoring, or the bounds are too small."
   return `The edit changes the state graphs of ${counted(changed.length, "bound")}, such as ${changed[0]}.`
 }
 

@@ -28,13 +28,13 @@ const explorations = { elections, zab, machine, service, election: elections, se
 
 const isName = (word: string): word is keyof typeof explorations => Object.hasOwn(explorations, word)
 
-const help = `npm run explore [-- --changed] [--json | --html]
+const help = `npm run explore [-- --changed | --since COMMIT] [--json | --html]
 npm run explore -- NAME [options]
 npm run explore -- --subject FILE [options]
 
 Visits every state that simulated servers can reach within a bound, and checks the properties of each state.
 Without a name, explores the quick bounds of the default server. --changed then also tells whether they have exercised the
-uncommitted edits of src. The names are:
+uncommitted edits of src, and --since does so for all edits since a commit. The names are:
 
   elections  leader election (alias: election)
   zab        discovery, synchronization and broadcast

@@ -6,8 +6,9 @@ import { runsFromSources } from "../../engine/mutants/loader.ts"
 import { Coverage } from "./coverage.ts"
 
 const args = process.argv.slice(2)
-const isQuick = args.every((arg) => ["--changed", "--json", "--html"].includes(arg))
+const isQuick = args.every((arg, at) => /^--(changed|json|html|since(=.*)?)$/.test(arg) || args[at - 1] === "--since")
+const hasEdit = args.some((arg) => /^--(changed|since)/.test(arg))
 // The measurement more than doubles the time, and must begin before the server's modules are loaded.
-const coverage = isQuick && args.includes("--changed") && runsFromSources ? new Coverage() : undefined
+const coverage = isQuick && hasEdit && runsFromSources ? new Coverage() : undefined
 
 void import("./command.ts").then(async ({ run }) => (process.exitCode = await run(args, isQuick ? { coverage } : undefined)))

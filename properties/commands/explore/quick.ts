@@ -2,12 +2,12 @@
 import { setImmediate } from "node:timers/promises"
 import { counted } from "../../../src/base/plural.ts"
 import { type Exploration, explorationCommand } from "../../engine/explorer/command.ts"
-import { flag, readOptions, UsageError } from "../../engine/options.ts"
+import { flag, readOptions, text, UsageError } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { actionNames } from "../../worlds/machine/default/actions.ts"
 import { quickBounds } from "../../worlds/machine/default/bounds.ts"
 import * as Service from "../../worlds/service/bounds.ts"
-import { committedResults, effectLines, effectOf, type Passed, touches, uncommittedEdits } from "./changes.ts"
+import { committedResults, effectLines, editsSince, effectOf, type Passed, touches } from "./changes.ts"
 import type { Coverage } from "./coverage.ts"
 import { type DiskSearch, exploreDisk } from "./disk.ts"
 import { exploreFailover } from "./failover.ts"
@@ -60,19 +60,24 @@ const partsOf = (format: Format, ran: DiskSearch["ran"]): readonly Part[] => [
   (print) => exploreDisk({ ran }, print),
 ]
 
-const options = { changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"), ...formatOptions }
+const options = {
+  changed: flag("also tells whether the bounds have exercised the uncommitted edits of src"),
+  since: text("COMMIT", "like --changed, for all edits since this commit or branch"),
+  ...formatOptions,
+}
 
 /** `coverage` is undefined without `--changed`, and in a package, which has no sources. Returns the exit code. @throws UsageError */
 export const quickCommand = async (args: readonly string[], coverage: Coverage | undefined, parts = partsOf): Promise<number> => {
-  const { changed, ...format } = readOptions(args, options)
+  const { changed, since, ...format } = readOptions(args, options)
+  const commit = since ?? (changed ? "HEAD" : undefined)
   const output = outputOf(args, format)
   const { print } = output
-  if (changed && coverage === undefined)
+  if (commit !== undefined && coverage === undefined)
     throw new UsageError("--changed needs the source files, so it only works with the npm script explore of a clone")
-  const edits = changed ? uncommittedEdits() : undefined
-  if (edits?.size === 0) throw new UsageError("no file in src differs from the last commit; check:model --changed checks edits of spec")
+  const edits = commit === undefined ? undefined : editsSince(commit)
+  if (edits?.size === 0) throw new UsageError(`no file in src differs from ${commit}; check:model --changed checks edits of spec`)
   const end = new AbortController()
-  const before = edits && committedResults(end.signal)
+  const before = commit === undefined ? undefined : committedResults(commit, end.signal)
   const [bounds, near]: [Passed[], Passed[]] = [[], []]
   const passed = (one: Passed): void => {
     bounds.push(one)
