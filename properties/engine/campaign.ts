@@ -11,7 +11,8 @@ import type { Cause } from "../../packages/tla/src/index.ts"
 import { withCause } from "../../src/cli/spec/cause.ts"
 import { type ViolatingRun, writeTrace } from "./corpus.ts"
 import type { Counters } from "./counters.ts"
-import { type Judgement, judgementOf, type NeededWork, rareSentence } from "./judgement.ts"
+import { type Judgement, judgementOf, minSubjectSteps, sentenceOf } from "./judgement.ts"
+import { exitCodes, type Verdict, verdictOf } from "../../src/base/verdict.ts"
 import {
   type Command,
   duration,
@@ -39,6 +40,9 @@ import { differenceValues } from "./report/difference.ts"
 export type CampaignResult = {
   readonly campaign: string
   readonly seed: number
+  readonly verdict: Verdict
+  /** The reasons for an undecided verdict. */
+  readonly gaps: readonly string[]
   /** The number of runs, and their size. */
   readonly summary: string
   /** CPU time of the simulation. */
@@ -62,8 +66,6 @@ export type CampaignOptions = SearchOptions & {
   readonly validate: number
   /** True if violations are added to the corpus. */
   readonly keep: boolean
-  /** True to search beyond the time while the result is undecided. */
-  readonly awaitsDecision?: boolean
   /** True to print an HTML page. */
   readonly html: boolean
   readonly verbose?: boolean
@@ -93,6 +95,7 @@ export const campaignOptionsIn = (
   exclude(values, "json", "html")
   return {
     seconds: secondsOf(values),
+    awaitsDecision: (values.seconds ?? values.minutes) === undefined,
     seed: values.seed ?? randomSeed(),
     threads: values.threads,
     json: values.json,
@@ -164,8 +167,6 @@ type Replayed<Finding> = {
   readonly finding: Finding | undefined
   readonly noted?: readonly Finding[]
   readonly missing?: readonly string[]
-  /** True if the witness is a violation. The exit code 1 would then say that the run has it. */
-  readonly needsViolation?: boolean
   readonly picture?: (() => Picture) | undefined
 }
 
@@ -179,33 +180,32 @@ export const wantedViolation = (
  * The engine's view of a campaign. Authors write a `Definition` (scenarios/definition.ts) or a `Walk` (walk/walk.ts), from which the engine builds
  * this. Only the campaign `invariants` builds it itself, because it combines several walks.
  */
-type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = NeededWork &
-  Description & {
-    readonly read: (args: readonly string[]) => Options
-    /** The name in reports, if it depends on the options. */
-    readonly nameOf?: (options: Options) => string
-    readonly program: Search<Options, Tally, Finding>["program"]
-    /** The last line of a report without a violation, if it is not the sentence of the judgement. */
-    readonly passed?: string
-    readonly counters: Counters<Tally>
-    /** The expected actions, faults and coverage points that never occurred. */
-    readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
-    /** The value of `neededSteps` for these options. */
-    readonly neededStepsOf?: (options: Options) => number
-    /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
-    readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
-    /** Repeats the run of `--replay`; undefined without this option. */
-    readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
-    /** Describes the runs that the search has noted. */
-    readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
-    /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
-    readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
-    /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
-    readonly keep: (finding: Finding) => string | undefined
-    readonly traceOf?: (finding: Finding) => string
-    readonly violationOf: (finding: Finding, options: Options) => RunReport | Promise<RunReport>
-    readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
-  }
+type Campaign<Options extends CampaignOptions, Tally extends Basics, Finding extends Violator> = Description & {
+  readonly read: (args: readonly string[]) => Options
+  /** The name in reports, if it depends on the options. */
+  readonly nameOf?: (options: Options) => string
+  readonly program: Search<Options, Tally, Finding>["program"]
+  /** The words for a result without a violation, if they are not the usual ones. */
+  readonly passed?: string
+  readonly counters: Counters<Tally>
+  /** The required actions, faults and coverage points that never occurred. Another implementation needs only those that every design reaches. */
+  readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
+  /** The runs that a pass needs. By default, it needs one, or `minSubjectSteps` of another implementation. */
+  readonly neededRunsOf?: (options: Options) => number | undefined
+  /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
+  readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
+  /** Repeats the run of `--replay`; undefined without this option. */
+  readonly replay: (options: Options, tally: Tally) => Promise<Replayed<Finding>> | undefined
+  /** Describes the runs that the search has noted. */
+  readonly differencesIn?: (noted: readonly Finding[], options: Options) => Promise<readonly DifferingStep[]>
+  /** Gets all violating and noted runs, for a file of accepted results. Returns lines for the report. */
+  readonly accept?: (runs: readonly Finding[], options: Options) => readonly string[]
+  /** Adds a run to the corpus. Returns the path of its file, or undefined if it is not stored. */
+  readonly keep: (finding: Finding) => string | undefined
+  readonly traceOf?: (finding: Finding) => string
+  readonly violationOf: (finding: Finding, options: Options) => RunReport | Promise<RunReport>
+  readonly summaryOf: (tally: Tally, seconds: number, options: Options) => Summary
+}
 
 /** The maximum number of printed lines of a list. The middle of a longer one is omitted. */
 const linesMax = 200
@@ -262,7 +262,8 @@ type Found = { readonly property: string; readonly violation: RunReport }
 const page = (
   title: string,
   summary: Summary,
-  { sentence, missing, exitCode }: Judgement<Missing>,
+  { verdict, missing }: Judgement<Missing>,
+  sentence: string,
   first: Found | undefined,
   differing: readonly DifferingStep[],
   passing: Picture = { lanes: [], initial: [], steps: [], messages: [] },
@@ -280,7 +281,7 @@ const page = (
     })),
   ]
   if (first === undefined) {
-    const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: exitCode !== 0 }
+    const run = { summary: [sentence, ...summary.lines], violations: [], isUndecided: verdict === "undecided" }
     return pageOf({ title, ...run, ...passing, tables }, pageParts())
   }
   const { property, violation } = first
@@ -305,7 +306,12 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
   options: Options,
   { tally, coverage, features, findings: all, noted, seconds, judgement, repeated, picture }: Result<Tally, Finding>,
 ): Promise<void> => {
-  const { exitCode, sentence, missing } = judgement
+  const { verdict, gaps, missing } = judgement
+  const { passed = "no property is violated" } = campaign
+  const run = `${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`
+  const by = options.subject === undefined ? "" : ` by ${options.subject}`
+  const complete = verdict === "holds" ? ", and all required coverage points occurred" : ""
+  const sentence = sentenceOf(judgement, repeated === undefined ? `${passed}${by}${complete}` : `${passed} in ${run}`)
   // Several threads can find a violation at the same time, usually of the same bug.
   const findings = options.json ? all : all.slice(0, 1)
   const violations = await Promise.all(
@@ -346,8 +352,9 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
         entries.map((entry) => ({ again, ...json, ...entry })),
       ),
       missing,
-      verdict: sentence,
-      exitCode,
+      verdict,
+      gaps: verdict === "undecided" ? gaps : [],
+      exitCode: exitCodes[verdict],
       files,
       file: kept[0],
     } satisfies CampaignResult
@@ -358,7 +365,7 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const shown = first === undefined ? undefined : { property: first.finding.property, violation: first.violation }
     const tested = options.mutant === undefined ? (options.subject ?? "") : `mutant ${options.mutant}`
     const title = `Campaign ${campaign.nameOf?.(options) ?? campaign.name}${tested === "" ? "" : `, ${tested}`}`
-    process.stdout.write(page(title, summary, judgement, shown, differences, picture?.()))
+    process.stdout.write(page(title, summary, judgement, sentence, shown, differences, picture?.()))
     return
   }
   const tables = Object.entries(summary.tables).flatMap(([title, rows]) => table(title, rows))
@@ -374,13 +381,8 @@ const report = async <Options extends CampaignOptions, Tally extends Basics, Fin
     const violation = [findingLine(title, first.finding.property), ...rest]
     return console.log([...(isVerbose ? [...statistics, ...differing] : []), "", ...violation].join("\n"))
   }
-  if (repeated !== undefined) {
-    const passed = `${campaign.passed ?? "no property is violated"} in ${tally.steps === 0 ? "" : `the ${tally.steps} steps of `}run ${repeated}`
-    return console.log([...differing, exitCode === 0 ? passed : `${passed}, but ${sentence}`, ...missingText(missing), ...files].join("\n"))
-  }
-  const { passed = sentence } = campaign
-  const verdict = passed !== sentence && exitCode !== 0 ? `${passed}, but ${sentence}` : passed
-  console.log([...statistics, ...differing, "", `${verdict} (seed ${options.seed})`, ...files].join("\n"))
+  if (repeated !== undefined) return console.log([...differing, sentence, ...missingText(missing), ...files].join("\n"))
+  console.log([...statistics, ...differing, "", `${sentence} (seed ${options.seed})`, ...files].join("\n"))
 }
 
 const runCampaign = async <Options extends CampaignOptions, Tally extends Basics, Finding extends Violator>(
@@ -393,32 +395,40 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)
   if (replay !== undefined) {
-    const { run: repeated, finding, noted = [], missing = [], needsViolation = false, picture } = await replay
+    const { run: repeated, finding, noted = [], missing = [], picture } = await replay
     const findings = finding === undefined ? [] : [finding]
-    const judgement: Judgement<Missing> =
-      missing.length > 0
-        ? { exitCode: needsViolation ? 2 : 1, sentence: "the run misses its witness", missing }
-        : judgementOf([], tally, findings.length, mutant ?? "the protocol")
+    const gaps = missing.length > 0 ? ["the run misses its witness"] : mutant === undefined ? [] : [`the mutant ${mutant} survives`]
+    const judgement = { verdict: verdictOf({ violations: findings.length, gaps }), gaps, missing }
     await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated, picture })
-    return judgement.exitCode
+    return exitCodes[judgement.verdict]
   }
 
-  const judged = (sum: Tally, violations: number) =>
-    judgementOf(campaign.missingIn(sum, options), sum, violations, mutant, options.subject, {
-      ...campaign,
-      neededSteps: campaign.neededStepsOf?.(options),
+  const neededRuns = campaign.neededRunsOf?.(options)
+  const neededSteps = options.subject !== undefined && neededRuns === undefined ? minSubjectSteps : 0
+  const judged = (sum: Tally, violations = 0, isInterrupted = false) => {
+    const { runs, steps } = sum
+    return judgementOf({
+      violations,
+      runs,
+      steps,
+      missing: campaign.missingIn(sum, options),
+      neededRuns,
+      neededSteps,
+      mutant,
+      isInterrupted,
     })
+  }
   const found = await search<Options, Tally, Finding>({
     about: campaign.nameOf?.(options) ?? campaign.name,
     program: campaign.program,
     options,
     counters: campaign.counters,
-    isDecided: options.awaitsDecision === true ? (sum) => judged(sum, 0).exitCode !== 2 : undefined,
+    isDecided: (sum) => judged(sum).verdict === "holds",
     progressLine: (sum, seconds) =>
       [
         `${count(seconds)} s`,
         options.awaitsDecision === true && seconds > options.seconds
-          ? `until a verdict${campaign.neededRuns === undefined ? "" : ` after ${count(campaign.neededRuns)} runs`}`
+          ? (judged(sum).gaps[0] ?? "the last runs end")
           : Number.isFinite(options.seconds)
             ? `${count(Math.max(0, options.seconds - seconds))} s left`
             : "no time limit",
@@ -427,12 +437,9 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
         `${count(rate(sum.steps, sum.cpuMs / 1000))} steps/s per thread`,
       ].join("  "),
   })
-  const judgement = judged(found.tally, found.findings.length)
-  const { tables } = campaign.summaryOf(found.tally, found.seconds, options)
-  const hasZeros = Object.values(tables).some((rows) => [...rows].some(([, times]) => times === 0))
-  const isComplete = judgement.exitCode === 0 && mutant === undefined && options.subject === undefined
-  await report(campaign, options, { ...found, judgement: isComplete && hasZeros ? { ...judgement, sentence: rareSentence } : judgement })
-  return judgement.exitCode
+  const judgement = judged(found.tally, found.findings.length, found.isInterrupted)
+  await report(campaign, options, { ...found, judgement })
+  return exitCodes[judgement.verdict]
 }
 
 /** Runs a campaign. The implementation of `--subject` is open in this thread as well, because the report repeats its runs. */

@@ -31,7 +31,7 @@ export type Batch = {
   /** Called before each run, except while fast-check shrinks. */
   readonly onRun?: ((origin: Origin) => void) | undefined
   /** Called for the first violation, before it is shrunk. */
-  readonly onViolation?: (property: string, seed: number) => void
+  readonly onViolation?: (property: string, origin: Origin) => void
   /** Limits the time for shrinking. */
   readonly timekeeper?: Timekeeper | undefined
 }
@@ -102,7 +102,7 @@ export const falsify = async <Values, Run>(
   const first = await check<Values, Run>(propertyOf(batch.seed), batch, 0)
   if (first === undefined) return undefined
   const { property } = first.violated
-  batch.onViolation?.(property, batch.seed)
+  batch.onViolation?.(property, { seed: first.seed, path: first.path })
   let best = first
   const { others, attempts } = effortFor(property)
   if (batch.path === undefined && attempts > 0) {

@@ -44,7 +44,6 @@ const withReleasedKind = <One extends object>(one: One): One =>
 
 type Result = {
   readonly campaign: string
-  readonly verdict: string
   readonly violations: readonly object[]
   readonly missing: readonly (string | object)[]
 }
@@ -62,6 +61,5 @@ export const withReleasedNames = (result: Result): object => {
     ...Object.fromEntries(fields),
     violations: result.violations.map(withReleasedKind),
     missing: result.missing.map((one) => (typeof one === "string" ? releasedSpellingOf(one) : withReleasedKind(one))),
-    verdict: result.verdict.replace("coverage points", "situations"),
   }
 }

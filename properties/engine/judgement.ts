@@ -1,52 +1,48 @@
-/** The result of a campaign: it passes if no property is violated, and if all coverage points occurred that a campaign must reach. */
+/** The verdict of a campaign: it holds if no property is violated, and if the runs have reached everything that the campaign exists for. */
+import { counted } from "../../src/base/plural.ts"
+import { type Verdict, verdictOf } from "../../src/base/verdict.ts"
 import { count } from "./report/table.ts"
 
-/** CPU time in seconds that a campaign needs before a missing coverage point counts as a failure. */
-export const minCpuSeconds = 20
-
-/**
- * The steps that another implementation must take to pass. Most mutants show within them. Coverage points are no measure here, because another design
- * may never reach some of them.
- */
+/** The steps that another implementation must take to pass. Most mutants show within them. */
 export const minSubjectSteps = 20_000
 
-/** The work that a campaign needs for a verdict, if the usual amount is too small. */
-export type NeededWork = {
-  /** The CPU time after which a missing coverage point is a failure. */
-  readonly neededSeconds?: number
-  /** The steps that such a failure needs as well, because a slow machine takes fewer in that time. */
+/** The end of the help text of each campaign. */
+export const exitCodeNotes = `Exit codes: 0 all properties hold; 1 a violation; 2 undecided, or invalid usage. A campaign is undecided if it is interrupted, has too few
+runs, misses a required coverage point, or does not find its mutant.`
+
+/** The results of a search or of a replay. */
+export type Searched<Missing> = {
+  readonly violations: number
+  readonly runs: number
+  readonly steps: number
+  /** The required coverage points that no run has reached. */
+  readonly missing: readonly Missing[]
+  readonly neededRuns?: number | undefined
   readonly neededSteps?: number | undefined
-  /** The runs that another implementation needs to pass, instead of `minSubjectSteps`. */
-  readonly neededRuns?: number
+  readonly mutant?: string | undefined
+  readonly isInterrupted?: boolean
 }
 
-/** The result of a campaign. `missing` has the expected coverage points that never occurred. */
-export type Judgement<Missing> = { readonly exitCode: 0 | 1 | 2; readonly sentence: string; readonly missing: readonly Missing[] }
+/** `gaps` are the reasons against a pass. */
+export type Judgement<Missing> = { readonly verdict: Verdict; readonly gaps: readonly string[]; readonly missing: readonly Missing[] }
 
-/** The sentence if nothing is missing, although the report has counts of 0. */
-export const rareSentence = "no property is violated; the coverage points with the count 0 are rare, or not expected with these options"
+const shortfall = (done: number, needed: number, unit: string): readonly string[] =>
+  done < needed ? [`it has ${count(done)} of ${count(needed)} necessary ${unit}`] : []
 
-/** The result of a campaign. In a campaign with a mutant or another implementation, missing coverage points are ignored. */
-export const judgementOf = <Missing>(
-  expected: readonly Missing[],
-  { cpuMs, runs, steps }: { readonly cpuMs: number; readonly runs: number; readonly steps: number },
-  violations: number,
-  mutant: string | undefined,
-  subject?: string,
-  { neededSeconds = minCpuSeconds, neededSteps = 0, neededRuns }: NeededWork = {},
-): Judgement<Missing> => {
-  const missing = mutant === undefined && subject === undefined ? expected : []
-  if (violations > 0) return { exitCode: 1, sentence: "a property is violated", missing }
-  if (mutant !== undefined) return { exitCode: 0, sentence: `no property is violated: ${mutant} survives`, missing }
-  const [done, needed, unit] = neededRuns === undefined ? [steps, minSubjectSteps, "steps"] : [runs, neededRuns, "runs"]
-  if (subject !== undefined && done < needed) {
-    const work = `${count(done)} ${unit}, but ${count(needed)} are needed; raise --seconds`
-    return { exitCode: 2, sentence: `too few runs to decide: no property is violated by ${subject} in ${work}`, missing }
-  }
-  if (subject !== undefined) return { exitCode: 0, sentence: `no property is violated by ${subject}`, missing }
-  if (missing.length === 0) return { exitCode: 0, sentence: "no property is violated, and all expected coverage points occurred", missing }
-  if (cpuMs < 1000 * neededSeconds)
-    return { exitCode: 2, sentence: `not enough time to decide: ${neededSeconds} s of CPU time are needed`, missing }
-  if (steps < neededSteps) return { exitCode: 2, sentence: `not enough time to decide: ${count(neededSteps)} steps are needed`, missing }
-  return { exitCode: 1, sentence: "some expected coverage points never occurred", missing }
+/** Code with an injected bug never passes. Its runs need no coverage points, because the search is only for that bug. */
+export const judgementOf = <Missing>(searched: Searched<Missing>): Judgement<Missing> => {
+  const { violations, runs, steps, neededRuns = 1, neededSteps = 0, mutant, isInterrupted = false } = searched
+  const missing = mutant === undefined ? searched.missing : []
+  const gaps = [
+    ...(isInterrupted ? ["the campaign was interrupted"] : []),
+    ...(mutant === undefined ? [] : [`the mutant ${mutant} survives`]),
+    ...shortfall(runs, neededRuns, "runs"),
+    ...shortfall(steps, neededSteps, "steps"),
+    ...(missing.length === 0 ? [] : [`it misses ${counted(missing.length, "required coverage point")}`]),
+  ]
+  return { verdict: verdictOf({ violations, gaps }), gaps, missing }
 }
+
+/** The verdict in one sentence. `passed` says that there is no violation. */
+export const sentenceOf = ({ verdict, gaps }: Judgement<unknown>, passed: string): string =>
+  ({ holds: passed, violated: "a property is violated", undecided: `undecided: ${passed}, but ${gaps.join(", and ")}` })[verdict]

@@ -107,9 +107,16 @@ export const htmlFlag = flag("prints one HTML page instead of text, for a browse
 
 export const verboseFlag = flag("prints the whole run of a violation, and the statistics")
 
+/** The shortest and the longest duration of a campaign that runs until it is decided, in seconds. */
+export const [usualSeconds, decisionSecondsMax] = [60, 900]
+
 /** The duration of a campaign. `secondsOf` combines both options. */
 export const duration = {
-  seconds: integer("duration in seconds (default: 60)", 1, undefined),
+  seconds: integer(
+    `duration in seconds (default: ${usualSeconds}, and then until the result is decided, for at most ${decisionSecondsMax / 60} minutes)`,
+    1,
+    undefined,
+  ),
   minutes: integer("duration in minutes", 1, undefined),
 }
 
@@ -120,7 +127,7 @@ export const exclude = <Of extends object>(values: Of, one: keyof Of & string, o
 }
 
 /** The duration in seconds. @throws UsageError if it is given twice */
-export const secondsOf = (values: Values<typeof duration>, usual = 60): number => {
+export const secondsOf = (values: Values<typeof duration>, usual = usualSeconds): number => {
   exclude(values, "seconds", "minutes")
   return values.minutes === undefined ? (values.seconds ?? usual) : 60 * values.minutes
 }

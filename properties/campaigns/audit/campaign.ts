@@ -68,9 +68,10 @@ export const campaign = defineCampaign({
   name: "audit",
   about: `Runs simulated servers of several ZooKeeper releases and of zoocheck on one directory, one after the other, and kills them. The audit must report no problem.
 Then the campaign damages copies of this directory in different ways, and the audit must report each damage with the right rule.
-Without --real, at least 20 directories are audited, even after the time limit.`,
+Without --real, a pass needs 20 directories, and each kind of damage.`,
   options,
-  limits: { seconds: 30, runsMin: 20 },
+  limits: { runsMin: 20 },
+  expected: Object.fromEntries(damages.map(({ name }) => [name, ""])),
   read: (stored): Scenario => {
     const { runs, seed } = validated(schema, stored, "scenario")
     return { runs: runs.map((one) => ({ ...one, space: one.space })), seed }

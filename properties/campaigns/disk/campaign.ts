@@ -81,11 +81,12 @@ const threadOf = threadsOf(simulator)
 export const campaign = defineCampaign({
   name: "disk",
   about: `Runs the database of a server on simulated disks. First, in fixed sequences of operations, its files are damaged, and its disk
-reports errors. Random sequences follow until the time is over, but at least 16; in half of them, the server crashes at every possible point.
+reports errors. Random sequences follow until the time is over, and a pass needs 16; in half of them, the server crashes at every possible point.
 npm run explore -- disk tries the crashes of fixed and short sequences. A mutant gets only the fixed sequences, with several seeds.`,
   options,
   mutants: diskMutantNames,
-  limits: { seconds: 30, runsMin: 16, mutantSeed: 1 },
+  limits: { runsMin: 16, mutantSeed: 1 },
+  expected: Object.fromEntries([...damages, "one crash"].map((name) => [name, ""])),
   directed: (_, { seed, mutant }) =>
     Object.fromEntries(
       (mutant === undefined ? fixedTests("damage", seed) : testsFor(mutant, seed)).map((test) => [

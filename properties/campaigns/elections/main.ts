@@ -1,8 +1,10 @@
 /** `npm run campaign -- elections`: random runs of elections, checked by the specification. */
+import { exitCodeNotes } from "../../engine/judgement.ts"
 import { validateOption } from "../../engine/conformance.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { serversMax } from "../../engine/walk/scenarios.ts"
 import { integer, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import { electionIn, uncheckedIn } from "../../worlds/elections/implementation.ts"
 import { missingIn } from "./coverage-points.ts"
 import { electionFormat } from "./stored.ts"
 import { electionWalk } from "./walk.ts"
@@ -43,9 +45,10 @@ export const elections = walkCommand(electionWalk, {
   about: `Runs elections with random events and faults, and checks every state, every step and the end of every run against the specification.
 The property safety stands for all except the liveness properties.`,
   options,
-  notes: `Exit codes: 0 no violation; 1 a property is violated, or a coverage point was never reached; 2 too few runs to
-decide, or invalid usage.`,
+  notes: exitCodeNotes,
   read: readOptions,
   program: new URL("worker.ts", import.meta.url),
-  missingIn,
+  uncheckedIn: (subject) => uncheckedIn(electionIn(subject)),
+  // Another design may never reach the other points.
+  missingIn: (tally, given) => missingIn(tally, given).filter(({ name }) => given.subject === undefined || name === "Establish"),
 })

@@ -1,5 +1,6 @@
 /** `npm run campaign -- invariants`: checks the properties of properties/invariants.ts for a given time. */
-import { campaignCommand, type RunReport } from "../../engine/campaign.ts"
+import { exitCodeNotes } from "../../engine/judgement.ts"
+import { campaignCommand, type RunReport, wantedViolation } from "../../engine/campaign.ts"
 import { replayCommandOf } from "../../engine/replay.ts"
 import { violationIn } from "../../engine/walk/command.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
@@ -11,7 +12,7 @@ import type { World } from "../../worlds/machine/world.ts"
 import { machineWalk } from "../machine/walk.ts"
 import { causeOfFormula, hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
-import { counters, type Finding, hasSiblings, openInvariants, pointsOf, type Tally, withPresentReason } from "./search.ts"
+import { commandOf, counters, type Finding, hasSiblings, openInvariants, pointsOf, type Tally, withPresentReason } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { withShortZxids } from "../../../src/cli/report/words.ts"
 
@@ -38,7 +39,7 @@ export const violationOf = (finding: Finding, { only, replay }: Pick<Options, "o
   const again =
     typeof replay === "object"
       ? replayCommandOf("invariants", replay.file, { mutant: finding.mutant === replay.stored.mutant ? undefined : finding.mutant })
-      : `${replayCommandOf("invariants", { seed, path }, finding, only)}${only === undefined ? ` --of ${invariant}` : ""}`
+      : commandOf(invariant, { seed, path }, { mutant: finding.mutant, only })
   return hasClock(finding) ? violationWith(timedWalk, finding, again) : violationWith(machineWalk, finding, again)
 }
 
@@ -46,10 +47,12 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
   if (typeof replay === "object") {
     const { file } = replay
     const stored = { ...replay.stored, mutant: given.mutant ?? replay.stored.mutant }
-    tally.steps += stored.events.length
+    const { steps, missing } = hasClock(stored) ? findingsOf(timedWalk).extentOf(stored) : findingsOf(machineWalk).extentOf(stored)
+    tally.steps += steps
     const again = await (hasClock(stored) ? findingsOf(timedWalk).repeated(stored) : findingsOf(machineWalk).repeated(stored))
     const finding = again !== undefined && hasClock(again) ? await withPresentReason(again) : again
-    return { run: file, finding: finding && { invariant: stored.invariant, ...finding } }
+    const wanted = stored.mutant === undefined ? missing : [wantedViolation({ mutant: stored.mutant, property: stored.property })]
+    return { run: file, missing: finding === undefined ? wanted : [], finding: finding && { invariant: stored.invariant, ...finding } }
   }
   const { names, of = names[0]!, path = "0" } = given
   const { check, close } = openInvariants(given, () => tally)
@@ -61,9 +64,9 @@ export const invariantsCampaign = campaignCommand<Options, Tally, Finding | Sibl
   about: `Tests the four guarantees on ensembles of server state machines: one leader for each epoch, agreement on the committed log prefix,
 recovery from snapshot and log, and progress. Unless --property names one guarantee, the supporting invariants are checked too, and the
 search includes the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
-step by step. Without --seconds and --minutes, the search continues after a minute until its result is decided.`,
+step by step.`,
   options,
-  notes: "Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or invalid usage.",
+  notes: exitCodeNotes,
   read: optionsIn,
   program: new URL("worker.ts", import.meta.url),
   counters,
@@ -71,9 +74,6 @@ step by step. Without --seconds and --minutes, the search continues after a minu
     ...pointsOf(given.names).filter((name) => tally.points[name] === 0),
     ...siblingNames.flatMap((name) => (hasSiblings(given) && tally.siblings[name] === 0 ? `runs of the campaign ${name}` : [])),
   ],
-  // These runs are long, so the usual time has too few of them for the rarest coverage points.
-  neededSeconds: 180,
-  neededStepsOf: (given) => (hasSiblings(given) ? 1_500_000 : 0),
   replay: (given, tally) => (given.replay === undefined ? undefined : repeat(given, given.replay, tally)),
   // The corpus has runs of state machines. The seed repeats a run of the storage.
   keep: (finding) => {

@@ -7,7 +7,7 @@ import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from
 import { diskMutantNames } from "../disk/mutants.ts"
 import { type Finding, invariantNames } from "./search.ts"
 import { readFinding } from "./stored.ts"
-import { pathOption } from "../../engine/replay.ts"
+import { pathOption, requireSeedWithPath } from "../../engine/replay.ts"
 
 export type Options = CampaignOptions & {
   /** The checked properties. */
@@ -42,13 +42,12 @@ const mutantsOf = (name: InvariantName): readonly string[] => (name === "Recover
 export const optionsIn = (args: readonly string[]): Options => {
   const { mutant, replay, path, ...values } = readOptions(args, options)
   const { property } = values
-  if (path !== undefined && replay === undefined) throw new UsageError("--path needs the seed of the run: add --replay SEED")
   if (typeof replay === "number" && (property ?? values.of) === undefined)
     throw new UsageError("--replay needs the property of the run: add --property NAME")
+  requireSeedWithPath(replay, path)
   const affected = invariantNames.filter((name) => mutant === undefined || mutantsOf(name).includes(mutant))
   const names = affected.filter((name) => property === undefined || name === property)
   if (names.length === 0)
     throw new UsageError(`the mutant ${mutant} changes no code that ${property} tests; use --property ${affected.join(" or ")}`)
-  const awaitsDecision = values.seconds === undefined && values.minutes === undefined
-  return { ...campaignOptionsIn(values), awaitsDecision, mutant, replay, path, names, of: values.of }
+  return { ...campaignOptionsIn(values), mutant, replay, path, names, of: values.of }
 }

@@ -2,8 +2,9 @@
 import type * as fc from "fast-check"
 import { notNext } from "../../engine/conformance.ts"
 import { countersOf } from "../../engine/counters.ts"
-import { type Batch, type Counterexample, falsify } from "../../engine/falsify.ts"
+import { type Batch, type Counterexample, falsify, type Origin } from "../../engine/falsify.ts"
 import { countFeatures } from "../../engine/features.ts"
+import { replayCommandOf } from "../../engine/replay.ts"
 import { runSeedOf } from "../../engine/run-seed.ts"
 import type { Share } from "../../engine/search.ts"
 import { played, shorten } from "../../engine/shrinking.ts"
@@ -93,6 +94,10 @@ const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun
 /** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this guarantee. */
 export type Tested = { readonly mutant: string | undefined; readonly only: string | undefined }
 
+/** The command that repeats a run of `invariant`. */
+export const commandOf = (invariant: InvariantName | undefined, origin: Origin, tested: Tested): string =>
+  `${replayCommandOf("invariants", origin, tested, tested.only)}${tested.only === undefined ? ` --of ${invariant}` : ""}`
+
 /** Prepares the properties. The mutant is one of the storage for recovery, and otherwise one of the state machine. */
 export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) => {
   /** The property whose runs count; undefined while a run is shortened. */
@@ -155,9 +160,9 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
     /** Lets fast-check play these runs. Returns the first violation. */
     check: async (invariant: InvariantName, given: Batch): Promise<Finding | undefined> => {
       counted = invariant
-      const onViolation = (property: string, seed: number): void => {
+      const onViolation = (property: string, origin: Origin): void => {
         counted = undefined
-        given.onViolation?.(property, seed)
+        given.onViolation?.(property, origin)
       }
       const isRecovery = invariant === recovery
       // A guarantee with a formula is judged by the formula alone.
@@ -192,11 +197,15 @@ const usualRuns = 16
 const furtherRunsMax = 6
 
 /** Plays one turn of the short runs. Their seeds follow each other, because `machine` chooses the kind of its runs by the seed. */
-const searchSiblings = async (batch: Omit<Batch, "runs">, tallyOf: () => Tally): Promise<SiblingFinding | undefined> => {
+const searchSiblings = async (
+  batch: Omit<Batch, "runs">,
+  { tally: tallyOf, violated }: Pick<Share<unknown, Tally>, "tally" | "violated">,
+): Promise<SiblingFinding | undefined> => {
   for (const sibling of siblingNames) {
-    const { seeds, runs, play } = siblings[sibling]
+    const { seeds, runs, play, commandOf: againOf } = siblings[sibling]
+    const onViolation: Batch["onViolation"] = (property, origin) => violated(property, againOf(origin))
     for (let at = 0; at < seeds; at++) {
-      const { finding, tally: own } = await play({ ...batch, seed: batch.seed + at, runs })
+      const { finding, tally: own } = await play({ ...batch, seed: batch.seed + at, runs, onViolation })
       const tally = tallyOf()
       for (const name of ["runs", "steps", "validatedSteps"] as const) tally[name] += own[name]
       tally.actions += own.steps
@@ -221,19 +230,20 @@ export const searchInvariants = async ({
   Finding | SiblingFinding | undefined
 > => {
   const { check, lacksOperations, close } = openInvariants(options, tally)
-  const batchOf = (index: number) => ({ seed: runSeedOf(options.seed, index), isOver, onViolation: violated })
+  const batchOf = (index: number) => ({ seed: runSeedOf(options.seed, index), isOver })
   try {
     for (const number of numbers) {
       const first = number * options.names.length
       for (const [at, name] of options.names.entries()) {
-        const batch = batchOf(first + at)
+        const onViolation: Batch["onViolation"] = (property, origin) => violated(property, commandOf(name, origin, options))
+        const batch = { ...batchOf(first + at), onViolation }
         let finding = await check(name, { ...batch, runs: runsOfSeed[name] ?? usualRuns })
         const further = name === recovery ? furtherRunsMax : 0
         for (let more = 1; more <= further && finding === undefined && lacksOperations(); more++)
           finding = await check(name, { ...batch, seed: batch.seed + more, runs: 1 })
         if (finding !== undefined) return finding
       }
-      const finding = hasSiblings(options) ? await searchSiblings(batchOf(first), tally) : undefined
+      const finding = hasSiblings(options) ? await searchSiblings(batchOf(first), { tally, violated }) : undefined
       if (finding !== undefined) return finding
     }
     return undefined

@@ -1,6 +1,6 @@
 /** The short runs of the campaigns `elections`, `zab` and `machine`. Any timer can end at any time in them, so they reach orders that are rare with a clock. */
 import type { RunReport } from "../../engine/campaign.ts"
-import type { Batch } from "../../engine/falsify.ts"
+import type { Batch, Origin } from "../../engine/falsify.ts"
 import { violationIn } from "../../engine/walk/command.ts"
 import { type Finding, findingsOf } from "../../engine/walk/finding.ts"
 import { commandOf, playRuns } from "../../engine/walk/play.ts"
@@ -17,6 +17,7 @@ export type Sibling = {
   readonly seeds: number
   readonly runs: number
   readonly play: (batch: Batch, mutant?: string) => Promise<{ readonly finding: AnyFinding | undefined; readonly tally: WalkTally }>
+  readonly commandOf: (origin: Origin) => string
   readonly keep: (finding: AnyFinding) => string | undefined
   /** The command in it is one of the sibling. */
   readonly violationOf: (finding: AnyFinding) => Promise<RunReport>
@@ -32,6 +33,7 @@ const siblingOf = <World, Event, Constants, Options extends RunOptions, Tally ex
     const tally = walk.counters.empty()
     return { finding: await playRuns({ ...walk, count: () => undefined }, { ...options, mutant }, batch, () => tally), tally }
   },
+  commandOf: (origin) => commandOf(walk, options, origin),
   keep: (finding) => findingsOf(walk).keep(finding as Finding<Event, Constants>),
   violationOf: (finding) => {
     const { seed, path = "0", mutant } = finding

@@ -26,7 +26,7 @@ export const campaign = defineCampaign({
 files. The specification checks each step of leases and holds, and the replies to the clients.`,
   properties: propertyNames,
   mutants: Object.keys({ ...leasesMutants, ...serviceMutants }),
-  limits: { threads: 1, neededSeconds: 120, attempts: 60 },
+  limits: { threads: 1, attempts: 60 },
   expected: Object.fromEntries(Object.keys(points).map((name) => [name, ""])),
   scenarios: () => scenarios,
   read: readScenario,

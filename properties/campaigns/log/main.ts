@@ -1,4 +1,5 @@
 /** `npm run campaign -- log`: random runs of a replicated log with its own messages and files. */
+import { exitCodeNotes } from "../../engine/judgement.ts"
 import { commonOptions } from "../../engine/campaign.ts"
 import { anySafety } from "../../engine/conformance.ts"
 import { walkCommand, type WalkOptions, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
@@ -29,20 +30,26 @@ const options = {
 export const logCampaign = walkCommand<World, Event, Constants, LogOptions & WalkOptions<Event, Constants>, LogTally>(logWalk, {
   name: "log",
   about: `Runs a replicated log with delays, partitions and power losses. Its messages and files are its own: the campaign checks only
-the leaders, values and replies that it reports. A subject needs ${count(neededRuns)} runs to pass. Without --seconds and --minutes, its campaign
-continues until it has them.`,
+the leaders, values and replies that it reports. A subject needs ${count(neededRuns)} runs to pass.`,
   options,
-  notes: "Exit codes: 0 no violation; 1 a violation; 2 too few runs to decide, an invalid answer of the subject, or invalid usage.",
+  notes: exitCodeNotes,
   read: (args) => {
     const { servers, "progress-ms": progressMs, ...values } = readOptions(args, options)
-    const awaitsDecision = values.subject !== undefined && values.seconds === undefined && values.minutes === undefined
-    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs, awaitsDecision }
+    return { ...walkOptionsIn({ ...readOptions([], ofWalks), ...values, validate: 0 }), servers, progressMs }
   },
-  neededRuns,
+  subjectRuns: neededRuns,
   program: new URL("worker.ts", import.meta.url),
-  missingIn: ({ points }, { servers = 3 }) => {
+  missingIn: ({ points }, { servers = 3, subject, only }) => {
+    // A subject need not report leaders or replies, unless nothing else is checked.
+    const evidence = {
+      Commits: points.Commits,
+      ...(only === "OneLeaderPerEpoch" && { Leaders: points.Leaders }),
+      ...(only === "Linearizable" && { "replies to proposals or reads": points.ProposalReplies + points.ReadReplies }),
+    }
     // The peer reports no value before it has a leader, and a membership change leaves at least two voters.
     const impossible = servers < 3 ? ["Recoveries", "VoterChanges"] : ["Recoveries"]
-    return Object.entries(points).flatMap(([name, times]) => (times === 0 && !impossible.includes(name) ? [name] : []))
+    return Object.entries(subject === undefined ? points : evidence).flatMap(([name, times]) =>
+      times === 0 && !impossible.includes(name) ? [name] : [],
+    )
   },
 })

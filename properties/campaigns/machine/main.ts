@@ -1,23 +1,26 @@
 /** `npm run campaign -- machine`: random runs of the server state machine. */
+import { exitCodeNotes } from "../../engine/judgement.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { readOptions } from "../../engine/options.ts"
-import { type Tag, tags } from "../../worlds/machine/events.ts"
+import { tags } from "../../worlds/machine/events.ts"
+import { serverIn } from "../../worlds/machine/hosting.ts"
+import { repairRules } from "../../traces/zab/changes.ts"
 import { machineFormat } from "./stored.ts"
 import { machineWalk } from "./walk.ts"
 
 const options = walkOptions(machineFormat)
 
-const notForSubjects: readonly Tag[] = ["LosePeer", "LoseDisk", "Ping", "Request"]
+/** The events that another implementation must reach. */
+const ofEveryDesign = ["Propose", "Crash"] as const
 
 export const machine = walkCommand(machineWalk, {
   name: "machine",
   about: `Runs the server state machine (elections, Zab, disks) with random events and faults. Checks every state, and that all servers
 serve again after the last fault. Compares the steps of Zab in some runs with the specification. npm run explore -- machine checks the same properties in all runs within a bound.`,
   options,
-  notes: "Exit codes: 0 no violation; 1 a violation, or an expected event never occurred; 2 too few runs to decide, or invalid usage.",
+  notes: exitCodeNotes,
   read: (args) => walkOptionsIn(readOptions(args, options)),
   program: new URL("worker.ts", import.meta.url),
-  // Subjects never notice that another server is gone, and lose no files.
-  missingIn: ({ events }, { subject }) =>
-    tags.filter((tag) => events[tag] === 0 && (subject === undefined || !notForSubjects.includes(tag))),
+  uncheckedIn: (subject) => [...serverIn(subject).unchecked, ...repairRules],
+  missingIn: ({ events }, { subject }) => (subject === undefined ? tags : ofEveryDesign).filter((tag) => events[tag] === 0),
 })

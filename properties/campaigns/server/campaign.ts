@@ -9,11 +9,11 @@ import { simulatorOf } from "../../worlds/server/loading/threads.ts"
 import { mutantNamesOf } from "../../worlds/server/mutants/sources.ts"
 import type { Observation, Outcome } from "../../worlds/server/outcome.ts"
 import type { Runs } from "../../worlds/server/runs.ts"
-import { points, workloadPoints } from "../../worlds/server/service/coverage-points.ts"
 import { withSignsOfLife } from "../../worlds/server/watchdog.ts"
 import { causesOf } from "./causes.ts"
 import { findingFieldOf, planOf, replayFieldsOf } from "./former-runs.ts"
 import { pictureOf } from "./pages.ts"
+import { expectedIn, pointsOfRun, requiredIn } from "./required-points.ts"
 import { scenarioOf, scenariosOf } from "./scenarios.ts"
 import { readScenario } from "./stored.ts"
 import { storyOf, withMoments } from "./story.ts"
@@ -77,9 +77,10 @@ ${about[name]}`,
     notes: `Conditions:\n${conditionLines(name)}`,
     options: optionsOf(name),
     mutants: mutantNamesOf(name),
-    limits: { neededSeconds: 400, attempts: 60 },
-    expected: name === "service" ? points : {},
-    requiredWith: (options) => (name === "service" && options.with !== undefined ? workloadPoints : undefined),
+    limits: { attempts: 60, ...(name === "soak" && { runsMin: 4 }) },
+    expected: expectedIn(name),
+    // These disks are an injected bug, so a search that does not find it has decided nothing.
+    requiredWith: (options) => [...requiredIn(name, options.with, options.property), ...(options["lying-disks"] ? ["lost data"] : [])],
     scenarios: (options) => scenariosOf(name, options.with, options["lying-disks"]),
     play: async (scenario, { code, only, without }, options) => {
       const playWith = async (some: Code, observation: Observation): Promise<Outcome> =>
@@ -89,11 +90,11 @@ ${about[name]}`,
       const { wrong, counts, coverage, faults, steps, simulatedMs, answers, acknowledged } = outcome
       return {
         violations: wrong,
-        reached: counts,
+        reached: { ...counts, ...pointsOfRun(scenario, outcome, only) },
         coverage,
         amounts: { faults, steps, simulatedMs, answers, acknowledged },
         // Runs with lying disks always fail, so no test could expect that they pass.
-        witness: scenario.skipsSyncs === true ? null : undefined,
+        witness: scenario.skipsSyncs === true ? null : Object.keys(counts),
         explain: async (correct) =>
           explanationOf(
             checked(await playWith(code, { without, isRecorded: true })),

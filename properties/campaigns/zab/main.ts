@@ -1,4 +1,5 @@
 /** `npm run campaign -- zab`: random runs of Zab with faults, checked by the specification. */
+import { exitCodeNotes } from "../../engine/judgement.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { flag, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
@@ -25,6 +26,9 @@ const options = {
   pairs: flag("runs all pairs of mutants, for --seconds in total, and lists the pairs in which one mutant hides the other"),
 }
 
+/** The coverage points that another implementation must reach. */
+const ofEveryDesign: readonly string[] = ["Propose", "Apply", "failover"]
+
 /** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
 export const readOptions = (about: Options["about"], args: readonly string[]) => {
   const { with: variant = about, formulas, pairs, ...values } = read(args, options)
@@ -47,10 +51,10 @@ runs mix elections with faults and the first three of these variants:
 
 The campaigns failover, catch-up, recovery and zab-soak are aliases of these variants.`,
     options,
-    notes: `Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to
-decide, or invalid usage. With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,
+    notes: `${exitCodeNotes}
+With --pairs: 0 every pair violates a property; 1 a pair violates none; 2 not enough time for all pairs, or invalid usage.`,
     read: (given) => readOptions(about, given),
     program: new URL("worker.ts", import.meta.url),
-    missingIn,
+    missingIn: (tally, { subject }) => missingIn(tally).filter((name) => subject === undefined || ofEveryDesign.includes(name)),
     instead: (given, print) => (given.pairs ? runPairs(given, print) : undefined),
   })(args)

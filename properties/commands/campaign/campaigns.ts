@@ -76,11 +76,11 @@ const soak = servers("soak", "full-server simulation in long runs, in which phas
 export const scenarioCampaigns = (): Promise<readonly AnyCampaign[]> =>
   Promise.all(Object.values(campaigns).flatMap(({ load }) => load?.() ?? []))
 
-/** These campaigns have a minimum duration. `all` runs them first, so that the others share the rest of the time. */
-const withMinimum: readonly string[] = ["disk", "audit"]
+/** These campaigns have long runs, the last of which can exceed their time. `all` runs them first, so that the others share the rest. */
+const withLongRuns: readonly string[] = ["disk", "soak"]
 
-const namesInAll = (hasMinimum: boolean): readonly string[] =>
-  Object.entries(campaigns).flatMap(([name, { inAll }]) => (inAll === true && withMinimum.includes(name) === hasMinimum ? name : []))
+const namesInAll = (hasLongRuns: boolean): readonly string[] =>
+  Object.entries(campaigns).flatMap(([name, { inAll }]) => (inAll === true && withLongRuns.includes(name) === hasLongRuns ? name : []))
 
 export const campaigns: Readonly<Record<string, Campaign>> = {
   invariants: {

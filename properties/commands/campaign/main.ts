@@ -1,4 +1,5 @@
 /** `npm run campaign -- [NAME] [options]`: starts a campaign. */
+import { exitCodes } from "../../../src/base/verdict.ts"
 import { type Campaign, campaigns } from "./campaigns.ts"
 import { withStoredCampaign } from "./stored-runs.ts"
 import { hasEditedCopies } from "../edited-copies.ts"
@@ -60,9 +61,13 @@ const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n-
 /** `--help` after the name of a campaign belongs to that campaign. */
 const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
 
+// The process can also end without a result, for example if a subject calls process.exit(0).
+let result: number | undefined
+process.once("exit", (code) => (process.exitCode = code === exitCodes.holds ? (result ?? exitCodes.undecided) : code))
+
 void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
   const given = await withWorld("campaign", withStoredCampaign(args))
   const [name, ...rest] = given
   if (hasEditedCopies()) return 2
   return name === undefined || name.startsWith("--") ? run("invariants", given) : run(name, rest)
-}).then((code) => (process.exitCode = code))
+}).then((code) => (process.exitCode = result = code))

@@ -1,4 +1,5 @@
 /** Runs a campaign that prints text, and shows this text as a page or as JSON. */
+import { verdictOfExitCode } from "../../../src/base/verdict.ts"
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import { violationsOf } from "../../../src/page/manual.ts"
@@ -19,8 +20,8 @@ export const logPage = (name: string, lines: readonly LogLine[], exitCode: numbe
   return {
     title: `Campaign ${name}`,
     summary: found.length > 0 ? found.slice(0, listedMax) : events.slice(-1).map(([, text]) => text),
-    violations: exitCode === 1 ? violationsOf(properties.length === 0 ? ["A requirement"] : properties) : [],
-    isUndecided: exitCode > 1,
+    violations: verdictOfExitCode(exitCode) === "violated" ? violationsOf(properties.length === 0 ? ["A requirement"] : properties) : [],
+    isUndecided: verdictOfExitCode(exitCode) === "undecided",
     lanes: [],
     initial: [],
     steps: [],
@@ -53,7 +54,13 @@ export const printLog = async (program: string, name: string, given: readonly st
   const isUsage = exitCode === 2 && lines.length === 0
   if (!isUsage && !args.includes("--help")) {
     const command = ["npx zoocheck campaign", name, ...args].join(" ")
-    const result = { campaign: name, exitCode, properties: violatedIn(lines), log: lines.map(({ line }) => line) }
+    const result = {
+      campaign: name,
+      verdict: verdictOfExitCode(exitCode),
+      exitCode,
+      properties: violatedIn(lines),
+      log: lines.map(({ line }) => line),
+    }
     process.stdout.write(
       format === "--json" ? `${JSON.stringify(result)}\n` : pageOf({ ...logPage(name, lines, exitCode), command }, pageParts()),
     )

@@ -11,7 +11,7 @@ import { textOf } from "../violation.ts"
 import { closeCode, openCode } from "./code.ts"
 import type { AnyCampaign, Explanation, Played, Totals } from "./definition.ts"
 import { descriptionOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
-import { type Player, withPlayer } from "./player.ts"
+import { type Player, untilAborted, withPlayer } from "./player.ts"
 import { type Failure, playSeed, scenarioAt } from "./runs.ts"
 import { fileOfFinding, missingIn, storeRun, testedFor, usualAttempts, type Wanted } from "./stored.ts"
 import { plainText } from "../../../src/cli/report/words.ts"
@@ -42,7 +42,7 @@ const valuesOf = (property: string, { violations }: Played): readonly string[] =
 }
 
 const commandOf = (campaign: AnyCampaign) => {
-  const { attempts, runsMin, neededSeconds } = campaign.limits
+  const { attempts, runsMin } = campaign.limits
   const notes: string[] = []
   /** The violating or the replayed run. */
   let last: Omit<Failure, "property"> | undefined
@@ -55,6 +55,13 @@ const commandOf = (campaign: AnyCampaign) => {
     notes.push(...more)
   }
   const testedIn = ({ own, mutant, only }: ScenarioOptions) => ({ own, mutant, only })
+
+  /** The command that repeats a run. */
+  const againOf = (options: ScenarioOptions, origin: Finding["origin"]): string => {
+    const isDirected = typeof origin === "string" && Object.hasOwn(options.own.directed(options), origin)
+    const command = replayCommandOf(campaign.name, origin, options, options.only)
+    return [command, ...(isDirected ? [`--seed ${options.seed}`] : []), ...ownArguments(campaign, options.own)].join(" ")
+  }
 
   /** The player of the run must still be open. */
   const explained = async ({ mutant }: ScenarioOptions, failure: Failure, origin: Finding["origin"]): Promise<Finding> => {
@@ -77,36 +84,46 @@ const commandOf = (campaign: AnyCampaign) => {
   }
 
   /** All threads take their runs from one series. Only the first that finds a violation shrinks it. */
-  const find: Find<ScenarioOptions, Tally, Finding> = ({ options, tally, isOver, isStopped, violated }) =>
-    withPlayer(campaign, testedIn(options), async (player) => {
+  const find: Find<ScenarioOptions, Tally, Finding> = ({ options, tally, isOver, violated, givenUp }) =>
+    withPlayer(campaign, testedIn(options), async (patient) => {
+      const player = untilAborted(patient, givenUp)
       const directed = Object.entries(options.own.directed(options))
       const scenarios = options.own.scenarios(options)
-      const claims = ({ property, result }: Failure, seed: number): boolean => {
+      const claims = ({ property, result }: Failure, origin: Finding["origin"]): boolean => {
         if (isViolated) return false
         // Shrinking can take minutes, and an error in the simulation itself is usually clear without it.
         const errors = result.hasThrown === true ? result.violations : []
         violated(
           property,
-          seed,
+          againOf(options, origin),
           errors.map(({ message }) => `  ${message.split("\n")[0]}`),
         )
         return (isViolated = true)
       }
       // Without a simulator, nothing else would let the event loop deliver Ctrl+C.
-      for (; !isStopped(); await nextTurn()) {
-        const [isLate, number] = [isOver(), next++ - directed.length]
+      for (; !isOver(); await nextTurn()) {
+        const number = next++ - directed.length
         if (number < 0) {
           const [name, scenario] = directed.at(number)!
           const run = await playKnown(player, scenario, tally)
-          if ("property" in run && claims(run, options.seed)) return explained(options, run, name)
+          if ("property" in run && claims(run, name)) return explained(options, run, name)
           continue
         }
-        if (scenarios === undefined || number >= options.runs || (isLate && number >= runsMin)) break
+        if (scenarios === undefined || number >= options.runs) break
         const seed = runSeedOf(options.seed, number)
         const played = (result: Played): void => add(tally(), result)
-        const found = await playSeed(player, { seed, scenarios, attempts, played, claims: (failure) => claims(failure, seed) })
+        const found = await playSeed(player, {
+          seed,
+          scenarios,
+          attempts,
+          played,
+          claims: (failure) => claims(failure, { seed, path: "0" }),
+        })
         if (found !== undefined) return explained(options, found, { seed, path: found.path })
       }
+      return undefined
+    }).catch((error: unknown) => {
+      if (givenUp?.aborted !== true || error !== givenUp.reason) throw error
       return undefined
     })
 
@@ -144,17 +161,23 @@ const commandOf = (campaign: AnyCampaign) => {
       const origin = "scenario" in run ? run.given : run
       const finding = "property" in played ? await explained(options, played, origin) : undefined
       const { picture } = options.html && finding === undefined ? ((await played.result.explain?.(undefined)) ?? {}) : {}
-      return { run: run.given, finding, picture, missing, needsViolation: witness !== undefined && !("reaches" in witness) }
+      return { run: run.given, finding, picture, missing }
     })
 
   return campaignCommand<ScenarioOptions, Tally, Finding>({
     ...descriptionOf(campaign),
-    read: (args) => readScenarioOptions(campaign, args),
+    read: (args) => {
+      const options = readScenarioOptions(campaign, args)
+      // Refuses options with which no search could pass.
+      if (options.replay === undefined) options.own.required()
+      return options
+    },
     program: find,
     counters,
-    neededSeconds,
+    neededRunsOf: (options) =>
+      Object.keys(options.own.directed(options)).length + (options.own.scenarios(options) === undefined ? 0 : runsMin),
     passed: "no violation",
-    missingIn: ({ reached }, { own }) => own.required.filter((point) => (reached[point] ?? 0) === 0),
+    missingIn: ({ reached }, { own }) => own.required().filter((point) => (reached[point] ?? 0) === 0),
     instead: (options) => options.own.instead(options),
     replay: (options, tally) => options.replay && replay(options, options.replay, tally),
     keep: ({ scenario, result, property, mutant }) => {
@@ -164,14 +187,11 @@ const commandOf = (campaign: AnyCampaign) => {
       const about = textOf(result.violations.find((one) => one.property === property)!)
       return storeRun(campaign, fileOfFinding(scenario, property, mutant), { campaign: campaign.name, about, witness, scenario })
     },
-    violationOf: ({ property, origin, scenario, result, explanation, mutant }, options) => {
-      const isDirected = typeof origin === "string" && Object.hasOwn(options.own.directed(options), origin)
-      const command = replayCommandOf(campaign.name, origin, { mutant }, options.only)
+    violationOf: ({ property, origin, scenario, result, explanation }, options) => {
       const { lines, sentence, values = [], diagram } = explanation
       const what = [...new Set(result.violations.map(textOf))]
-      const again = [command, ...(isDirected ? [`--seed ${options.seed}`] : []), ...ownArguments(campaign, options.own)].join(" ")
       return {
-        again,
+        again: againOf(options, origin),
         seed: typeof origin === "string" ? options.seed : origin.seed,
         about: what,
         lines: [

@@ -12,11 +12,13 @@ import { count } from "../report/table.ts"
 import type { Violation } from "../violation.ts"
 import type { Code } from "./code.ts"
 
-/** A campaign needs these five fields. All of `Extras` are optional. */
+/** A campaign needs these six fields. All of `Extras` are optional. */
 export type Definition<Scenario, Own extends Options> = Partial<Extras<Scenario, Own>> & {
   readonly name: string
   /** The text of `--help`. */
   readonly about: string
+  /** The coverage points that a search must reach to pass, with their meanings. */
+  readonly expected: Readonly<Record<string, string>>
   /** Generates scenarios, which must survive JSON. With undefined, the campaign ends after its directed ones. */
   readonly scenarios: (options: Values<Own>, common: Common) => fc.Arbitrary<Scenario> | undefined
   /** Validates a scenario, which can come from a user's file. @throws UsageError if it is invalid */
@@ -74,11 +76,9 @@ export type Explanation = {
 
 /** The optional parts of a campaign. `defineCampaign` has their defaults. */
 export type Extras<Scenario, Own extends Options> = {
-  /** The coverage points that a long enough search must reach, with their meanings. */
-  readonly expected: Readonly<Record<string, string>>
-  /** The required ones of these points, if the options can exclude the others. */
+  /** The required points, if the options change them. */
   readonly requiredWith: (options: Values<Own>) => readonly string[] | undefined
-  /** Scenarios by name that run before the generated ones, whatever the time limit is. */
+  /** Scenarios by name that run before the generated ones. A pass needs all of them. */
   readonly directed: (options: Values<Own>, common: Common) => Readonly<Record<string, Scenario>>
   readonly limits: Partial<Limits>
 
@@ -121,35 +121,28 @@ export type Totals = {
 }
 
 export type Limits = {
-  /** The defaults of the options. `runs` applies only without a time limit. Without `seed`, it is random. */
-  readonly seconds: number
-  readonly runs: number
+  /** The defaults of the options. Without `seed`, it is random. */
   readonly threads: number
   readonly seed: number | undefined
   /** The default seed with a mutant, if a fixed one always finds it. */
   readonly mutantSeed: number | undefined
-  /** The number of generated scenarios that run even after the time limit. */
+  /** The number of generated scenarios that a pass needs. */
   readonly runsMin: number
-  /** The CPU time after which a missing coverage point is a failure. */
-  readonly neededSeconds: number
   /** The number of runs for shrinking. It is no time, so that all machines get the same result. */
   readonly attempts: number
 }
 
 const usualLimits: Limits = {
-  seconds: 60,
-  runs: Number.POSITIVE_INFINITY,
   threads: 2,
   seed: undefined,
   mutantSeed: undefined,
-  runsMin: 1,
-  neededSeconds: 20,
+  runsMin: 10,
   attempts: 200,
 }
 
 /** Adds the defaults, and hides the types of the scenarios and options, so that the engine can keep campaigns in one table. */
 export const defineCampaign = <Scenario, Own extends Options = {}>(definition: Definition<Scenario, Own>): AnyCampaign => {
-  const { name, about, notes, folder = name, expected = {}, properties, mutants, options, limits, reseeded } = definition
+  const { name, about, notes, folder = name, expected, properties, mutants, options, limits, reseeded } = definition
   const { requiredWith, directed, instead, former, summary, json, close } = definition
   // Each scenario takes the way of a stored one, so that a file replays the run that the search has found.
   const typed = (scenario: unknown): Scenario => definition.read(JSON.parse(JSON.stringify(scenario)))
@@ -172,7 +165,7 @@ export const defineCampaign = <Scenario, Own extends Options = {}>(definition: D
       const own = readOwnOptions(args, options, others)
       return {
         values: own,
-        required: requiredWith?.(own) ?? Object.keys(expected),
+        required: () => requiredWith?.(own) ?? Object.keys(expected),
         scenarios: (common) => definition.scenarios(own, common),
         directed: (common) => directed?.(own, common) ?? {},
         former: (given) => former?.(given, own),
@@ -184,10 +177,11 @@ export const defineCampaign = <Scenario, Own extends Options = {}>(definition: D
 }
 
 /** A campaign as the engine sees it. */
-export type AnyCampaign = Pick<Extras<unknown, Options>, "folder" | "expected" | "options" | "summary" | "json" | "close"> & {
+export type AnyCampaign = Pick<Extras<unknown, Options>, "folder" | "options" | "summary" | "json" | "close"> & {
   readonly name: string
   readonly about: string
   readonly notes: string | undefined
+  readonly expected: Readonly<Record<string, string>>
   readonly properties: readonly string[] | undefined
   readonly mutants: readonly string[] | undefined
   readonly limits: Limits
@@ -200,8 +194,8 @@ export type AnyCampaign = Pick<Extras<unknown, Options>, "folder" | "expected" |
 /** The parts of a campaign that depend on its own options. */
 export type Configured = {
   readonly values: Readonly<Record<string, unknown>>
-  /** The coverage points that the search must reach. */
-  readonly required: readonly string[]
+  /** The coverage points that the search must reach. @throws UsageError if the options exclude that */
+  readonly required: () => readonly string[]
   readonly scenarios: (common: Common) => fc.Arbitrary<unknown> | undefined
   readonly directed: (common: Common) => Readonly<Record<string, unknown>>
   readonly former: (given: string | object) => unknown

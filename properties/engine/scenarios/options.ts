@@ -2,6 +2,7 @@
 import * as Schema from "effect/Schema"
 import { type CampaignOptions, campaignOptionsIn, commonOptions, type Description } from "../campaign.ts"
 import { isRunFile, OtherRun, storedIn } from "../corpus.ts"
+import { exitCodeNotes } from "../judgement.ts"
 import { integer, mutantOption, readOptions, secondsOf, shellWord, text, UsageError } from "../options.ts"
 import { pathOption } from "../replay.ts"
 import { validated } from "../validation.ts"
@@ -26,11 +27,6 @@ const engineOptions = (campaign: AnyCampaign) => {
   const { property, ...common } = commonOptions(limits.threads, properties ?? [])
   return {
     ...common,
-    seconds: integer(
-      `duration in seconds (default: ${Number.isFinite(limits.runs) ? `${limits.runs} runs` : limits.seconds})`,
-      1,
-      undefined,
-    ),
     ...(limits.seed !== undefined && { seed: integer("seed of the random choices", 0, limits.seed) }),
     runs: integer("limit of generated runs. Without --seconds and --minutes, it replaces the limit of time", 1, undefined),
     ...(properties !== undefined && { property }),
@@ -44,8 +40,7 @@ export const descriptionOf = (campaign: AnyCampaign): Description => ({
   name: campaign.name,
   about: campaign.about,
   options: { ...engineOptions(campaign), ...campaign.options },
-  notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}Exit codes: 0 no violation; 1 a violation, or a coverage point was never reached; 2 too few runs to decide, or
-invalid usage.`,
+  notes: `${campaign.notes === undefined ? "" : `${campaign.notes}\n\n`}${exitCodeNotes}`,
 })
 
 const head = Schema.Struct({
@@ -78,9 +73,8 @@ export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string
   const common = engineOptions(campaign)
   const values = readOptions(args, { ...common, ...campaign.options })
   const own = campaign.configured(args, common)
-  const isTimed = (values.seconds ?? values.minutes) !== undefined
-  const runs = values.runs ?? (isTimed ? Number.POSITIVE_INFINITY : limits.runs)
-  const seconds = secondsOf(values, Number.isFinite(runs) ? Number.POSITIVE_INFINITY : limits.seconds)
+  const { runs = Number.POSITIVE_INFINITY } = values
+  const seconds = secondsOf(values, Number.isFinite(runs) ? Number.POSITIVE_INFINITY : undefined)
   const options = {
     ...campaignOptionsIn({
       ...values,
@@ -89,6 +83,7 @@ export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string
     }),
     mutant: values.mutant,
     seconds,
+    awaitsDecision: (values.seconds ?? values.minutes ?? values.runs) === undefined,
     own,
     givenSeed: values.seed,
     runs,
@@ -96,9 +91,10 @@ export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string
   const { replay: given, path } = values
   if (path !== undefined && !/^\d{1,15}$/.test(given ?? "")) throw new UsageError("--path needs the seed of the run: add --replay SEED")
   if (given === undefined) return { ...options, replay: undefined }
-  const scenario = path === undefined ? (own.former(given) ?? own.directed(options)[given]) : undefined
-  if (scenario !== undefined) return { ...options, replay: { given, scenario } }
+  // Each seed has one run.
   if (/^\d{1,15}$/.test(given)) return { ...options, replay: { given, seed: Number(given), path: path ?? "0" } }
+  const scenario = own.former(given) ?? own.directed(options)[given]
+  if (scenario !== undefined) return { ...options, replay: { given, scenario } }
   if (!isRunFile(given))
     throw new UsageError(`--replay needs a file, or a run from the report of a violation, not ${JSON.stringify(given)}`)
   const { mutant, witness, ...replay } = storedReplay(campaign, given, own)

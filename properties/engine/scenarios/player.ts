@@ -1,4 +1,5 @@
 /** Plays the scenarios of a campaign one after the other, with one mutant. */
+import { unlessAborted } from "../../../src/client/clock.ts"
 import { addCoverage, type ExemptionName } from "../exemptions.ts"
 import { isTlaError, UsageError } from "../options.ts"
 import { violation } from "../violation.ts"
@@ -49,6 +50,17 @@ export const createPlayers = ({ own, mutant, only, without }: Tested = {}) => {
 }
 
 export const createPlayer = (campaign: AnyCampaign, tested?: Tested): Player => createPlayers(tested).playerOf(campaign)
+
+/** A player whose runs reject with the reason of the signal, without waiting for their end. */
+export const untilAborted = ({ play, close }: Player, signal: AbortSignal | undefined): Player => ({
+  close,
+  // The rest of an abandoned run can start a new thread.
+  play: (scenario) =>
+    unlessAborted(
+      signal,
+      play(scenario).finally(() => (signal?.aborted === true ? close() : undefined)),
+    ),
+})
 
 /** Runs a function with a player, and closes it. */
 export const withPlayer = <Result>(campaign: AnyCampaign, tested: Tested, use: (player: Player) => Promise<Result>): Promise<Result> => {

@@ -13,16 +13,15 @@ import {
 } from "../campaign.ts"
 import { counted } from "../../../src/base/plural.ts"
 import { causeText } from "../../../src/cli/spec/cause.ts"
-import { fewComparedLines, anySafety, notNext, validateOption, validateShareOf } from "../conformance.ts"
+import { fewComparedLines, anySafety, isCompared, notNext, validateOption, validateShareOf } from "../conformance.ts"
 import { isRunFile, storedIn } from "../corpus.ts"
-import type { NeededWork } from "../judgement.ts"
-import { pathOption } from "../replay.ts"
+import { pathOption, requireSeedWithPath } from "../replay.ts"
 import { startTimekeeper } from "../shrinking.ts"
 import { flag, integer, mutantOption, option, seedOption, text, UsageError, type Values } from "../options.ts"
 import { progressOn } from "../report/progress.ts"
 import { count, rate } from "../report/table.ts"
 import { type Finding, findingsOf } from "./finding.ts"
-import { commandOf, playRuns, searchRuns } from "./play.ts"
+import { commandOf, playRuns } from "./play.ts"
 import { accept, acceptedNamesIn, kindOf, kindText, nameOf } from "./results.ts"
 import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 import { drawn } from "../../../packages/viewer/diagram.ts"
@@ -31,11 +30,8 @@ import { explainedBy } from "../report/story.ts"
 import { readRun, type RunFormat } from "./stored.ts"
 import { walkStory } from "./story.ts"
 
-/** The value of `--replay`: the seed of a run, the seed of an earlier version, whose runs were different, or a stored run. */
-type Replay<Event, Constants> =
-  | number
-  | { readonly earlierSeed: number }
-  | { readonly file: string; readonly stored: Finding<Event, Constants> }
+/** The value of `--replay`: the seed of a run, or a stored run. */
+type Replay<Event, Constants> = number | { readonly file: string; readonly stored: Finding<Event, Constants> }
 
 export type WalkOptions<Event, Constants> = RunOptions &
   CampaignOptions & {
@@ -63,12 +59,10 @@ export const walkOptions = <Event, Constants>(format: RunFormat<Event, Constants
   mutant: mutantOption("injects a bug", format.mutants),
   replay: option(
     "SEED",
-    "repeats the run with this seed; the report of a violation contains the complete command; or the file with the run",
+    "repeats the run with this seed and --path; the report of a violation contains the complete command; or the file with the run",
     (given, name): Replay<Event, Constants> | undefined => {
       if (given !== undefined && isRunFile(given)) return { file: given, stored: storedIn(given, (stored) => readRun(format, stored)) }
-      // Earlier versions added the number of the ensemble, or of the attempt.
-      const [, earlier] = /^(\d+)(?::\w+)+$/.exec(given ?? "") ?? []
-      return earlier === undefined ? seedOption.read(given === undefined ? [] : [given], name) : { earlierSeed: Number(earlier) }
+      return seedOption.read(given === undefined ? [] : [given], name)
     },
   ),
   path: pathOption,
@@ -79,8 +73,8 @@ export const walkOptionsIn = <Event, Constants>(
   values: Values<ReturnType<typeof walkOptions<Event, Constants>>> & { readonly trace?: string | undefined },
 ): WalkOptions<Event, Constants> => {
   const { mutant, replay, path, validate, accepted, "equal-steps": equalSteps, "update-accepted": updateAccepted, ...others } = values
-  if (path !== undefined && typeof replay !== "number") throw new UsageError("--path needs the seed of the run: add --replay SEED")
-  const stored = typeof replay === "object" && "stored" in replay ? replay.stored : undefined
+  requireSeedWithPath(replay, path)
+  const stored = typeof replay === "object" ? replay.stored : undefined
   const subject = others.subject ?? stored?.subject
   if (accepted !== undefined && subject === undefined)
     throw new UsageError("--accepted needs --subject, because zoocheck must keep all its rules")
@@ -143,9 +137,6 @@ export const violationIn = async <World, Event, Constants, Options extends RunOp
   }
 }
 
-/** Limit of runs in the search for the violation of a mutant that the run of `--replay` does not show. */
-const searchedMax = 5_000
-
 /** Shows the progress of shortening in the main thread. */
 const withProgress = async <T>(shorten: (show: (line: string) => void) => Promise<T>): Promise<T> => {
   const progress = progressOn(process.stderr, 0)
@@ -154,17 +145,20 @@ const withProgress = async <T>(shorten: (show: (line: string) => void) => Promis
 }
 
 /** The command line of a walk. */
-type WalkCommand<Options, Tally> = Description &
-  Pick<NeededWork, "neededRuns"> & {
-    /** Reads the command line. @throws UsageError if it is invalid */
-    readonly read: (args: readonly string[]) => Options
-    /** The module that calls `serveWalk` in each thread. */
-    readonly program: URL
-    /** The expected actions, faults and coverage points that never occurred. */
-    readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
-    /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
-    readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
-  }
+type WalkCommand<Options, Tally> = Description & {
+  /** The runs that another implementation needs to pass, instead of `minSubjectSteps`. */
+  readonly subjectRuns?: number
+  /** Reads the command line. @throws UsageError if it is invalid */
+  readonly read: (args: readonly string[]) => Options
+  /** The module that calls `serveWalk` in each thread. */
+  readonly program: URL
+  /** The required actions, faults and coverage points that never occurred. Another implementation needs only those that every design reaches. */
+  readonly missingIn: (tally: Tally, options: Options) => readonly Missing[]
+  /** The properties that cannot be evaluated for the open implementation in this file. */
+  readonly uncheckedIn?: (subject: string) => readonly string[]
+  /** Handles options that replace the search, such as `--pairs`, and returns the exit code. Returns undefined if there are none. */
+  readonly instead?: (options: Options, print: (line: string) => void) => Promise<number> | undefined
+}
 
 /** The command of a campaign. */
 export const walkCommand = <World, Event, Constants, Options extends WalkOptions<Event, Constants>, Tally extends WalkTally>(
@@ -172,29 +166,18 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
   command: WalkCommand<Options, Tally>,
 ) => {
   const { report } = walk
-  const { beginningOf, keep, repeated } = findingsOf(walk)
+  const { beginningOf, extentOf, keep, repeated } = findingsOf(walk)
 
-  /**
-   * Repeats the run of a seed. A seed without a path may be from an earlier version. If its run does not show the fault of a mutant or of another
-   * implementation, other runs are tried.
-   */
-  const repeatSeed = async (options: Options, seed: number, isEarlier: boolean, tally: Tally, noted: Finding<Event, Constants>[]) => {
-    const { path, mutant, subject } = options
-    // A repeated run is always compared with the specification.
-    const found = await withProgress((onShortening) =>
+  /** Repeats the run of a seed, and compares it with the specification. */
+  const repeatSeed = (options: Options, seed: number, tally: Tally, noted: Finding<Event, Constants>[]) =>
+    withProgress((onShortening) =>
       playRuns(
         walk,
         { ...options, validate: 1 },
-        { seed, path, runs: 1, onShortening, onDifference: (one) => noted.push(one) },
+        { seed, path: options.path, runs: 1, onShortening, onDifference: (one) => noted.push(one) },
         () => tally,
       ),
     )
-    if (found !== undefined || path !== undefined || (!isEarlier && (mutant ?? subject) === undefined)) return found
-    console.error(
-      `--replay: run ${seed} violates no property. Searching other runs, because earlier versions had other runs for the same seed`,
-    )
-    return searchRuns(walk, options, { seed, runs: searchedMax }, tally)
-  }
 
   /** Describes each kind of differing step that is not accepted, by its shortest run. The kinds share the time for shortening. */
   const differencesIn = async (noted: readonly Finding<Event, Constants>[], options: Options): Promise<readonly DifferingStep[]> => {
@@ -215,7 +198,22 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     ...command,
     read: (args) => {
       const options = command.read(args)
-      return { ...options, acceptedNames: acceptedNamesIn(walk, options) }
+      const acceptedNames = acceptedNamesIn(walk, options)
+      if (acceptedNames.includes(options.only ?? ""))
+        throw new UsageError(`--property ${options.only}: nothing would be checked, because ${options.accepted} accepts its violations`)
+      return { ...options, acceptedNames }
+    },
+    instead: (options, print) => {
+      const { subject, only = "" } = options
+      if (subject !== undefined && command.uncheckedIn?.(subject).includes(only) === true)
+        throw new UsageError(`--property: ${only} cannot be checked for ${subject}; without this option, the report gives the reason`)
+      return command.instead?.(options, print)
+    },
+    neededRunsOf: ({ subject }) => (subject === undefined ? undefined : command.subjectRuns),
+    missingIn: (tally, options) => {
+      // Every share includes the seed 0.
+      const lacksComparison = isCompared(options, 0) && (options.only === notNext ? tally.validatedSteps : tally.validatedRuns) === 0
+      return [...command.missingIn(tally, options), ...(lacksComparison ? ["steps that are validated against the specification"] : [])]
     },
     differencesIn,
     accept: (runs, options) => accept(walk, options, runs),
@@ -224,25 +222,25 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     replay: (options, tally) => {
       const { replay, mutant, subject } = options
       if (replay === undefined) return undefined
-      if (typeof replay === "number" || "earlierSeed" in replay) {
-        const [seed, isEarlier] = typeof replay === "number" ? [replay, false] : [replay.earlierSeed, true]
+      if (typeof replay === "number") {
         const noted: Finding<Event, Constants>[] = []
-        return repeatSeed(options, seed, isEarlier, tally, noted).then((finding) => ({
-          run: String(finding?.seed ?? seed),
+        return repeatSeed(options, replay, tally, noted).then((finding) => ({
+          run: String(finding?.seed ?? replay),
           finding,
           noted,
         }))
       }
       const { file, stored } = replay
-      tally.steps += stored.events.length
       const run = { ...stored, mutant, ...(subject === undefined ? {} : { subject }) }
-      const wanted = mutant !== undefined && mutant === stored.mutant ? [wantedViolation({ mutant, property: stored.property })] : []
-      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => ({
-        run: file,
-        finding,
-        missing: finding === undefined ? wanted : [],
-        needsViolation: true,
-      }))
+      const missingOf = (): readonly string[] => {
+        const { steps, missing } = extentOf(run)
+        tally.steps += steps
+        return mutant !== undefined && mutant === stored.mutant ? [wantedViolation({ mutant, property: stored.property })] : missing
+      }
+      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => {
+        tally.steps += finding?.events.length ?? 0
+        return { run: file, finding, missing: finding === undefined ? missingOf() : [] }
+      })
     },
     keep,
     traceOf: (finding) => {
@@ -252,7 +250,7 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     violationOf: (finding, options) => {
       const { seed, path = "0", mutant, subject } = finding
       const { replay } = options
-      const run = typeof replay === "object" && "file" in replay ? replay.file : { seed, path }
+      const run = typeof replay === "object" ? replay.file : { seed, path }
       return violationIn(walk, finding, commandOf(walk, { ...options, mutant, subject }, run))
     },
     summaryOf: (tally, seconds, options) => {

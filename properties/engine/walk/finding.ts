@@ -175,6 +175,14 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     return [...new Set(walk.pointsIn === undefined ? counted : steps.flatMap(walk.pointsIn))]
   }
 
+  /** The number of events of a stored run that are still possible, and the parts of its witness that it misses. */
+  const extentOf = (stored: Found & { readonly reaches?: readonly string[] }) => {
+    const steps = played(take, beginningOf(stored), stored.events).events.length
+    const { reaches = [] } = stored
+    const reached = reaches.length === 0 ? [] : pointsOf(stored)
+    return { steps, missing: steps === 0 ? ["an event of the run"] : reaches.filter((point) => !reached.includes(point)) }
+  }
+
   const fileOf = (finding: Found): string => fileOfRun(finding, [finding.constants])
 
   /** Adds a run to the corpus. Steps of a mutant that the specification does not allow are not added, because `violatesAgain` cannot repeat them. */
@@ -212,5 +220,5 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
     ]
   }
 
-  return { beginningOf, runOf, explain, findingOf, violatesAgain, repeated, pointsOf, fileOf, keep, keepLong, readCorpus }
+  return { beginningOf, runOf, explain, findingOf, violatesAgain, repeated, pointsOf, extentOf, fileOf, keep, keepLong, readCorpus }
 }

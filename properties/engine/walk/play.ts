@@ -164,11 +164,11 @@ export const serveWalk = <World, Event, Constants, Options extends RunOptions, T
         // Shortening can take long, or end the subject, so the run is safe before it begins. zoocheck's own runs need only their seed.
         onFound: (finding) => {
           const { property, seed, path = "0", events, subject } = finding
-          const again = `  unshortened run: ${commandOf(walk, options, { seed, path })}`
-          if (subject === undefined) return violated(property, seed, [again])
+          const again = commandOf(walk, options, { seed, path })
+          if (subject === undefined) return violated(property, again)
           const kept = options.keep ? [`  stored in ${keepLong(finding)}`] : []
           const last = walk.lines(stepsFrom(walk.step, beginningOf(finding), events)).slice(-lastLinesMax)
-          violated(property, seed, [again, ...kept, ...last])
+          violated(property, again, [...kept, ...last])
         },
         onDifference: (finding) => {
           if (finding.found >= (shortest.get(finding.action) ?? Number.POSITIVE_INFINITY)) return

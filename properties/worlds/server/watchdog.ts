@@ -12,7 +12,7 @@ export const withSignsOfLife = async <Result>(play: (signs: Int32Array) => Promi
     timer = setInterval(() => {
       if (signs[0] === seen) reject(new Error(`the simulation has stopped for ${endlessMs / 1000} s of real time`))
       seen = signs[0] ?? 0
-    }, endlessMs)
+    }, endlessMs).unref()
   })
   return Promise.race([play(signs), endless]).finally(() => clearInterval(timer))
 }

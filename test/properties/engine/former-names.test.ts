@@ -2,20 +2,18 @@
 import { expect, it } from "vitest"
 import { presentSpellingOf, withReleasedNames } from "../../../properties/engine/former-names.ts"
 
-const result = { campaign: "zab", verdict: "", violations: [], missing: [] }
+const result = { campaign: "zab", violations: [], missing: [] }
 
 it("writes the released keys and values into the JSON of a campaign", () => {
   const present = {
     ...result,
     points: { failover: 1, "two leaders": 2 },
-    verdict: "some expected coverage points never occurred",
     violations: [{ kind: "guarantee" }],
     missing: ["stop or handover", { kind: "coverage point", name: "two leaders" }],
   }
   expect(withReleasedNames(present)).toEqual({
     campaign: "zab",
     sometimes: { "fail-over": 1, "two leaders": 2 },
-    verdict: "some expected situations never occurred",
     violations: [{ kind: "promise" }],
     missing: ["stop or hand-over", { kind: "sometimes", name: "two leaders" }],
   })

@@ -1,6 +1,6 @@
-/** A campaign passes, fails, or reports that it ran too briefly for a result. */
+/** A campaign holds, is violated, or names the gaps that leave it undecided. */
 import { describe, expect, it } from "vitest"
-import { judgementOf as judgementWith, minCpuSeconds } from "../../../properties/engine/judgement.ts"
+import { judgementOf, sentenceOf } from "../../../properties/engine/judgement.ts"
 import { UsageError } from "../../../properties/engine/options.ts"
 import { readOptions } from "../../../properties/campaigns/elections/main.ts"
 import { missingIn } from "../../../properties/campaigns/elections/coverage-points.ts"
@@ -18,27 +18,23 @@ const everything = (cpuSeconds: number): Tally => {
   return tally
 }
 
-const judgementOf = (tally: Tally, restriction: typeof any, violations: number, mutant: string | undefined) =>
-  judgementWith(missingIn(tally, restriction), tally, violations, mutant)
+const complete = { violations: 0, runs: 1, steps: 1, missing: [] }
 
 describe("a campaign", () => {
-  it("passes without violations if everything expected occurred", () => {
-    expect(judgementOf(everything(1), any, 0, undefined).exitCode).toBe(0)
-    expect(judgementOf(everything(1), any, 1, undefined).exitCode).toBe(1)
+  it("holds without violations and gaps", () => {
+    expect(judgementOf({ ...complete, missing: missingIn(everything(1), any) })).toEqual({ verdict: "holds", gaps: [], missing: [] })
   })
 
-  it("fails if an expected coverage point never occurred", () => {
-    const tally = everything(minCpuSeconds + 1)
-    tally.points["two leaders"] = 0
-    expect(judgementOf(tally, any, 0, undefined)).toMatchObject({ exitCode: 1, missing: [{ kind: "coverage point", name: "two leaders" }] })
-  })
-
-  it("reports that the time was too short to decide", () => {
-    const tally = everything(minCpuSeconds - 1)
-    tally.actions.Reconsider = 0
-    const judgement = judgementOf(tally, any, 0, undefined)
-    expect(judgement).toMatchObject({ exitCode: 2, missing: [{ kind: "action", name: "Reconsider" }] })
-    expect(judgement.sentence).toContain("not enough time")
+  it.each([
+    [{ missing: ["two leaders"] }, "it misses 1 required coverage point"],
+    [{ runs: 0 }, "it has 0 of 1 necessary runs"],
+    [{ runs: 999, neededRuns: 1000 }, "it has 999 of 1,000 necessary runs"],
+    [{ steps: 99, neededSteps: 100 }, "it has 99 of 100 necessary steps"],
+    [{ mutant: "IgnoreRound", missing: ["two leaders"] }, "the mutant IgnoreRound survives"],
+    [{ isInterrupted: true }, "the campaign was interrupted"],
+  ])("is undecided with %j, unless it has a violation", (lack, gap) => {
+    expect(sentenceOf(judgementOf({ ...complete, ...lack }), "no violation")).toBe(`undecided: no violation, but ${gap}`)
+    expect(judgementOf({ ...complete, ...lack, violations: 1 }).verdict).toBe("violated")
   })
 
   it("expects only what is possible with its options", () => {
@@ -65,9 +61,10 @@ describe("the options", () => {
 
   it("have defaults, and a random seed", () => {
     expect(read().seed).not.toBe(read().seed)
-    expect(read()).toMatchObject({ seconds: 60, threads: 1, ...any, courses: 48, json: false })
+    expect(read()).toMatchObject({ seconds: 60, awaitsDecision: true, threads: 1, ...any, courses: 48, json: false })
     expect(read("--minutes", "2", "--seed", "5", "--servers", "3-5")).toMatchObject({
       seconds: 120,
+      awaitsDecision: false,
       seed: 5,
       minServers: 3,
       maxServers: 5,
@@ -82,15 +79,12 @@ describe("the options", () => {
     [["--property", "Nothing"], /unknown --property "Nothing"; choose from safety, TypeOK/],
     [["--replay", "1", "--path", "0:x"], /--path must be numbers with colons between them/],
     [["--path", "0"], /--path needs the seed of the run/],
+    [["--replay", "1"], /--replay 1 needs --path/],
     [["--replay", "first"], /--replay must be an integer from 0, not "first"/],
     [["--seconds", "1", "--minutes", "1"], /--seconds and --minutes exclude each other/],
   ] as const)("refuse %j", (args, message) => {
     expect(() => read(...args)).toThrow(UsageError)
     expect(() => read(...args)).toThrow(message)
-  })
-
-  it.each(["1:0:5:5", "1:0:2", "1:0", "1:3:plain"])("search from the seed of %s, a value of an earlier version", (value) => {
-    expect(read("--replay", value).replay).toEqual({ earlierSeed: 1 })
   })
 
   it("are part of the command that repeats a violation", () => {

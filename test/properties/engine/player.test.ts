@@ -7,7 +7,14 @@ import { createPlayer, simulationWorks } from "../../../properties/engine/scenar
 
 const playThrowing = (error: Error) =>
   createPlayer(
-    defineCampaign({ name: "throws", about: "", scenarios: () => fc.constant(0), read: () => 0, play: () => Promise.reject(error) }),
+    defineCampaign({
+      name: "throws",
+      about: "",
+      expected: {},
+      scenarios: () => fc.constant(0),
+      read: () => 0,
+      play: () => Promise.reject(error),
+    }),
   ).play(0)
 
 it("an error of the simulation is a violation", async () => {

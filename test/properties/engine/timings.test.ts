@@ -15,6 +15,7 @@ import { violation } from "../../../properties/engine/violation.ts"
 /** The seed `reaching` has the witness, and the unchanged code fails with the seed `failing`. */
 const campaignWith = (reaching: number, failing?: number) =>
   defineCampaign({
+    expected: { race: "" },
     name: "timings",
     about: "",
     mutants: ["Racy", "Other"],
@@ -91,17 +92,17 @@ it("--replay FILE reports a violation in another timing", async () => {
 })
 
 it.each([
-  [{ witness: point }, 1, "race"],
-  [{ witness: mutant }, 2, "a violation of Safe with the mutant Racy"],
-  [{ mutant: "Racy" }, 2, "a violation of any property with the mutant Racy"],
-  [{ witness: exemption }, 2, `a violation of Safe without the exemption ${exemption.without}`],
-])("--replay FILE does not pass if no timing has the witness of %j", async (head, code, missing) => {
-  expect(await replayFile(head, campaignWith(64))).toMatchObject({ code, runs: 64, violations: [], missing: [missing] })
+  [{ witness: point }, "race"],
+  [{ witness: mutant }, "a violation of Safe with the mutant Racy"],
+  [{ mutant: "Racy" }, "a violation of any property with the mutant Racy"],
+  [{ witness: exemption }, `a violation of Safe without the exemption ${exemption.without}`],
+])("--replay FILE does not pass if no timing has the witness of %j", async (head, missing) => {
+  expect(await replayFile(head, campaignWith(64))).toMatchObject({ code: 2, runs: 64, violations: [], missing: [missing] })
 })
 
 it.each([
   ["--mutant", "Other"],
   ["--property", "Live"],
-])("--replay FILE %s %s does not need the violation of the file", async (...more) => {
-  expect(await replayFile({ witness: mutant }, campaignWith(64), ...more)).toMatchObject({ code: 0, runs: 1, missing: [] })
+])("--replay FILE %s %s does not search for the violation of the file, and its mutant survives", async (...more) => {
+  expect(await replayFile({ witness: mutant }, campaignWith(64), ...more)).toMatchObject({ code: 2, runs: 1, missing: [] })
 })

@@ -29,7 +29,8 @@ export const campaign = defineCampaign({
   about: `Audits healthy ensembles while the connections of the clients are closed between any two packets or within a packet, and packets are
 delayed or delivered in pieces. zoocheck audit live must report no violation.`,
   options,
-  limits: { runs: 20, seed: 1 },
+  limits: { runsMin: 20, seed: 1 },
+  expected: { "lost connections": "a client loses its connection" },
   read: (stored) => validated(schema, stored, "scenario"),
   scenarios: () => fc.record({ seed: fc.noShrink(fc.nat()) }),
   play: async ({ seed }, { code }, { servers, size, save }) => {

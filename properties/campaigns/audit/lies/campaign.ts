@@ -28,6 +28,7 @@ export const campaign = defineCampaign({
 The checks of zoocheck audit live must report each lie with the right guarantee.`,
   options,
   limits: { seed: 1 },
+  expected: { lies: "a client has heard a lie" },
   scenarios: () => undefined,
   read: (stored): Scenario => validated(schema, stored, "scenario"),
   directed: ({ lie: wanted = lieNames, runs }, { seed }) =>
@@ -45,7 +46,7 @@ The checks of zoocheck audit live must report each lie with the right guarantee.
     const isNamed = guaranteesOf(lie).includes(reported)
     return {
       violations: isNamed ? [] : [violation("LiesAreFound", `${result}; expected ${guaranteesOf(lie).join(" or ")}`)],
-      reached: { [reported]: 1 },
+      reached: { lies: 1, [reported]: 1 },
       notes: [result, ...(verbose || !isNamed ? heard.violations.map(({ guarantee, what }) => `    ${guarantee}: ${what}`) : [])],
     }
   },

@@ -82,7 +82,7 @@ export const ofService: { readonly [name in Guarantee]?: string } = Object.fromE
 )
 
 /** The properties that only runs with the condition `operator` check. */
-const ofOperator = {
+export const ofOperator = {
   WritesAreServed: true,
   WritesAreTraceable: true,
   NoForeignNodes: true,
@@ -135,7 +135,8 @@ const aliases = {
 /** A name that a user can give: a present or a former one. */
 export type GivenName = PropertyName | keyof typeof aliases
 
-const presentNames = (name: string): readonly string[] => (Object.hasOwn(aliases, name) ? aliases[name as keyof typeof aliases] : [name])
+export const presentNames = (name: string): readonly string[] =>
+  Object.hasOwn(aliases, name) ? aliases[name as keyof typeof aliases] : [name]
 
 /** The names of the properties that a campaign checks. */
 export const propertyNamesOf = (campaign: CampaignName): readonly PropertyName[] =>

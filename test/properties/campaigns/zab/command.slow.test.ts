@@ -6,7 +6,6 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { asFromSources, executable } from "../../../cli/zk-server/process.ts"
-import { judgementOf as judgementWith, minCpuSeconds } from "../../../../properties/engine/judgement.ts"
 import { UsageError } from "../../../../properties/engine/options.ts"
 import { readOptions } from "../../../../properties/campaigns/zab/main.ts"
 import { readZabRecords } from "../../../../properties/campaigns/zab/mutants.ts"
@@ -57,27 +56,13 @@ const full = (): Tally => {
   return tally
 }
 
-const judgementOf = (tally: Tally, { mutant }: { readonly mutant: string | undefined }, violations: number) =>
-  judgementWith(missingIn(tally), tally, violations, mutant)
-
 describe("the result of a campaign", () => {
-  const mutant = undefined
   it("passes if all actions and coverage points occurred", () => {
     expect(missingIn(full())).toEqual([])
     const all = Object.values(tables).flat().length
     expect(missingIn({ ...counters.empty(), steps: 1e8 })).toHaveLength(all)
     // A short campaign need not have reached the two rarest coverage points.
     expect(missingIn(counters.empty())).toHaveLength(all - 2)
-    expect(judgementOf(full(), { mutant }, 0).exitCode).toBe(0)
-    expect(judgementOf(counters.empty(), { mutant }, 0).exitCode).toBe(2)
-    expect(judgementOf({ ...counters.empty(), cpuMs: 1000 * minCpuSeconds }, { mutant }, 0).exitCode).toBe(1)
-    expect(judgementOf(full(), { mutant }, 1).exitCode).toBe(1)
-    expect(judgementOf(counters.empty(), { mutant: "SnapWhenEqual" }, 0).exitCode).toBe(0)
-  })
-
-  it("stays undecided on a slow machine until the necessary steps are done", () => {
-    const after = (steps: number) => judgementWith(["rare"], { cpuMs: 1e9, runs: 1, steps }, 0, mutant, undefined, { neededSteps: 100 })
-    expect([after(99).exitCode, after(100).exitCode]).toEqual([2, 1])
   })
 
   it("adds the counts of all threads", () => {
@@ -130,7 +115,7 @@ describe("npm run campaign", () => {
   })
 
   it("repeats a run without violation", async () => {
-    const { code, out } = await run("failover", "--replay", "5")
+    const { code, out } = await run("failover", "--replay", "5", "--path", "0")
     expect(out).toMatch(/^no property is violated in the \d+ steps of run 5/)
     expect(code).toBe(0)
   })

@@ -16,10 +16,12 @@ const violation = { property: "SessionsEndInTime", again: "npm run campaign -- l
 const source = `
 const [name, ...args] = process.argv.slice(2)
 const seed = Number(args[args.indexOf("--seed") + 1])
-const print = (violations) => console.log(JSON.stringify({ campaign: name, seed, summary: args.join(" "), processorSeconds: 2, violations }))
+const gaps = name === "short" ? ["it has 1 of 10 necessary runs"] : []
+const print = (violations) => console.log(JSON.stringify({ campaign: name, seed, summary: args.join(" "), processorSeconds: 2, violations, gaps }))
 if (name === "broken") throw new Error("the disk is full")
-print(name === "lost" ? [${JSON.stringify(violation)}] : [])
-process.exitCode = { quiet: 0, short: 2 }[name] ?? 1
+if (name === "killed") process.kill(process.pid, "SIGKILL")
+if (name !== "mute") print(name === "lost" ? [${JSON.stringify(violation)}] : [])
+process.exitCode = { quiet: 0, mute: 0, short: 2 }[name] ?? 1
 `
 
 beforeAll(() => {
@@ -39,9 +41,9 @@ const run = async (storing: readonly string[], others: readonly string[], ...arg
   }
 }
 
-it("passes if no campaign finds a violation, also if the time was too short for rare coverage points", async () => {
+it("shares the time between the campaigns", async () => {
   const { code, text } = await run(["short"], ["quiet"], "--seconds", "20", "--seed", "7", "--threads", "1", "--no-keep", "--json")
-  expect(code).toBe(0)
+  expect([code, JSON.parse(text)]).toMatchObject([2, { verdict: "undecided", undecided: ["short"] }])
   const { campaigns, processorSeconds } = JSON.parse(text) as { campaigns: readonly CampaignResult[]; processorSeconds: number }
   expect(processorSeconds).toBe(4)
   expect(campaigns.map(({ campaign, seed, violations }) => [campaign, seed, violations])).toEqual([
@@ -53,6 +55,20 @@ it("passes if no campaign finds a violation, also if the time was too short for 
   expect(second, "gets the time that the first one left").toMatch(/^--seed 7 --seconds (?:1\d|20) --threads 1 --no-keep --json$/)
 })
 
+it("holds if all campaigns hold, and by default sets no time for them", async () => {
+  const { code, text } = await run([], ["quiet"], "--seed", "7")
+  expect([code, text]).toEqual([0, expect.stringMatching(/holds; --seed 7 --threads 2 --json\n\n2 s of CPU time, all properties hold/)])
+})
+
+it.each([
+  ["short", "it has 1 of 10 necessary runs"],
+  ["killed", "ended with SIGKILL and without a result"],
+  ["mute", "ended with 0 and without a result"],
+])("is undecided with the campaign %s", async (name, gap) => {
+  const { code, text } = await run([name], [], "--seed", "7")
+  expect([code, text]).toEqual([2, expect.stringContaining(`undecided: ${gap}`)])
+})
+
 it("a campaign without a corpus accepts --no-keep", () => {
   const main = join(import.meta.dirname, "../../../../properties/commands/campaign/main.ts")
   const { stderr } = spawnSync(process.execPath, [main, "disk", "--no-keep", "--other"], { encoding: "utf8" })
@@ -60,15 +76,15 @@ it("a campaign without a corpus accepts --no-keep", () => {
 })
 
 it("ends with the commands that repeat the violations", async () => {
-  const { code, text } = await run(["lost", "incomplete", "broken"], ["quiet"], "--seconds", "3", "--seed", "7")
+  const { code, text } = await run(["lost", "short", "broken"], ["quiet"], "--seconds", "3", "--seed", "7")
   expect(code).toBe(1)
   expect(text).toContain("VIOLATED: SessionsEndInTime")
-  expect(text).toContain("an expected coverage point was never reached")
+  expect(text).toContain("it has 1 of 10 necessary runs")
   expect(text).toContain("the disk is full")
   const commands = text.slice(text.indexOf("repeat with:")).trimEnd().split("\n").slice(1)
   expect(commands).toEqual([
     `  ${violation.again}`,
-    expect.stringMatching(/^ {2}npm run campaign -- incomplete --seed 7 --seconds \d+ --threads 2$/),
+    expect.stringMatching(/^ {2}npm run campaign -- short --seed 7 --seconds \d+ --threads 2$/),
     expect.stringMatching(/^ {2}npm run campaign -- broken --seed 7 --seconds \d+ --threads 2$/),
   ])
 })

@@ -120,7 +120,7 @@ describe("npm run campaign -- elections", () => {
       "0",
     )
     expect(code).toBe(2)
-    expect(out).toContain("not enough time to decide")
+    expect(out).toContain("undecided: no property is violated, but it misses")
     expect(out).toContain("never happened:")
   })
 

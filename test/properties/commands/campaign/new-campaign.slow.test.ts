@@ -30,7 +30,9 @@ it("one file and one line make a campaign with a help text, a search and a repor
   expect(campaign("--help", "--all").output).toMatch(/^ {2}zxids +\w/m)
   expect(campaign("zxids", "--runs", "1000", "--seed", "1")).toMatchObject({
     status: 0,
-    output: expect.stringMatching(/^1,000 runs$[^]*same epoch +[1-9][^]*^no violation \(seed 1\)$/m),
+    output: expect.stringMatching(
+      /^1,000 runs$[^]*same epoch +[1-9][^]*^no violation, and all required coverage points occurred \(seed 1\)$/m,
+    ),
   })
 })
 
@@ -38,7 +40,7 @@ it("a coverage point that no run reaches keeps the campaign from passing", () =>
   define(source.replace("expected: {", 'expected: { "never reached": "",'))
   expect(campaign("zxids", "--runs", "10")).toMatchObject({
     status: 2,
-    output: expect.stringMatching(/never happened:\n {2}never reached[^]*^no violation, but not enough time to decide/m),
+    output: expect.stringMatching(/never happened:\n {2}never reached[^]*^undecided: no violation, but it misses/m),
   })
 })
 
@@ -57,5 +59,5 @@ it("a violation is shrunk, stored and replayed, and its run must keep its witnes
   const stored = JSON.parse(readFileSync(join(folder, file), "utf8"))
   expect(campaign("zxids", "--replay", file)).toMatchObject({ status: 0, output: expect.stringContaining("no violation") })
   writeFileSync(join(folder, file), JSON.stringify({ ...stored, witness: { reaches: ["same epoch"] } }))
-  expect(campaign("zxids", "--replay", file)).toMatchObject({ status: 1, output: expect.stringContaining("never happened:\n  same epoch") })
+  expect(campaign("zxids", "--replay", file)).toMatchObject({ status: 2, output: expect.stringContaining("never happened:\n  same epoch") })
 })

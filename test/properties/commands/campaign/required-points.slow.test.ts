@@ -18,7 +18,11 @@ const campaign = (line: string) => {
 
 describe("the required coverage points", { timeout: 300_000 }, () => {
   it("of service --with need no ACLs and no read-only mode", () => {
-    expect(campaign("service --with removals --runs 1")).toMatchObject({ exitCode: 0, missing: [] })
+    expect(campaign("service --with removals --runs 1")).toMatchObject({
+      verdict: "undecided",
+      gaps: ["it has 1 of 10 necessary runs"],
+      missing: [],
+    })
   })
 
   it("of service include those of all conditions", () => {

@@ -25,7 +25,7 @@ describe("a program as a subject", () => {
   it("passes a campaign, and cannot be explored if it keeps its states", async () => {
     const file = programWith()
     const { code, out } = await campaign(file, "--threads", "1")
-    expect([code, out]).toEqual([out.includes("too few runs to decide") ? 2 : 0, expect.stringContaining("no property is violated")])
+    expect([code, out]).toEqual([out.includes("undecided: ") ? 2 : 0, expect.stringContaining("no property is violated")])
     expect(out).toContain("not checked, because the states have no waiting, received, outside: JoinsOnlyLeaders")
     expect(await zoocheck("explore", "--subject", file)).toMatchObject({ code: 2, err: expect.stringContaining("keeps its states itself") })
     await untilGone(file)

@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { judgementOf, minSubjectSteps } from "../../../../properties/engine/judgement.ts"
 import { acceptedNamesIn } from "../../../../properties/engine/walk/results.ts"
 import { openSubject } from "../../../../properties/engine/subject/subject.ts"
 import { electionWalk } from "../../../../properties/campaigns/elections/walk.ts"
@@ -15,17 +14,6 @@ import { zoocheck } from "./programs.ts"
 const newFile = (): string => join(mkdtempSync(join(tmpdir(), "zoocheck-accepted-")), "accepted.json")
 
 describe("the result for a subject", () => {
-  it("is undecided after too few steps", () => {
-    const codeAfter = (steps: number): number => judgementOf([], { cpuMs: 1e9, runs: 1, steps }, 0, undefined, "slow.mjs").exitCode
-    expect([minSubjectSteps - 1, minSubjectSteps].map(codeAfter)).toEqual([2, 0])
-  })
-
-  it("is undecided after too few runs of any length, if the campaign counts runs", () => {
-    const after = (runs: number) => judgementOf([], { cpuMs: 1e9, runs, steps: 1e9 }, 0, undefined, "slow.mjs", { neededRuns: 100 })
-    expect([after(99).exitCode, after(100).exitCode]).toEqual([2, 0])
-    expect(after(99).sentence).toContain("in 99 runs, but 100 are needed")
-  })
-
   it("names a broken supporting rule, which a file can accept, and then the differing step", async () => {
     const accepted = newFile()
     const campaign = [

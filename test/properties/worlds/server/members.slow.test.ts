@@ -16,8 +16,8 @@ describe("npm run campaign -- members", () => {
 
   it("accepts the options of earlier versions", async () => {
     const log = vi.spyOn(console, "log").mockReturnValue(undefined)
-    expect(await campaigns["members"]!.run(["--seed", "1", "--runs", "1", "--storm", "--singly", "--no-keep"])).toBe(0)
-    expect(String(log.mock.calls.at(-1))).toMatch(/^1 runs, .*no violation \(seed 1\)$/ms)
+    expect(await campaigns["members"]!.run(["--storm", "--singly", "--replay", "1"])).toBe(0)
+    expect(String(log.mock.calls.at(-1))).toMatch(/^no violation in .*run 1$/)
   })
 
   it("replays a run with the conditions of --with, as with those in its argument", async () => {

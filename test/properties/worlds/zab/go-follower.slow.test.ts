@@ -28,7 +28,7 @@ describe("the follower in Go", { ...needs("go", hasGo), timeout: 900_000 }, () =
   it("violates no property", () => {
     const { code, out } = campaignWith(source, "--seconds", "10")
     expect(out).toContain("no property is violated by follower")
-    expect(code).toBe(out.includes("too few runs to decide") ? 2 : 0)
+    expect(code).toBe(out.includes("undecided: ") ? 2 : 0)
   })
 
   it("violates a property after the change that its text proposes", () => {
