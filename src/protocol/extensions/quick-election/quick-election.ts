@@ -7,7 +7,7 @@
  * - A quorum agrees on a vote, but another server might still send a better one (finalizeWait).
  *   This cannot happen once every other voter has sent the same vote or is gone, for example after
  *   kill -9.
- * - Another voter proposes a worse vote, although this server has sent its better vote to all. That
+ * - Another voter proposes a worse vote, although this server has proposed itself to all. That
  *   voter still followed the former leader when the better vote arrived, and has ignored it. When
  *   this server sends the better vote again, the voter accepts it.
  * - A new leader waits for a quorum of followers until initLimit is over, although the other voters
@@ -51,9 +51,13 @@ export const hasAllVotes = (peers: Peers, election: Election, isSilent?: (id: Se
     )
   })
 
-/** The voters that propose a worse vote than this server, and have not shortened a delay yet. */
+/**
+ * The voters that propose a worse vote than this candidate, and have not shortened a delay yet. A
+ * vote for another server is not repeated early, because these voters may be unable to reach it. They
+ * would then choose it in every round, whereas Apache's servers elect one of themselves meanwhile.
+ */
 const behind = (peers: Peers, election: Election): readonly ServerId[] =>
-  election.state !== "LOOKING" || election.waiting
+  election.state !== "LOOKING" || election.waiting || election.vote.leader !== election.settings.self
     ? []
     : otherVoters(election).filter((id) => {
         const { last, isAnswered } = peerOf(peers, id)
