@@ -206,8 +206,9 @@ const errorsMax = 25
 const keep = (folder: string, histories: readonly History[]): void => {
   const place = join(folder, "histories")
   mkdirSync(place)
-  for (const { client, entries } of histories)
-    writeFileSync(join(place, `${client}.ndjson`), entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""))
+  const lineOf = (entry: unknown): string =>
+    `${JSON.stringify(entry, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part))}\n`
+  for (const { client, entries } of histories) writeFileSync(join(place, `${client}.ndjson`), entries.map(lineOf).join(""))
 }
 
 export const playRound = async <Of extends Ensemble>({

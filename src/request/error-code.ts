@@ -33,3 +33,7 @@ export const errorCode = {
 } as const
 
 export type ErrorName = keyof typeof errorCode
+
+/** The name of a code, for messages. */
+export const errorName = (code: number): string =>
+  Object.entries(errorCode).find(([, known]) => known === code)?.[0] ?? `error code ${code}`

@@ -56,6 +56,10 @@ it.each([
     /in Forward: `.*client\.unsent.*` is false[^]*Forward session.*\n.*! the specification does not allow/,
   ],
   [
+    "service --replay properties/corpus/server/mutant-VersionIgnored.json",
+    /transaction (\d+\.\d+) \([^]*of (client [\d.]+),[^]*badVersion[^]*PROPOSAL \1 [^]*\2: .* ⇒ done by zxid \1[^]*! ConditionsHold is violated here/,
+  ],
+  [
     "service --replay properties/corpus/server/mutant-LostSyncHidesWrite.json",
     /setData \/\S+ with version \d+ of session 0x\w+ gets badVersion instead of ok/,
   ],

@@ -2,6 +2,7 @@
 import { packetText } from "../../../src/audit/wire/observed-connection.ts"
 import { numberOf } from "../../../src/audit/live/clients/history.ts"
 import { sessionText } from "../../../src/audit/live/clients/recorder.ts"
+import { errorName } from "../../../src/request/error-code.ts"
 import { opCode } from "../../../src/request/request.ts"
 import { firstReserved } from "../../../src/service/registry/session-id.ts"
 import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -28,7 +29,12 @@ export type PacketEvent = Involved & {
 const operationsOf = (txn: Txn | SubTxn): readonly { readonly name: string; readonly paths: readonly string[] }[] =>
   txn._tag === "multi"
     ? txn.txns.flatMap(operationsOf)
-    : [{ name: txn._tag, paths: "path" in txn ? [txn.path] : "paths" in txn ? (txn.paths ?? []) : [] }]
+    : [
+        {
+          name: txn._tag === "error" ? `error ${errorName(txn.err)}` : txn._tag,
+          paths: "path" in txn ? [txn.path] : "paths" in txn ? (txn.paths ?? []) : [],
+        },
+      ]
 
 /** The zxid, the session and the transaction of a packet. */
 export const factsOf = (packet: WirePacket): Involved & Pick<PacketEvent, "content"> => {

@@ -4,7 +4,7 @@ import { statusOf } from "../../../../src/audit/live/clients/status.ts"
 import { zero } from "../../../../src/base/zxid.ts"
 import { lengthBytes } from "../../../../src/client/protocol/requests.ts"
 import { type ConnectResponse, readConnectResponse } from "../../../../src/request/connect.ts"
-import { errorCode } from "../../../../src/request/error-code.ts"
+import { errorCode, errorName } from "../../../../src/request/error-code.ts"
 import { readReplyHeader } from "../../../../src/request/reply.ts"
 import type { Operation, Request } from "../../../../src/request/request.ts"
 import { openAcl } from "../../../../src/store/tree/acl.ts"
@@ -64,8 +64,8 @@ const nodeProblem = async (port: number, limits: Limits): Promise<string | undef
   for (const [index, { request, err, key = "the usual rules" }] of steps.entries()) {
     const header = readReplyHeader(Jute.readerOf(replies[index] ?? new Uint8Array(0)))
     if (!Jute.isMalformed(header) && header.err === err) continue
-    const answer = Jute.isMalformed(header) ? "no reply" : `the error code ${header.err}`
-    return `${key}: ${request._tag}${"path" in request ? ` ${request.path}` : ""} gets ${answer} instead of ${err}`
+    const answer = Jute.isMalformed(header) ? "no reply" : errorName(header.err)
+    return `${key}: ${request._tag}${"path" in request ? ` ${request.path}` : ""} gets ${answer} instead of ${errorName(err)}`
   }
   return undefined
 }

@@ -1,7 +1,7 @@
 /** Faults that have clients of their own. Each request of these clients has only one correct answer. */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../../../../src/base/random.ts"
-import { errorCode } from "../../../../src/request/error-code.ts"
+import { errorCode, errorName } from "../../../../src/request/error-code.ts"
 import type { Request } from "../../../../src/request/request.ts"
 import { type Acl, openAcl } from "../../../../src/store/tree/acl.ts"
 import { pick } from "../../../engine/ensembles.ts"
@@ -48,8 +48,6 @@ export const ephemeral = (path: string, acl: readonly Acl[] = openAcl): Request 
   ttl: -1n,
 })
 
-const resultName = (err: number): string => Object.entries(errorCode).find(([, code]) => code === err)?.[0] ?? `the error code ${err}`
-
 const requestText = (request: Request): string =>
   `${request._tag}${"path" in request ? ` ${request.path}` : ""}${"version" in request ? ` with version ${request.version}` : ""}`
 
@@ -61,7 +59,7 @@ export const expectAnswer = async ({ found }: Scene, handle: Handle, request: Re
     const session = sessionText(handle.session.sessionId)
     const sent = `${requestText(request)} of session ${session}`
     found(
-      violation("AnswersFitRequests", `${sent} gets ${resultName(answer.err)} instead of ${resultName(err)}`, {
+      violation("AnswersFitRequests", `${sent} gets ${errorName(answer.err)} instead of ${errorName(err)}`, {
         sessions: [session],
         paths: "path" in request ? [request.path] : [],
       }),

@@ -112,8 +112,12 @@ export const servicePopulation = ({
   const readersIn = new Random(seed * 10_000 + 8)
   const clients = Array.from({ length: count }, (_, number) => {
     const users = restricts ? usersOf(usersIn, number) : []
+    let earlier = 0
     const begin = (): Recorded => {
-      const history = { client: `client ${number}`, identities: identitiesOf(users), entries: [] }
+      // A violation refers to an entry by the name of its history.
+      const client = `client ${number}${earlier === 0 ? "" : `.${earlier}`}`
+      earlier += 1
+      const history = { client, identities: identitiesOf(users), entries: [] }
       histories.push(history)
       return history
     }
@@ -179,7 +183,7 @@ export const servicePopulation = ({
 
   const isIdle = (client: Client): boolean => client.isConnected() && !client.isReadOnly() && client.waiting() === 0
   return {
-    histories: () => [],
+    histories: () => histories,
     totals: () => countHistories(histories),
     newest: () => Math.max(0, ...newest.values()),
     answers: () => steps + ids,

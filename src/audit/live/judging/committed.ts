@@ -1,7 +1,7 @@
 /** Checks a history against the committed transactions, if they are known. */
 import { isDeepStrictEqual } from "node:util"
 import { format } from "../../../base/zxid.ts"
-import { errorCode } from "../../../request/error-code.ts"
+import { errorCode, errorName } from "../../../request/error-code.ts"
 import type { OperationResult, Reply } from "../../../request/reply.ts"
 import type { Operation, Request } from "../../../request/request.ts"
 import type { SubTxn, Txn, TxnRecord } from "../../../store/tree/txn.ts"
@@ -9,24 +9,14 @@ import { type Answered, type History, isBarePing, numberOf, type Sent, zxidText 
 import { sessionText } from "../clients/recorder.ts"
 import type { LastTree } from "./evidence.ts"
 import { aclText, type Identities } from "./model-acl.ts"
+import { effectText, outcomeText, requestText, stateText, txnText, wrongReplyText } from "./model-text.ts"
 import { type Draft, mustGo, removalProblem, remove, treeOf } from "./model-tree.ts"
-import {
-  hasFailed,
-  isWithoutTransaction,
-  type Outcome,
-  outcomeText,
-  type Plain,
-  read,
-  refusedWithoutQuorum,
-  textOf,
-  write,
-  writes,
-} from "./model.ts"
-import { type Guarantee, type Violation, violation } from "./violation.ts"
+import { hasFailed, isWithoutTransaction, type Outcome, type Plain, read, refusedWithoutQuorum, textOf, write, writes } from "./model.ts"
+import { type Guarantee, type Place, type Violation, violation } from "./violation.ts"
 import type { TreeChange } from "./watch-events.ts"
 
 /** A request. `err` is the error code of its reply, or 0. */
-type Asked = { readonly sent: Sent; readonly identities: Identities; readonly err: number }
+type Asked = { readonly sent: Sent; readonly identities: Identities; readonly err: number; readonly place: Place }
 
 /**
  * Finds the requests of transactions. Some clients use their xids again after a reconnection. So a request without a reply is only found if the
@@ -37,14 +27,14 @@ const requestsOf = (histories: readonly History[]) => {
   const asked = new Map<string, readonly Asked[]>()
   const clients = new Set<bigint>()
   const keyOf = (session: bigint, xid: number, zxid?: number): string => `${session} ${xid} ${zxid}`
-  for (const { entries, identities = [] } of histories)
-    for (const entry of entries)
+  for (const { client, entries, identities = [] } of histories)
+    for (const [index, entry] of entries.entries())
       for (const sent of "sent" in entry ? [entry.sent ?? []].flat() : []) {
         if (!writes.has(sent.request._tag)) continue
         clients.add(sent.session)
         const { zxid, err } = entry._tag === "answered" ? entry : { zxid: undefined, err: errorCode.ok }
         const key = keyOf(sent.session, sent.xid, zxid)
-        asked.set(key, [...(asked.get(key) ?? []), { sent, identities, err }])
+        asked.set(key, [...(asked.get(key) ?? []), { sent, identities, err, place: { client, index } }])
       }
   return {
     isClient: (session: bigint): boolean => clients.has(session),
@@ -101,9 +91,11 @@ export const committedTree = (histories: readonly History[], records: readonly T
     } else if (txn._tag === "deleteContainer") {
       const problem = removalProblem(view(txn.path), time)
       if (view(txn.path) !== undefined) remove(draft, txn.path)
-      return problem && `removes ${txn.path}, which ${problem}`
-    } else if (requests.isClient(session) && hasFailed(write(draft, requestFor(txn) as Request, ["super"])))
-      return `is not possible: ${txn._tag}`
+      return problem && `removes a node that ${problem}`
+    } else if (requests.isClient(session)) {
+      const outcome = write(draft, requestFor(txn) as Request, ["super"])
+      if (hasFailed(outcome)) return `must have failed with ${outcomeText(outcome)}`
+    }
     return undefined
   }
 
@@ -111,7 +103,14 @@ export const committedTree = (histories: readonly History[], records: readonly T
     const { clientId: session, zxid, time } = header
     const asked = requests.find(header, !sessions.began.has(session))
     const id = asked?.sent.id
-    const report = (guarantee: Guarantee, what: string): void => void wrong.push(violation(guarantee, `${format(zxid)} ${what}`))
+    const report = (guarantee: Guarantee, what: string, errors?: readonly string[]): void => {
+      const origin = asked
+        ? `the request "${requestText(asked.sent.request)}" of ${asked.place.client}`
+        : `session ${sessionText(session) || "0x0"}`
+      const state = errors && stateText(tree.draft(about).view, asked?.sent.request ?? txn, [txnText(txn), ...errors])
+      const text = `transaction ${format(zxid)} (${txnText(txn)}), for ${origin}, ${what}${state ? `; before it, ${state}` : ""}`
+      wrong.push(violation(guarantee, text, asked?.place))
+    }
     const about = { zxid, time, session }
     const isRefused = isRefusal(txn)
     const expected = tree.draft(about)
@@ -121,18 +120,20 @@ export const committedTree = (histories: readonly History[], records: readonly T
     const draft = tree.draft(about)
     const problem = isRefused ? undefined : apply(draft, txn)
     const isSame = txn._tag === "closeSession" || isRefused || isDeepStrictEqual(expected.nodes, draft.nodes)
-    if (problem !== undefined) report("ConditionsHold", problem)
-    else if (outcome !== undefined && (isRefused !== hasFailed(outcome) || !isSame))
-      report("ConditionsHold", `has the wrong effect (${txn._tag}) for request ${id}; expected ${outcomeText(outcome)}`)
+    if (problem !== undefined) report("ConditionsHold", problem, [])
+    else if (outcome !== undefined && isRefused !== hasFailed(outcome)) {
+      const wanted = outcomeText(outcome)
+      report("ConditionsHold", isRefused ? "must have succeeded" : `must have failed with ${wanted}`, [wanted])
+    } else if (outcome !== undefined && !isSame) report("ConditionsHold", `has the wrong effect: ${effectText(draft, expected)}`, [])
     tree.commit(draft)
     changes.push(...draft.changes)
     indices.set(numberOf(zxid), indices.size)
     if (isRefused) continue
 
     if (sessions.ended.has(session) && txn._tag !== "closeSession")
-      report("EphemeralsEndWithSession", `belongs to session ${sessionText(session)}, which has ended`)
+      report("EphemeralsEndWithSession", `follows the end of session ${sessionText(session)}`)
     if (id === undefined) continue
-    if (zxids.has(id)) report("WrittenOnce", `repeats request ${id}, which ${zxidText(zxids.get(id) ?? 0)} has executed`)
+    if (zxids.has(id)) report("WrittenOnce", `repeats transaction ${zxidText(zxids.get(id) ?? 0)}`)
     zxids.set(id, numberOf(zxid))
   }
   return { tree, changes, indices, outcomes, zxids, sessions, wrong }
@@ -161,7 +162,9 @@ export const readOnlyProblems = ({ client, entries }: History): readonly Violati
     if (entry._tag !== "answered" || entry.sent === undefined) return []
     const { sent, err, isReadOnly = false } = entry
     if ((err === errorCode.notReadOnly) === (isReadOnly && refusedWithoutQuorum.has(sent.request._tag))) return []
-    return report(`got the error code ${err} for request ${sent.id} of ${isReadOnly ? "a read-only server" : "a server with a leader"}`)
+    return report(
+      `got ${errorName(err)} for "${requestText(sent.request)}" from ${isReadOnly ? "a read-only server" : "a server with a leader"}`,
+    )
   })
 
 /** Compares the replies to a client with the state of the tree at their zxids. */
@@ -174,20 +177,23 @@ export const replyProblems = (
     if (sent === undefined || errIn === errorCode.notReadOnly) return undefined
     const { session, id, request } = sent
     const index = indices.get(zxid)
+    const asked = `for "${requestText(request)}" at zxid ${zxidText(zxid)}`
     // A read-only server can have transactions that the ensemble does not commit.
-    if (index === undefined) return isReadOnly === true ? undefined : `a reply with zxid ${zxidText(zxid)}, which was never committed`
+    if (index === undefined) return isReadOnly === true ? undefined : `a reply ${asked}, which was never committed`
     const view = tree.at(index)
     const owned = (): readonly string[] => [...tree.paths()].filter((path) => view(path)?.owner === session).toSorted()
     const expected = read(view, owned, request, identities) ?? outcomes.get(id)
     if (expected === undefined) {
       const isLocal = !sessions.began.has(session)
-      return isLocal && isWithoutTransaction(request, errIn)
-        ? undefined
-        : `a reply to request ${id} with zxid ${zxidText(zxid)}, which is not the transaction of this request`
+      return isLocal && isWithoutTransaction(request, errIn) ? undefined : `a reply ${asked}, which is not the transaction of this request`
     }
     // The entry of a failed multi has the error code of one of its parts.
     const outcome: Outcome = reply === undefined ? { err: errIn, answer: undefined } : { err: errorCode.ok, answer: plain(reply) }
-    return isDeepStrictEqual(outcome, expected) ? undefined : `${outcomeText(outcome)} for request ${id}; expected ${outcomeText(expected)}`
+    const wrong = wrongReplyText(outcome, expected)
+    if (wrong === undefined) return undefined
+    const isWrite = writes.has(request._tag)
+    const state = stateText(isWrite ? tree.at(index - 1) : view, request, [wrong])
+    return `${wrong}, ${asked}${state === "" ? "" : `; ${isWrite ? "before it" : "then"}, ${state}`}`
   }
   return entries.flatMap((entry, index) => {
     const what = entry._tag === "answered" && !isBarePing(entry) ? problem(entry) : undefined

@@ -1,5 +1,4 @@
 /** A simple model of ZooKeeper's operations, with the effect and the reply of each request. It assumes valid paths. */
-import type { Zxid } from "../../../base/zxid.ts"
 import { parentOf } from "../../../client/protocol/path.ts"
 import { errorCode } from "../../../request/error-code.ts"
 import type { ClientStat } from "../../../request/reply.ts"
@@ -20,14 +19,6 @@ export type Plain = {
 
 /** The expected reply to a request. */
 export type Outcome = { readonly err: number; readonly answer: Plain | undefined }
-
-const isZxid = (part: unknown): part is Zxid => typeof part === "object" && part !== null && "counter" in part && "epoch" in part
-
-/** Formats an outcome as JSON, with zxids as epoch.counter. */
-export const outcomeText = (outcome: Outcome): string =>
-  JSON.stringify(outcome, (_, part: unknown) =>
-    typeof part === "bigint" ? String(part) : isZxid(part) ? `${part.epoch}.${part.counter}` : part,
-  )
 
 const failure = (err: number): Outcome => ({ err, answer: undefined })
 const success = (answer: Plain): Outcome => ({ err: errorCode.ok, answer })

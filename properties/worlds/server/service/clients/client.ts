@@ -6,7 +6,8 @@ import type { ClientSizes } from "../../../../../src/base/sizes.ts"
 import * as Zxid from "../../../../../src/base/zxid.ts"
 import { setWatchesOf } from "../../../../../src/client/protocol/watch-registrations.ts"
 import { readConnectResponse } from "../../../../../src/request/connect.ts"
-import { errorCode } from "../../../../../src/request/error-code.ts"
+import { requestText } from "../../../../../src/audit/live/judging/model-text.ts"
+import { errorCode, errorName } from "../../../../../src/request/error-code.ts"
 import { readReply, readReplyHeader, readWatchEvent } from "../../../../../src/request/reply.ts"
 import type { Request } from "../../../../../src/request/request.ts"
 import * as Jute from "../../../../../src/wire/jute.ts"
@@ -189,7 +190,7 @@ export const clientOf = ({
       if (pingedAtMs !== undefined && (isStrict || lastZxid.counter > 0)) silence.contact(pingedAtMs)
       return
     }
-    if (xid === authXid) return err === errorCode.ok ? undefined : wrong(`got error ${err} for its authentication`)
+    if (xid === authXid) return err === errorCode.ok ? undefined : wrong(`got ${errorName(err)} for its authentication`)
     if (xid === eventXid) {
       const event = readWatchEvent(reader)
       if (Jute.isMalformed(event)) return garbled(event)
@@ -203,7 +204,7 @@ export const clientOf = ({
     const found = waiting.find(({ sent: { xid: expected } }) => expected === xid)
     if (found === undefined || found !== oldest)
       wrong(
-        `got a reply to ${found === undefined ? "an unknown request" : `request ${found.sent.id}`}; oldest outstanding request: ${oldest?.sent.id ?? "none"}`,
+        `got a reply to ${found === undefined ? "an unknown request" : `"${requestText(found.sent.request)}"`}; oldest outstanding request: ${oldest === undefined ? "none" : `"${requestText(oldest.sent.request)}"`}`,
       )
     if (found === undefined) return
     const { sent, asked, sentMs } = found

@@ -191,6 +191,41 @@ const violated = (run: Run, transactions: readonly TxnRecord[] | "incomplete" = 
   ...new Set(judge(historiesOf(run), undefined, { transactions, silenceMs: 2600 }).violations.map(({ guarantee }) => guarantee)),
 ]
 
+describe("a message", () => {
+  const later = (request: Request, txn: Txn): Run => ({
+    facts: [...right.facts, asked(4, request)],
+    records: [...right.records, committed(3, txn, 4)],
+  })
+  const nodeText = "/a has version 0 of 0x100000002"
+
+  it.each([
+    [
+      later({ ...change, version: 5 }, changed),
+      `transaction 0x100000003 (setData /a to version 1), for the request "setData /a if version 5" of client 0, must have failed with badVersion; before it, ${nodeText}`,
+    ],
+    [
+      later(change, { _tag: "error", err: errorCode.noNode }),
+      `transaction 0x100000003 (error noNode), for the request "setData /a" of client 0, must have succeeded; before it, ${nodeText}`,
+    ],
+    [
+      later({ ...create, path: "/b" }, { ...created, path: "/c" }),
+      'transaction 0x100000003 (create /c), for the request "create /b" of client 0, has the wrong effect: it changes /c, but must change /b; before it, /b does not exist',
+    ],
+    [
+      later(create, created),
+      `transaction 0x100000003 (create /a), for the request "create /a" of client 0, must have failed with nodeExists; before it, ${nodeText}`,
+    ],
+    [wrong.ReadsInOrder!, `client 0 got noNode instead of success, for "exists /a" at zxid 0x100000002; then, ${nodeText}`],
+    [
+      then(asked(4, { ...exists, watch: false }), answered(4, 2, { _tag: "exists", stat: { ...stat, cversion: 3 } })),
+      `client 0 got a reply whose stat.cversion is 3 instead of 0, for "exists /a" at zxid 0x100000002; then, ${nodeText}`,
+    ],
+  ])("has the disputed request, its client, and the state that decides about it (%#)", (run, what) => {
+    const { violations } = judge(historiesOf(run), undefined, { transactions: run.records })
+    expect(violations).toContainEqual(expect.objectContaining({ what, evidence: [{ client: "client 0", index: expect.any(Number) }] }))
+  })
+})
+
 describe("the checks", () => {
   it("accept the zxid -1 only for a ping, and no other old zxid", () => {
     const replied = (request: Request, zxid: number) => violated(then(asked(4, request), answered(4, 0, undefined, 0, 0, 0, { zxid })))
