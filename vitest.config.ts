@@ -33,7 +33,7 @@ const isolated = ["**/{log-resume,lifecycle}.*test.ts", "**/differential/**", "t
  * Files that take longest. They start first, so that all cores are busy until the end. Vitest starts with the files that took longest in the last
  * run, but without an earlier run it only knows their sizes.
  */
-const long =
+export const long =
   /\/(?:invariants\/(?:invariants|invariant-mutants)|stored\/(?:walks|rotation)|simulated-code|graph-equality|cli\/prove|timed\/tags|disk\/damage|worlds\/server\/(?:server|members|losses|core-steps)|apache\/secured|testing\/package|machine\/conformance|live\/lies|kazoo-suite|learners)(?:\.\w+)*\.test\.ts$/
 
 /**

@@ -1,0 +1,80 @@
+/** The parts of an edit that a check must reach, and the probes that measure it. */
+import * as nodeModule from "node:module"
+import { runInNewContext } from "node:vm"
+import { describe, expect, it } from "vitest"
+import { editOf } from "../../../tools/check-changed/edits.ts"
+import { changedDefinitions } from "../../../tools/check-changed/specification.ts"
+
+const stripTypes = Reflect.get(nodeModule, "stripTypeScriptTypes") as (source: string) => string
+
+const source = `const limit = 10
+const kindOf = (n: number, label = "small"): string => {
+  if (n < 0) return "negative"
+  else if (n === 0) return "zero"
+  switch (n) {
+    case 7:
+      return "seven"
+  }
+  return n > limit ? "large" : label
+}
+const pairOf = (n: number) => (m: number) => ({ n, m }) as const
+const isOdd = (n: number) =>
+  n % 2 === 1 ||
+  n % 2 === -1
+`
+
+/** Edits the source, evaluates a call, and returns its value with the edited lines that have not run. */
+const run = (from: string, to: string, call: string) => {
+  const edit = editOf("a.ts", source, source.replace(from, to))
+  const reached = new Set<string>()
+  const value: unknown = runInNewContext(`${stripTypes(edit.source!)}\n;JSON.stringify(${call})`, {
+    zoocheckProbe: (id: string) => reached.add(id),
+  })
+  return { value, missed: edit.targets.filter(({ probes }) => !probes.some((id) => reached.has(id))).map(({ line }) => line) }
+}
+
+it.each([
+  ["a branch without braces", '"negative"', '"below"', "kindOf(-1)", '"below"', "kindOf(1)", 3],
+  ["a condition after else", "n === 0", "n <= 1", "kindOf(1)", '"zero"', "kindOf(-1)", 4],
+  ["a case", '"seven"', '"7"', "kindOf(7)", '"7"', "kindOf(1)", 7],
+  ["one side of a conditional", '"large"', '"big"', "kindOf(11)", '"big"', "kindOf(1)", 9],
+  ["a default value", '"small"', '"tiny"', "kindOf(1)", '"tiny"', "isOdd(1)", 2],
+  ["an inner function", "{ n, m }", "{ m }", "pairOf(1)(2)", '{"m":2}', "pairOf(1)", 11],
+  ["an operand on its own line", "=== -1", "< 0", "isOdd(-1)", "true", "isOdd(1)", 14],
+  ["a constant", "= 10", "= 2", "kindOf(3)", '"large"', "kindOf(0)", 1],
+  ["a deletion", '      return "seven"\n', "", "kindOf(7)", '"small"', "kindOf(0)", 7],
+])("an edit of %s counts only if it runs", (_, from, to, reaching, value, other, line) => {
+  expect(run(from, to, reaching)).toEqual({ value, missed: [] })
+  expect(run(from, to, other).missed).toEqual([line])
+})
+
+it("a new file runs as without its probes", () => {
+  const { source: probed } = editOf("a.ts", "", source)
+  const call = "\n;JSON.stringify([[-1, 0, 7, 11, 1].map((n) => kindOf(n)), pairOf(1)(2), isOdd(-3)])"
+  expect(runInNewContext(stripTypes(probed!) + call)).toBe(runInNewContext(stripTypes(source) + call))
+})
+
+describe("the kind of an edit", () => {
+  it.each([
+    ["a.ts", "const a = [1, 2]", "// why\nconst a = [\n  1,\n  2,\n]", "prose"],
+    ["a.ts", "const a: number = 1", "const a: 1 = 1", "types"],
+    ["a.ts", 'const a = "b c"', 'const a = "b  c"', "code"],
+    ["a.ts", 'const a = "// b"', 'const a = "// c"', "code"],
+    ["a.ts", "const a = () => { return 1 }", "const a = () => { return\n1 }", "code"],
+    ["a.ts", "const a = 1", "const a = (", "unmeasured"],
+    ["spec/A.tla", "A == 1", "(* a (* nested *) comment *)\nA == 1 \\* why", "prose"],
+    ["spec/A.tla", 'A == "\\* a"', 'A == "\\* b"', "specification"],
+    ["spec/A.tla", "A == /\\ B\n     /\\ C", "A == /\\ B\n   /\\ C", "specification"],
+    ["docs/a.md", "a", "b", "prose"],
+    ["test/golden/a.txt", "a", "b", "data"],
+    ["bin/zkServer.sh", "a", "b", "unmeasured"],
+    ["package.json", "a", "b", "unmeasured"],
+  ])("%s from %j to %j is %s", (file, before, after, kind) => {
+    expect(editOf(file, before, after).kind).toBe(kind)
+  })
+})
+
+it("an edited definition also changes the properties that use it", () => {
+  const before = "Known(s) == log[s]\nOther == TRUE\nAgreement == \\A s \\in S : Known(s) = c\n"
+  expect(changedDefinitions({ before, after: before.replace("log[s]", "c") })).toEqual(["Known", "Agreement"])
+})

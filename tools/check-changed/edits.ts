@@ -1,0 +1,80 @@
+/** The edits since a commit, and the parts of each that a check must reach. */
+import { existsSync, readFileSync, statSync } from "node:fs"
+import { join } from "node:path"
+import { textAt } from "../../src/cli/check-model/git.ts"
+import { filesChangedSince } from "./git.ts"
+import { differOnlyInComments, probed, type Target } from "./probes.ts"
+
+export type Edit = {
+  readonly file: string
+  /**
+   * `prose` is a page of the manual or a comment. `types` needs only the compiler, like a deleted module. `data` counts as checked if a check reads
+   * it. `unmeasured` is everything else, such as a shell script or the configuration of a tool.
+   */
+  readonly kind: "prose" | "types" | "code" | "specification" | "data" | "unmeasured"
+  /** The texts of the file; empty if it does not exist. */
+  readonly before: string
+  readonly after: string
+  readonly targets: readonly Target[]
+  /** The text that tells which checks are near. */
+  readonly context: string
+  /** The source with probes. */
+  readonly source?: string
+  /** The reason why no check can decide about the edit. */
+  readonly problem?: string
+}
+
+/** The text of a module or a model's configuration without comments. Columns stay, because they group the items of a list. */
+export const withoutTlaComments = (text: string): string => {
+  let depth = 0
+  const blank = (piece: string): string => {
+    if (piece === "(*") depth += 1
+    const isComment = depth > 0 || piece.startsWith("\\*")
+    if (piece === "*)" && depth > 0) depth -= 1
+    return isComment && piece !== "\n" ? " ".repeat(piece.length) : piece
+  }
+  let code = ""
+  for (let at = 0; at < text.length;) {
+    const pattern = depth > 0 ? /\(\*|\*\)|[^]/y : /"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*|[^]/y
+    pattern.lastIndex = at
+    code += blank(pattern.exec(text)![0])
+    at = pattern.lastIndex
+  }
+  return code.replaceAll(/\s*(?:\n|$)/g, "\n").trim()
+}
+
+const isProgram = (file: string): boolean =>
+  /^(?:bin\/|\.|[^/]+$)|\.(?:sh|java|go|py|rs|c|[mc]?js|ya?ml|toml|mod|sum|service)$|(?:Dockerfile|package\.json|tsconfig.*\.json)$/.test(
+    file,
+  )
+
+/** `after` is undefined for a deleted file. */
+export const editOf = (file: string, before: string, after: string | undefined): Edit => {
+  const edit = { file, before, after: after ?? "", targets: [], context: "" }
+  const read = after === undefined ? [] : [{ line: 0, text: "no passing check has read this file", probes: [file] }]
+  if (file.endsWith(".md") || file === "LICENSE" || /^docs\/.*\.(?:svg|png)$/.test(file)) return { ...edit, kind: "prose" }
+  if (/^spec\/.*\.(?:tla|cfg)$/.test(file))
+    return withoutTlaComments(before) === withoutTlaComments(edit.after)
+      ? { ...edit, kind: "prose" }
+      : { ...edit, kind: "specification", targets: read }
+  if (!file.endsWith(".ts"))
+    return isProgram(file)
+      ? { ...edit, kind: "unmeasured", problem: "this command cannot measure which checks use such a file; run npm run check" }
+      : { ...edit, kind: "data", targets: read }
+  if (after === undefined) return { ...edit, kind: "types" }
+  try {
+    const code = probed(file, before, after)
+    if (code !== undefined) return { ...edit, ...code, kind: "code" }
+    return { ...edit, kind: differOnlyInComments(before, after) ? "prose" : "types" }
+  } catch (error) {
+    return { ...edit, kind: "unmeasured", problem: `invalid syntax: ${(error as Error).message.split("\n")[0]}` }
+  }
+}
+
+/** The edits in later commits, in the working tree, and in untracked files. */
+export const editsSince = (root: string, commit: string): readonly Edit[] =>
+  filesChangedSince(root, commit)
+    .filter((file) => statSync(join(root, file), { throwIfNoEntry: false })?.isDirectory() !== true)
+    .map((file) =>
+      editOf(file, textAt(root, commit, file) ?? "", existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : undefined),
+    )

@@ -1,0 +1,164 @@
+/**
+ * Finds the statements and branches that an edit of TypeScript has changed, and inserts a call before each. V8's own coverage would double the
+ * time of every check, and is lost when a test kills a server.
+ */
+import * as nodeModule from "node:module"
+import { parseSync } from "rolldown/utils"
+import { changedIndexes } from "./git.ts"
+
+/** Node.js has this function since version 22.13. It replaces types by spaces, so all offsets stay. */
+const stripTypes = Reflect.get(nodeModule, "stripTypeScriptTypes") as (source: string) => string
+
+type Span = { readonly start: number; readonly end: number }
+type Node = Span & { readonly type: string; readonly [field: string]: unknown }
+type Token = Span & { readonly text: string }
+
+/** Code that runs as a whole, except for the regions in it. `open` and `close` surround the call and the code. */
+type Region = Span & { readonly at: number; readonly open: (call: string) => string; readonly close: string }
+
+type Parsed = { readonly tokens: readonly Token[]; readonly regions: readonly Region[]; readonly program: Node }
+
+const isNode = (value: unknown): value is Node => typeof value === "object" && value !== null && "type" in value && "start" in value
+
+const visit = (node: Node, enter: (child: Node, parent: Node, field: string) => void): void => {
+  for (const [field, value] of Object.entries(node))
+    for (const child of [value].flat().filter(isNode)) {
+      enter(child, node, field)
+      visit(child, enter)
+    }
+}
+
+const isStatement = ({ type }: Node): boolean => /(?:Statement|Declaration)$/.test(type)
+
+const regionOf = (node: Node, parent: Node, field: string, code: string): Region | undefined => {
+  const { start, end } = node
+  const region = (open: Region["open"], close = "", at = start): Region => ({ start, end, at, open, close })
+  if (node.type === "BlockStatement") return region((call) => `${call};`, "", start + 1)
+  if (isStatement(node)) {
+    if (["BlockStatement", "SwitchCase"].includes(parent.type)) return region((call) => `${call};`)
+    const isBranch = /^(?:If|For|While|DoWhile)/.test(parent.type) && ["body", "consequent", "alternate"].includes(field)
+    return isBranch ? region((call) => `{${call};`, "}") : undefined
+  }
+  // The measure is the line, so an operand that shares its line with the one before it has no region of its own.
+  const isOwnLine =
+    parent.type === "LogicalExpression" && field === "right" && code.slice((parent["left"] as Node).end, start).includes("\n")
+  const isBody = parent.type === "ArrowFunctionExpression" && field === "body"
+  const isBranch = parent.type === "ConditionalExpression" && field !== "test"
+  return isOwnLine || isBody || isBranch ? region((call) => `(${call},`, ")") : undefined
+}
+
+/** The parameters of a function belong to its body, because only a call uses them. */
+const withParameters = (region: Region, parent: Node, field: string): Region =>
+  field === "body" && parent.type.includes("Function") ? { ...region, start: parent.start } : region
+
+/** @throws SyntaxError */
+const parse = (source: string): Parsed => {
+  const code = stripTypes(source)
+  const { program, comments, errors } = parseSync("edited.mjs", code)
+  if (errors[0] !== undefined) throw new SyntaxError(errors[0].message)
+  const regions: Region[] = []
+  const literals: Token[] = []
+  const ends: Token[] = []
+  visit(program as unknown as Node, (node, parent, field) => {
+    const { start, end } = node
+    const region = regionOf(node, parent, field, code)
+    if (region !== undefined) regions.push(withParameters(region, parent, field))
+    if (node.type === "Literal" || node.type === "TemplateElement") literals.push({ start, end, text: code.slice(start, end) })
+    // A line break can end a statement.
+    if (isStatement(node) && node.type !== "EmptyStatement") ends.push({ start: end - 0.5, end, text: ";" })
+  })
+  const rest = code.split("")
+  for (const { start, end } of [...comments, ...literals]) rest.fill(" ", start, end)
+  const words = Array.from(rest.join("").matchAll(/[\w$]+|[^\s;]/g), ({ 0: text, index }) => ({
+    start: index,
+    end: index + text.length,
+    text,
+  }))
+  const tokens = [...words, ...literals, ...ends].toSorted((one, other) => one.start - other.start)
+  // The formatter adds a comma if it breaks a list into lines.
+  const isTrailing = ({ text }: Token, at: number): boolean => text === "," && [")", "]", "}"].includes(tokens[at + 1]?.text ?? "")
+  return { tokens: tokens.filter((token, at) => !isTrailing(token, at)), regions, program: program as unknown as Node }
+}
+
+/** Edited code, which has run if a check has reported one of the IDs in `probes`. */
+export type Target = { readonly line: number; readonly text: string; readonly probes: readonly string[] }
+
+export type Probed = {
+  /** The source with calls of `globalThis.zoocheckProbe`. All lines keep their numbers. */
+  readonly source: string
+  readonly targets: readonly Target[]
+  /** The file's first comment, and the top-level declarations that contain edits, with the comments before them. */
+  readonly context: string
+}
+
+const contains = ({ start, end }: Span, offset: number): boolean => start <= offset && offset < end
+
+/** The names of a top-level declaration of constants. */
+const constantsOf = (statement: Node | undefined): readonly unknown[] => {
+  const declarators = ((statement?.["declaration"] ?? statement) as Node | undefined)?.["declarations"] as readonly Node[] | undefined
+  return (declarators ?? []).filter(({ init }) => !(isNode(init) && init.type.includes("Function"))).map(({ id }) => (id as Node)["name"])
+}
+
+/** Returns undefined if the edit only changes comments, types or the layout. @throws SyntaxError if `after` is invalid */
+export const probed = (file: string, before: string, after: string): Probed | undefined => {
+  const { tokens, regions, program } = parse(after)
+  const textsOf = (some: readonly Token[]): readonly string[] => some.map(({ text }) => text)
+  let former: readonly Token[] = []
+  try {
+    former = parse(before).tokens
+  } catch {
+    // The edit has repaired the file, so all of its code is new.
+  }
+  const changed = changedIndexes(textsOf(former), textsOf(tokens))
+  if (changed.length === 0) return undefined
+
+  const statements = program["body"] as readonly Node[]
+  const loading: Region = { start: 0, end: after.length, at: after.length, open: (call) => `\n;${call}`, close: "" }
+  const innermost = (offset: number): Region => regions.findLast((region) => contains(region, offset)) ?? loading
+  const idOf = (region: Region): string => `${file}:${regions.indexOf(region)}`
+  /** Loading a module says nothing about a constant, so one of its uses must run. */
+  const usesOf = (offset: number): readonly Region[] => {
+    const names = constantsOf(statements.find((statement) => contains(statement, offset)))
+    const uses = tokens.filter(({ text }) => names.includes(text)).map(({ start }) => innermost(start))
+    const isExported = statements.some((statement) => contains(statement, offset) && statement.type.startsWith("Export"))
+    return isExported || uses.filter((use) => use === loading).length > names.length ? [] : uses.filter((use) => use !== loading)
+  }
+
+  const offsets = changed.map((index) => Math.floor(tokens[index]?.start ?? 0))
+  const [targets, used] = [new Map<string, Target>(), new Set<Region>()]
+  for (const offset of offsets) {
+    const own = innermost(offset)
+    const uses = own === loading ? usesOf(offset) : []
+    const needed = uses.length > 0 ? uses : [own]
+    const probes = needed.map(idOf)
+    if (targets.has(probes.join())) continue
+    const line = after.slice(0, offset).split("\n").length
+    targets.set(probes.join(), { line, text: after.split("\n")[line - 1]!.trim(), probes })
+    for (const region of needed) used.add(region)
+  }
+
+  // `regions` has the outer ones first. They open first, and close last.
+  const ordered = [...regions, loading].filter((region) => used.has(region))
+  const insertions = [
+    ...ordered.toReversed().map(({ end, close }) => ({ at: end, text: close })),
+    ...ordered.map((region) => ({ at: region.at, text: region.open(`globalThis.zoocheckProbe?.(${JSON.stringify(idOf(region))})`) })),
+  ].toSorted((one, other) => one.at - other.at)
+  const pieces = insertions.map(({ at, text }, index) => after.slice(insertions[index - 1]?.at ?? 0, at) + text)
+  const context = statements.flatMap((statement, at) =>
+    offsets.some((offset) => contains(statement, offset)) ? after.slice(statements[at - 1]?.end ?? 0, statement.end) : [],
+  )
+  return {
+    source: pieces.join("") + after.slice(insertions.at(-1)?.at),
+    targets: [...targets.values()],
+    context: [/^\/\*[^]*?\*\//.exec(after), ...context].join("\n"),
+  }
+}
+
+/** True if two sources differ only in comments and white space, so that not even their types differ. */
+export const differOnlyInComments = (one: string, other: string): boolean => {
+  const treeOf = (source: string): string =>
+    JSON.stringify(parseSync("edited.ts", source).program, (key, value: unknown) =>
+      key === "start" || key === "end" || typeof value === "bigint" ? undefined : value,
+    )
+  return treeOf(one) === treeOf(other)
+}
