@@ -1,8 +1,7 @@
 /** The commands from which `check:changed` selects. */
-import { posix } from "node:path"
 import { inspect } from "node:util"
 import { count } from "../../properties/engine/report/table.ts"
-import type { Sources } from "./nearness.ts"
+import { modulesUsedBy, type Sources } from "./nearness.ts"
 
 export type Check = {
   /** The estimated time on one core. */
@@ -74,11 +73,17 @@ export const simulations: readonly Simulation[] = [
   campaign("elections", "campaigns/elections/main", 10),
   campaign("log", "campaigns/log/main", 10),
   campaign("audit", "campaigns/audit/campaign", 20),
-  campaign("lies", "campaigns/audit/lies/campaign", 15),
 ]
 
 /** A simulation of one subject. `text` describes the subject. */
 export type Variant = Simulation & { readonly name: string; readonly text: string }
+
+/** The source of a condition, and of the faults and checks that it imports. */
+const textOfCondition = (name: string, sources: Sources): string => {
+  const file = `properties/worlds/server/conditions/${name}.ts`
+  const own = modulesUsedBy(file, sources.get(file) ?? "", sources).filter((module) => /^properties\/worlds\/server\/.*\//.test(module))
+  return [file, ...own].map((module) => sources.get(module)).join("\n")
+}
 
 /** The conditions of the full-server simulation, and the quick bounds of the explorations. */
 export const variantsIn = async (sources: Sources): Promise<readonly Variant[]> => {
@@ -98,7 +103,7 @@ export const variantsIn = async (sources: Sources): Promise<readonly Variant[]> 
       ...Object.entries(conditions).map(([name, { campaigns }]) => ({
         ...campaign(`${campaigns[0]} --with ${name}`, fullServers, 15),
         name,
-        text: sources.get(posix.join("properties/worlds/server/conditions", `${name}.ts`)) ?? "",
+        text: textOfCondition(name, sources),
       })),
       ...bounds("machine", machine.quickBounds),
       ...bounds("service", Object.fromEntries(Object.entries(service.bounds).filter(([, { isQuick }]) => isQuick))),

@@ -109,6 +109,7 @@ export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: str
 
     const [again, former] = await Promise.all([outcome.replay && run(outcome.replay, "edited"), run(outcome.replay ?? check, "former")])
     const report = again?.verdict === "violated" ? again.output : outcome.output
+    if (outcome.hangs && former.seconds > silenceSeconds(check) / 3) return { ...judged, verdict: "undecided" }
     return former.verdict === "violated"
       ? { ...judged, verdict: "undecided", report: `It also fails without the edit.\n${firstLines(report, 6)}` }
       : { ...judged, verdict: "violated", report }

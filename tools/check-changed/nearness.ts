@@ -5,7 +5,7 @@ import { posix } from "node:path"
 export type Sources = ReadonlyMap<string, string>
 
 /** The modules that a file imports, or names as the program of a thread or process. */
-const modulesUsedBy = (file: string, text: string, sources: Sources): readonly string[] => {
+export const modulesUsedBy = (file: string, text: string, sources: Sources): readonly string[] => {
   const code = text.replaceAll(/^(?:import|export) type [^"=]*"[^"]*"/gm, "")
   const named = [...code.matchAll(/["`]([\w./-]+\.ts)["`]/g)].flatMap(([, path = ""]) => [posix.join(posix.dirname(file), path), path])
   const commands = /\bbin\/(?:zoocheck|zk)/.test(code) && file.startsWith("test/") ? ["src/cli/zoocheck/main.ts"] : []
@@ -34,24 +34,30 @@ const stemsOf = (text: string): ReadonlyMap<string, number> => {
   return counts
 }
 
-/**
- * Returns a function that rates how well each document fits a query, from 0 to 1 for the best one. This is TF-IDF: a word weighs more if both
- * repeat it, and if few documents have it.
- */
-export const searchAmong = (texts: readonly string[]): ((query: string) => readonly number[]) => {
-  const documents = texts.map(stemsOf)
-  return (query) => {
-    const weights = Array.from(stemsOf(query), ([stem, count]) => {
-      const rarity = Math.log((documents.length + 1) / (documents.filter((document) => document.has(stem)).length + 1))
-      return { stem, weight: count * rarity }
-    })
-    const scores = documents.map(
-      (document) =>
-        weights.reduce((sum, { stem, weight }) => sum + weight * Math.log1p(document.get(stem) ?? 0), 0) / Math.sqrt(document.size + 10),
+type Words = ReadonlyMap<string, number>
+
+/** Returns a function that weighs the words of a text by TF-IDF: a word weighs more if the text repeats it, and if few of the sources have it. */
+export const weighingAmong = (sources: Sources): ((text: string) => Words) => {
+  const files = new Map<string, number>()
+  for (const [file, text] of sources)
+    if (file.startsWith("src/")) for (const stem of stemsOf(text).keys()) files.set(stem, (files.get(stem) ?? 0) + 1)
+  const most = Math.max(0, ...files.values()) + 1
+  return (text) => {
+    const weights = Array.from(
+      stemsOf(text),
+      ([stem, count]) => [stem, Math.log1p(count) * Math.log(most / ((files.get(stem) ?? 0) + 5))] as const,
     )
-    const best = Math.max(Number.MIN_VALUE, ...scores)
-    return scores.map((score) => score / best)
+    const length = Math.hypot(5, ...weights.map(([, weight]) => weight))
+    return new Map(weights.map(([stem, weight]) => [stem, Math.max(0, weight) / length]))
   }
+}
+
+/** Rates how well each document fits a query, from 0 to 1 for the best one. */
+export const similarities = (documents: readonly Words[], query: Words): readonly number[] => {
+  const terms = [...query]
+  const scores = documents.map((document) => terms.reduce((sum, [stem, weight]) => sum + weight ** 2 * (document.get(stem) ?? 0), 0))
+  const best = Math.max(Number.MIN_VALUE, ...scores)
+  return scores.map((score) => score / best)
 }
 
 /** The number of leading folders that a test shares with a file, because `test` mirrors `src` and `properties`. */

@@ -5,7 +5,7 @@ import nightlySeconds from "../nightly/seconds.json" with { type: "json" }
 import { type Check, fullServers, simulations, variantsIn } from "./checks.ts"
 import type { Edit } from "./edits.ts"
 import { nearnessByMutants, nearnessOfMutant, regressionCases } from "./mutants.ts"
-import { importDistances, searchAmong, sharedFolders, type Sources } from "./nearness.ts"
+import { importDistances, sharedFolders, similarities, type Sources, weighingAmong } from "./nearness.ts"
 import type { Concerned } from "./specification.ts"
 
 export type Plan = {
@@ -28,7 +28,7 @@ const isAboutChecks = (test: string): boolean =>
 
 const secondsOf = (test: string): number => {
   const usual = { quick: 1, slow: 15 }[tierOf(test)]
-  return usual === undefined ? ((nightlySeconds as Record<string, number>)[test] ?? 300) : usual * (long.test(test) ? 10 : 1)
+  return usual === undefined ? ((nightlySeconds as Record<string, number>)[test] ?? 300) : usual + (long.test(test) ? 60 : 0)
 }
 
 export const testsOf = (files: readonly string[]): Check => ({
@@ -116,14 +116,15 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
     concerned.names.some((name) => text.includes(`"${name}"`) || text.includes(`${name}.tla`)) ? module : [],
   )
 
+  const weigh = weighingAmong(behavioural.length === 0 ? new Map() : sources)
   /** Returns a function that rates how well a name and a text fit an edit. */
   const rating = (all: readonly (readonly [name: string, text: string])[]) => {
-    const [inNames, inTexts] = [searchAmong(all.map(([name]) => name)), searchAmong(all.map(([, text]) => text))]
-    return ({ file, context }: Edit) => {
-      const name = posix.basename(file).split(".")[0]!
-      const words = `${file} ${name} ${name} ${context}`
-      const [byName, byText] = [inNames(words), inTexts(words)]
-      return (at: number): number => 1.5 * byName[at]! + 2 * byText[at]!
+    const [names, texts] = [all.map(([name]) => weigh(name)), all.map(([, text]) => weigh(text))]
+    return ({ file, context, after }: Edit) => {
+      const edited = weigh(`${`${posix.basename(file)} `.repeat(3)}${context}`)
+      const whole = weigh(`${`${posix.basename(file)} `.repeat(3)}${after}`)
+      const scores = [names, texts].flatMap((documents) => [similarities(documents, edited), similarities(documents, whole)])
+      return (at: number): number => scores.reduce((sum, some) => sum + some[at]!, 0)
     }
   }
   const rateTests = rating(behavioural.length === 0 ? [] : tests.map((test) => [posix.basename(test).split(".")[0]!, sources.get(test)!]))
@@ -147,7 +148,7 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
           0.4 * Math.min(2, sharedFolders(test, file)) +
           Number(isOwn(test)) +
           nearnessByMutants(test, edit) -
-          (long.test(test) ? 0.3 : 0),
+          Number(long.test(test)),
       ),
       simulations: ranked(simulations.filter(isNear), (one) => -simulations.indexOf(one) - 3 * distances.get(one.module)!),
       cases: ranked(
