@@ -22,7 +22,7 @@ export type Outcome = {
   /** The failed tests, and the test files that have ended. */
   readonly failures: readonly Failure[]
   readonly ended: readonly string[]
-  /** The check that repeats the violating run of a campaign. */
+  /** The check that repeats the violating run. */
   readonly replay?: Check
 }
 
@@ -61,6 +61,12 @@ const campaignOutcome = (stdout: string): Partial<Outcome> => {
   } catch {
     return {}
   }
+}
+
+/** Each line of a violation begins with its file. */
+const casesOutcome = (files: readonly string[], output: string): Partial<Outcome> => {
+  const args = files.filter((file) => output.includes(`${file}: `))
+  return args.length === 0 ? {} : { replay: { kind: "cases", args, seconds: 10 } }
 }
 
 export const attempt = async (check: Check, { root, signal, nodeOptions = "", stopsAt }: Conditions): Promise<Outcome> => {
@@ -116,7 +122,12 @@ export const attempt = async (check: Check, { root, signal, nodeOptions = "", st
   const outcome = { output, seconds: (performance.now() - began) / 1000, hangs, failures, ended }
   if (check.kind !== "tests") {
     const verdict = hangs ? "violated" : verdictOfExitCode(code)
-    return { ...outcome, verdict, ...(check.kind === "campaign" && campaignOutcome(output)) }
+    return {
+      ...outcome,
+      verdict,
+      ...(check.kind === "campaign" && campaignOutcome(output)),
+      ...(check.kind === "cases" && casesOutcome(check.args, output)),
+    }
   }
   if (running !== undefined && !isStopped)
     failures.push({ file: running, name: "", message: hangs ? silence : "the test's process has died" })

@@ -60,6 +60,7 @@ export const simulations: readonly Simulation[] = [
   exploration("service", "service", 5),
   exploration("machine", "machine", 6),
   exploration("drift machine", "drift/machine", 10),
+  exploration("disk --bound long", "disk", 15),
   campaign("invariants", "campaigns/invariants/main", 20),
   campaign("service", fullServers, 20),
   campaign("server", fullServers, 20),
@@ -69,7 +70,6 @@ export const simulations: readonly Simulation[] = [
   campaign("members", fullServers, 15),
   campaign("leases", "campaigns/leases/campaign", 15),
   exploration("failover", "failover", 45),
-  exploration("disk", "disk", 80),
   campaign("elections", "campaigns/elections/main", 10),
   campaign("log", "campaigns/log/main", 10),
   campaign("audit", "campaigns/audit/campaign", 20),
@@ -87,16 +87,17 @@ const textOfCondition = (name: string, sources: Sources): string => {
 
 /** The conditions of the full-server simulation, and the quick bounds of the explorations. */
 export const variantsIn = async (sources: Sources): Promise<readonly Variant[]> => {
-  const bounds = (world: string, all: Readonly<Record<string, unknown>>): readonly Variant[] =>
+  const bounds = (world: string, all: Readonly<Record<string, unknown>>, seconds = 5): readonly Variant[] =>
     Object.entries(all).map(([name, bound]) => ({
-      ...exploration(`${world} --bound ${name}`, world, 5),
+      ...exploration(`${world} --bound ${name}`, world, seconds),
       name,
-      text: inspect(bound),
+      text: `${world} ${inspect(bound, { depth: 4 })}`,
     }))
   try {
-    const [machine, service, conditions] = await Promise.all([
+    const [machine, service, disk, conditions] = await Promise.all([
       import("../../properties/worlds/machine/default/bounds.ts"),
       import("../../properties/worlds/service/bounds.ts"),
+      import("../../properties/worlds/disk/bounds.ts"),
       import("../../properties/worlds/server/conditions/all.ts"),
     ])
     return [
@@ -106,6 +107,7 @@ export const variantsIn = async (sources: Sources): Promise<readonly Variant[]> 
         text: textOfCondition(name, sources),
       })),
       ...bounds("machine", machine.quickBounds),
+      ...bounds("disk", Object.fromEntries(Object.entries(disk.quickBounds).slice(1)), 12),
       ...bounds("service", Object.fromEntries(Object.entries(service.bounds).filter(([, { isQuick }]) => isQuick))),
     ]
   } catch {

@@ -47,7 +47,7 @@ const groupsOf = (files: readonly string[], most: number): readonly (readonly st
 
 const grouped = (tests: readonly string[]): readonly Check[] => groupsOf(tests, 24).map(testsOf)
 
-const casesOf = (files: readonly string[]): Check => ({ kind: "cases", args: files, seconds: 6 + 3 * files.length })
+const casesOf = (files: readonly string[]): Check => ({ kind: "cases", args: files, seconds: 6 + 4 * files.length })
 
 /** The modules that name a file, or else the nearest folder around it that any module names. */
 const readersOf = (file: string, sources: Sources): readonly string[] => {

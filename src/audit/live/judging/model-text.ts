@@ -84,14 +84,14 @@ const nodeText = (view: View, path: string, withAcl: boolean): string => {
     `version ${stat.version} of ${format(stat.mzxid)}`,
     ...(children.length > 0 ? [`children since ${format(stat.pzxid)}`] : []),
     ...(owner > 0n ? [`the owner ${sessionText(owner)}`] : []),
-    ...(withAcl ? [`the ACL ${aclText(acl).join(" ")}`] : []),
+    ...(withAcl ? [`the ACL ${aclText(acl).join(" ")} with version ${stat.aversion}`] : []),
   ]
   return `${path} has ${facts.join(" and ")}`
 }
 
 /** The state of the nodes that decide about a request or a transaction, with the transactions that led to it. Empty if it concerns none. */
 export const stateText = (view: View, step: Step, errors: readonly string[]): string => {
-  const withAcl = errors.some((error) => error.includes(errorName(errorCode.noAuth)))
+  const withAcl = step._tag === "setACL" || errors.some((error) => error.includes(errorName(errorCode.noAuth)))
   const paths = partsOf(step).flatMap((part) => {
     if (!("path" in part)) return []
     const parent = parentOf(part.path)
