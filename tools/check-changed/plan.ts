@@ -112,8 +112,9 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
   const tests = [...sources.keys()].filter((file) => file.endsWith(".test.ts"))
   const behavioural = edits.filter(({ kind }) => kind !== "prose" && kind !== "types")
   const variants = behavioural.length === 0 ? [] : await variantsIn(sources)
+  // The product has some of these names in its comments and messages, but it reads no specification.
   const naming = [...sources].flatMap(([module, text]) =>
-    concerned.names.some((name) => text.includes(`"${name}"`) || text.includes(`${name}.tla`)) ? module : [],
+    !isProduct(module) && concerned.names.some((name) => text.includes(`"${name}"`) || text.includes(`${name}.tla`)) ? module : [],
   )
 
   const weigh = weighingAmong(behavioural.length === 0 ? new Map() : sources)
@@ -150,7 +151,10 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
           nearnessByMutants(test, edit) -
           Number(long.test(test)),
       ),
-      simulations: ranked(simulations.filter(isNear), (one) => -simulations.indexOf(one) - 3 * distances.get(one.module)!),
+      simulations: ranked(
+        simulations.filter(isNear),
+        (one) => -simulations.indexOf(one) - (kind === "code" ? 3 * distances.get(one.module)! : 0),
+      ),
       cases: ranked(
         cases.filter((one) => one.file === file || distances.has(`properties/${fullServers}.ts`)),
         (one) => rateCase(cases.indexOf(one)) + 2 * nearnessOfMutant(one.mutant, edit) + (one.file === file ? 100 : 0),
@@ -177,15 +181,13 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
   const first = fitting(optional, isOnlyModelled ? seconds / 4 : seconds)
   const second = first + fitting(later.slice(first), seconds)
   const needsTypes = edits.some(({ file, kind }) => file.endsWith(".ts") && kind !== "prose")
-  const [nearest, rest] = [optional.slice(0, Math.min(first, 1)), optional.slice(Math.min(first, 1), first)]
   return {
     required: [
       ...grouped(inTier(own, "quick")),
-      ...nearest,
-      ...concerned.checks.toSorted((one, other) => one.seconds - other.seconds).slice(0, 1),
-      ...single(inTier(own, "slow")),
-      ...rest,
-      ...concerned.checks.toSorted((one, other) => one.seconds - other.seconds).slice(1),
+      ...merged([
+        [1, optional.slice(0, first)],
+        [8, [...concerned.checks, ...single(inTier(own, "slow"))].toSorted((one, other) => one.seconds - other.seconds)],
+      ]),
       ...single(inTier(own, "nightly")),
       ...(needsTypes ? [{ kind: "types", args: ["--noEmit"], seconds: 20 } as const] : []),
     ],

@@ -63,5 +63,7 @@ export const concernedBy = (edits: readonly Edit[], commit: string): Concerned =
   const edited = edits.map(({ file }) => basename(file, ".tla"))
   const searchPath = specSearchPath()
   const dependents = moduleFiles().filter((file) => [...modulesOf(file, searchPath).keys()].some((name) => edited.includes(name)))
-  return { checks, names: [...edited, ...dependents.map((file) => basename(file, ".tla")), ...concerned.map(({ model }) => model)] }
+  // The name of a model is often a common word, such as "sync", so it only counts if no module has changed, or if it has several words.
+  const modelNames = concerned.map(({ model }) => model).filter((name) => name.includes("-") || dependents.length === 0)
+  return { checks, names: [...edited, ...dependents.map((file) => basename(file, ".tla")), ...modelNames] }
 }
