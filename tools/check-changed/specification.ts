@@ -1,6 +1,5 @@
 /** The models and proofs that an edit of the specification concerns. */
-import { readFileSync } from "node:fs"
-import { basename, join } from "node:path"
+import { basename } from "node:path"
 import { changesSince } from "../../src/cli/check-model/changes.ts"
 import { isOrdinary, type Model } from "../../src/cli/check-model/manifest.ts"
 import { modulesOf } from "../../src/cli/spec/dependencies.ts"
@@ -56,9 +55,7 @@ export const concernedBy = (edits: readonly Edit[], commit: string): Concerned =
   if (mutants.length > 0)
     checks.push({ kind: "models", args: ["--model", mutants.map(({ model }) => model).join(), ...engine], seconds: secondsOf(mutants) })
 
-  const isProved = (proof: string): boolean => /^\s*(?:<\d+>|BY\b)/m.test(readFileSync(join(specFolder, proof), "utf8"))
-  for (const proof of proofs.filter(isProved))
-    checks.push({ kind: "proof", args: ["-DTLA-Library=spec/proofs", "-prove", `spec/${proof}`], seconds: 90 })
+  for (const proof of proofs) checks.push({ kind: "proof", args: ["-DTLA-Library=spec/proofs", "-prove", `spec/${proof}`], seconds: 60 })
 
   const edited = edits.map(({ file }) => basename(file, ".tla"))
   const searchPath = specSearchPath()

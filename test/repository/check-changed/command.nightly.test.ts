@@ -55,8 +55,16 @@ it("names a line that no check runs", { timeout: 900_000 }, () => {
 })
 
 it("finds a weakened invariant through the mutant that violated it", { timeout: 900_000 }, () => {
-  replace("spec/election/VoteOrder.tla", "Asymmetric ==", "Asymmetric == TRUE\nFormerAsymmetric ==")
-  expect(checkChanged()).toMatchObject({ status: 1, violation: { command: expect.stringContaining("mutant-vote-order-not-total") } })
+  replace("spec/election/VoteOrder.tla", "Asymmetric ==", "Asymmetric == TRUE \\/")
+  const mutant = expect.stringContaining("mutant-vote-order-not-total")
+  expect(checkChanged("--list")).toMatchObject({ notRun: expect.arrayContaining([mutant]) })
+  expect(checkChanged()).toMatchObject({ status: 1, conclusion: "unsafe" })
+})
+
+it("selects the proofs that depend on an edit", () => {
+  replace("spec/proofs/ZabCore.tla", "\nNext ==", "\nUnused == TRUE\nNext ==")
+  const proofs = ["ZabCoreProof", "RepairProof"].map((name) => expect.stringMatching(`-prove .*/${name}.tla`))
+  expect(checkChanged("--list")).toMatchObject({ notRun: expect.arrayContaining(proofs) })
 })
 
 it("runs only the tests of the manual for a page, and finds a broken link", () => {
