@@ -53,9 +53,10 @@ const optionsOf = (check: Check): readonly string[] => {
 /** A short campaign misses some of its coverage points. Here it exists for the edited lines, which the probes measure. */
 const campaignOutcome = (stdout: string): Partial<Outcome> => {
   try {
-    const { violations, summary, runs } = JSON.parse(stdout) as CampaignResult
+    const { violations, summary, runs, gaps } = JSON.parse(stdout) as CampaignResult
     const [first] = violations
-    if (first === undefined) return { verdict: runs === 0 ? "undecided" : "holds", output: summary }
+    const isOnlyShort = runs !== 0 && gaps.every((gap) => /necessary|required coverage point/.test(gap))
+    if (first === undefined) return { verdict: isOnlyShort ? "holds" : "undecided", output: [summary, ...gaps].join("\n") }
     const args = first.again.replace(/^.*? campaign (?:-- )?/, "").split(" ")
     return { verdict: "violated", output: `${first.property}\n${first.again}`, replay: { kind: "campaign", args, seconds: 30 } }
   } catch {
