@@ -1,6 +1,6 @@
 /** The verdict of a campaign: it holds if no property is violated, and if the runs have reached everything that the campaign exists for. */
 import { counted } from "../../src/base/plural.ts"
-import { type Verdict, verdictOf } from "../../src/base/verdict.ts"
+import { exitCodes, type Verdict, verdictOf } from "../../src/base/verdict.ts"
 import { count } from "./report/table.ts"
 
 /** The steps that another implementation must take to pass. Most mutants show within them. */
@@ -46,3 +46,10 @@ export const judgementOf = <Missing>(searched: Searched<Missing>): Judgement<Mis
 /** The verdict in one sentence. `passed` says that there is no violation. */
 export const sentenceOf = ({ verdict, gaps }: Judgement<unknown>, passed: string): string =>
   ({ holds: passed, violated: "a property is violated", undecided: `undecided: ${passed}, but ${gaps.join(", and ")}` })[verdict]
+
+/** The verdict of a campaign that has its own report, and the lines that name its gaps. */
+export const conclusionOf = (violations: number, gaps: readonly string[]) => {
+  const verdict = verdictOf({ violations, gaps })
+  const lines = verdict === "undecided" ? gaps.map((gap) => `undecided: ${gap}`) : []
+  return { verdict, lines, json: { verdict, gaps }, exitCode: exitCodes[verdict] }
+}

@@ -52,7 +52,7 @@ const number = <T extends number | undefined>(
 export const integer = <T extends number | undefined>(help: string, least: number, usual: T, most = Number.MAX_SAFE_INTEGER) =>
   number(/^\d+$/, "an integer", help, least, usual, most)
 
-export const decimal = (help: string, least: number, usual: number): Option<number> =>
+export const decimal = <T extends number | undefined>(help: string, least: number, usual: T): Option<number | T> =>
   number(/^\d*\.?\d+(?:e[+-]?\d+)?$/i, "a number", help, least, usual, Number.MAX_SAFE_INTEGER)
 
 /** The known name. `what` is an option or another description for the message. @throws UsageError with the nearest name, or with all names */

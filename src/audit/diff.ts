@@ -1,4 +1,5 @@
 /** `zoocheck audit diff`: compares two trees, and names the transactions that caused their differences. */
+import { type Verdict, verdictOf } from "../base/verdict.ts"
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { maskedAcl } from "../request/prepare/access.ts"
@@ -33,6 +34,8 @@ type Side = { readonly name: string; readonly at: string; readonly nodes: number
 /** The comparison of two trees: the format of `--json`. */
 export type DiffReport = {
   readonly version: 1
+  /** `holds` for equal trees, `violated` for different ones, and `undecided` if only the `hidden` paths can differ. */
+  readonly verdict: Verdict
   readonly first: Side
   readonly second: Side
   readonly differences: readonly SubtreeDifference[]
@@ -90,18 +93,21 @@ export const diffReportOf = (first: Side, second: Side, { nodes, causes, session
   }))
   const earliest = earliestOf(causes.values())
   const since = earliest === undefined ? "" : `, since ${Zxid.format(earliest)}`
+  const verdict = verdictOf({ violations: nodes.length + sessions.length, gaps: hidden })
   return {
     version: 1,
+    verdict,
     first,
     second,
     differences,
     nodes: nodes.length,
     sessions,
     hidden,
-    summary:
-      nodes.length + sessions.length === 0
-        ? "The trees are equal."
-        : `The trees differ in ${counted(nodes.length, "node")} and ${counted(sessions.length, "session")}${since}.`,
+    summary: {
+      holds: "The trees are equal.",
+      violated: `The trees differ in ${counted(nodes.length, "node")} and ${counted(sessions.length, "session")}${since}.`,
+      undecided: `Undecided: the readable nodes are equal, but ${counted(hidden.length, "path")} could not be compared.`,
+    }[verdict],
   }
 }
 

@@ -1,4 +1,5 @@
 /** The result of an audit as plain data: the format of `--json`, which later versions only extend. */
+import { exitCodes } from "../base/verdict.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Loss } from "../protocol/extensions/repair/state.ts"
 import type { Server } from "./data-folders.ts"
@@ -158,4 +159,5 @@ export const reportOf = (facts: Facts, rules: readonly Rule[] = allRules): Repor
 }
 
 /** The exit code of a report: 0 without errors and warnings, 1 with errors or warnings, 2 if the files cannot be judged. */
-export const exitCodeOf = ({ verdict }: Report): number => ({ consistent: 0, findings: 1, undecided: 2 })[verdict]
+export const exitCodeOf = ({ verdict }: Report): number =>
+  ({ consistent: exitCodes.holds, findings: exitCodes.violated, undecided: exitCodes.undecided })[verdict]

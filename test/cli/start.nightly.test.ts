@@ -22,7 +22,8 @@ it("runs the three uses while port 2181 is taken", { timeout }, async () => {
   onTestFinished(() => void blocker.close())
   const { output, ended } = start()
   const code = await ended
-  const parts = /\$ npm run check:model[^]*All as expected[^]*\$ npm run campaign[^]*no property is violated[^]*was killed[^]*No violations/
+  const parts =
+    /\$ npm run check:model[^]*All as expected[^]*\$ npm run campaign[^]*no property is violated[^]*was killed[^]*No violations of the 23 guarantees/
   expect({ code, output: output() }).toEqual({ code: 0, output: expect.stringMatching(parts) as unknown })
 })
 

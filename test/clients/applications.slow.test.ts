@@ -33,10 +33,12 @@ describe("npm run campaign -- applications", () => {
     expect(output.join("")).toMatch(/^ok +example 1: \d+ steps.*\n1 passed, 0 failed, 0 skipped\n$/)
   })
 
-  it("skips an application that cannot be downloaded, and ends with 2 if it has skipped all", async () => {
+  it("skips an application that cannot be downloaded, and is then undecided", async () => {
     const absent = application({ fetch: () => Promise.reject(new Unavailable("there is no such version")) })
     expect(await runApplications([], [absent])).toBe(2)
-    expect(output.join("")).toBe("skipped  example 1: there is no such version\nall applications were skipped\n")
+    expect(output.join("")).toBe(
+      "skipped  example 1: there is no such version\n0 passed, 0 failed, 1 skipped\nundecided: example was skipped; --only selects the others\n",
+    )
   })
 
   it.each([

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "v
 import { connect, NoAuth, permission } from "../../src/client/index.ts"
 import { findLaterApache } from "../../properties/campaigns/processes/tools/installation.ts"
 import { apacheFor } from "../apache/servers.ts"
-import { runCommand } from "../audit/live/run-command.ts"
+import { expectNoViolations, runCommand } from "../audit/live/run-command.ts"
 import { executable, startCommand } from "../cli/zk-server/process.ts"
 import { pythonFor } from "../clients/python.ts"
 import { type Kdc, otherRealm, realm, section, skipsKerberos, startKdc } from "../../properties/campaigns/processes/tools/kdc.ts"
@@ -104,7 +104,8 @@ describe("clients with Kerberos", needs("kerberos", !skipsKerberos()), () => {
     onTestFinished(() => void vi.unstubAllEnvs())
     vi.stubEnv("CLIENT_JVMFLAGS", withKeytab)
     const { code, out, err } = await runCommand({ hosts: address })
-    expect([code, out, err]).toEqual([0, expect.stringContaining("No violations"), ""])
+    expectNoViolations({ code, out })
+    expect(err).toBe("")
 
     await expect(connect(address, { sasl: { username: "alice", password: "guessed" } })).rejects.toThrow("AuthFailed")
     await untilLogged(server, "it sends no Kerberos ticket, and this server has no passwords")

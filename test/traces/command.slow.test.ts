@@ -64,12 +64,18 @@ describe("check:trace", () => {
     expect(out).toHaveLength(1)
   })
 
+  it("is undecided for a trace without events, unless another one is rejected", async () => {
+    const empty = file("empty.ndjson", textOf(newcomer().slice(0, 1)))
+    expect(await run(empty)).toEqual({ code: 2, out: [], errors: [expect.stringContaining("the trace has no events")] })
+    expect((await run(empty, file("rejected.ndjson", rejectedText()))).code).toBe(1)
+  })
+
   it("prints JSON", async () => {
     const { out } = await run("--json", newcomerFile, file("rejected.ndjson", rejectedText()))
     const [allowed, rejected] = out.map((line) => JSON.parse(line) as Verdict)
-    expect(allowed).toMatchObject({ verdict: "allowed", engine: "embedded", events: 19, line: null })
+    expect(allowed).toMatchObject({ verdict: "holds", engine: "embedded", events: 19, line: null })
     expect(rejected).toMatchObject({
-      verdict: "rejected",
+      verdict: "violated",
       events: 3,
       line: 5,
       diagnosis: { server: 1, allowed: [{ action: "HearProposal" }, {}] },
@@ -143,31 +149,31 @@ describe("check:trace with TLC", needs("tlc", missing === null), () => {
   }
 
   it("allows the hand-written trace", async () => {
-    expect(summary(await both(newcomerFile))).toEqual(agreed("allowed", 19, null))
+    expect(summary(await both(newcomerFile))).toEqual(agreed("holds", 19, null))
   })
 
   it("rejects the same event as the embedded engine", async () => {
-    expect(summary(await both(file("rejected.ndjson", rejectedText())))).toEqual(agreed("rejected", 3, 5))
+    expect(summary(await both(file("rejected.ndjson", rejectedText())))).toEqual(agreed("violated", 3, 5))
   })
 
   it("allows an open trace, and rejects the same event of a wrong one", async () => {
     const lines = openRun()
     expect(lines.length).toBeGreaterThan(5)
-    expect(summary(await both(file("open.ndjson", textOf(lines))))).toEqual(agreed("allowed", lines.length - 1, null))
+    expect(summary(await both(file("open.ndjson", textOf(lines))))).toEqual(agreed("holds", lines.length - 1, null))
     const last = lines.length - 1
     const broken = lines.with(last, { ...lines[last], after: { clock: 99 } })
-    expect(summary(await both(file("open.ndjson", textOf(broken))))).toEqual(agreed("rejected", last - 1, last + 1))
+    expect(summary(await both(file("open.ndjson", textOf(broken))))).toEqual(agreed("violated", last - 1, last + 1))
   })
 
   // TLC searches for missing events for more than a minute.
   it("allows a missing event, and rejects a trace with too many of them", { timeout: 1_800_000 }, async () => {
     const gap = file("gap.ndjson", textOf(newcomer().toSpliced(4, 1)))
-    expect(summary(await both(gap, "--missing", "1"))).toEqual(agreed("allowed", 18, null))
+    expect(summary(await both(gap, "--missing", "1"))).toEqual(agreed("holds", 18, null))
     const lines = newcomer()
     const wide = file("wide.ndjson", textOf([lines[0], lines[1], lines[2], lines[6]]))
     expect(summary(await both(wide, "--missing", "1"))).toEqual([
-      { engine: "embedded", verdict: "rejected", events: 2, line: 4 },
-      { engine: "tlc", verdict: "rejected", events: null, line: null },
+      { engine: "embedded", verdict: "violated", events: 2, line: 4 },
+      { engine: "tlc", verdict: "violated", events: null, line: null },
     ])
   })
 })

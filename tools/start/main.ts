@@ -1,12 +1,12 @@
 /** `npm start`: shows the three uses of zoocheck. Prints each command before it runs it, and ends with the exit code of the first that fails. */
+import { exitCodes } from "../../src/base/verdict.ts"
 import { createInterface } from "node:readline"
 import { deferred } from "../../src/base/deferred.ts"
 import { run, start } from "./commands.ts"
 
 const heading = (text: string): void => console.log(`\n== ${text}\n`)
 
-/** The exit code of a check that could not decide. */
-const undecided = 2
+const { undecided } = exitCodes
 
 /** Audits a new ensemble. `slowness` multiplies all times. The result is undecided unless a leader was killed during the audit. */
 const audit = async (slowness: number): Promise<number> => {
@@ -29,7 +29,7 @@ const audit = async (slowness: number): Promise<number> => {
     const limit = slowness === 1 ? "" : ` --timeout ${30 * slowness}`
     console.log()
     // After a gentler signal, the audit would try to remove its nodes from servers that are gone.
-    const code = await run(`npx zoocheck audit live ${servers} --seconds ${18 * slowness}${limit}`, "SIGKILL")
+    const code = await run(`npx zoocheck audit live ${servers}${limit}`, "SIGKILL")
     return code || (await ensemble.stop()) || (kills > killsBefore ? 0 : undecided)
   } finally {
     await ensemble.stop()
@@ -38,7 +38,6 @@ const audit = async (slowness: number): Promise<number> => {
 
 const uses: Readonly<Record<string, () => Promise<number>>> = {
   "Check a model: visit every state of the specification in a small ensemble": () => run("npm run check:model -- --model sync"),
-  // Without --seconds, the campaign continues until it has a verdict.
   "Run a campaign: fast-check tests the code against the main invariants": () => run("npm run campaign -- --seed 1 --no-keep"),
   "Audit an ensemble: check the replies to clients while its leader is killed": async () => {
     for (let slowness = 1; ; slowness *= 2) {
@@ -51,7 +50,7 @@ const uses: Readonly<Record<string, () => Promise<number>>> = {
 
 const main = async (args: readonly string[]): Promise<number> => {
   if (args.length > 0) {
-    console.error("npm start has no options. It checks a model, runs a campaign and audits an ensemble, in about 90 seconds.")
+    console.error("npm start has no options. It checks a model, runs a campaign and audits an ensemble, in about three minutes.")
     return args.includes("--help") ? 0 : undecided
   }
   for (const [at, [title, use]] of Object.entries(uses).entries()) {
@@ -61,7 +60,7 @@ const main = async (args: readonly string[]): Promise<number> => {
     console.error(`\nnpm start: step ${at + 1} has not passed (exit code ${code}).`)
     return code
   }
-  console.log("\nNo check has found a violation. README.md explains the checks, and docs/tour.md the protocol.")
+  console.log("\nAll three checks have passed. README.md explains the checks, and docs/tour.md the protocol.")
   return 0
 }
 

@@ -1,4 +1,5 @@
 /** `npm run campaign -- audit --real`: audits the files of real ensembles all the time, while their servers are killed, restarted and reconfigured. */
+import { conclusionOf } from "../../engine/judgement.ts"
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -206,5 +207,8 @@ export const auditReal = async (
   )
   for (const [name, result] of results) for (const line of resultLines(name, result)) say(line)
   say(`\n${results.reduce((sum, [, result]) => sum + result.directories, 0)} directories audited (seed ${seed})`)
-  return results.every(([, { wrong }]) => wrong.length === 0) ? 0 : 1
+  const gaps = results.flatMap(([name, result]) => (result.directories === 0 ? [`no directory of ${name} was audited`] : []))
+  const { lines, exitCode } = conclusionOf(results.flatMap(([, { wrong }]) => wrong).length, gaps)
+  lines.forEach(say)
+  return exitCode
 }

@@ -1,4 +1,5 @@
 /** `npm run campaign -- differential`: compares the project's TLA+ evaluator with TLC on random texts, and stores the differences. */
+import { conclusionOf } from "../../engine/judgement.ts"
 import { type Tally, compareRandom } from "../../../packages/tla/differential/campaign.ts"
 import { type Finding, readCorpus, reask, recheck, showFinding } from "../../../packages/tla/differential/corpus.ts"
 import { expressions, type Subject, specifications } from "../../../packages/tla/differential/subjects.ts"
@@ -19,7 +20,7 @@ const command = {
     findings: integer("stops after N differences in expressions, and after N in specifications", 1, 5),
   },
   notes: `Needs TLC: install it with npm run setup:tlc, or set TLA2TOOLS_JAR.
-Exit codes: 0 no difference; 1 some differences, or nothing could be compared; 2 invalid usage, or TLC is missing.`,
+Exit codes: 0 no difference; 1 some differences; 2 nothing could be compared, invalid usage, or TLC is missing.`,
 }
 
 /** Adds findings to the corpus. An installed package adds them to a file in `zoocheck-findings` in the working folder. */
@@ -90,10 +91,10 @@ const run = async ({ seed, findings, ...counts }: Options): Promise<number> => {
   await compare("specifications", specifications, counts.specs)
   for (const [what, tally] of tallies) printCoverage(what, tally)
   const differences = [...tallies.values()].reduce((sum, tally) => sum + tally.findings.length, old.length)
-  const uncompared = [...tallies].filter(([, tally]) => !hasCompared(tally))
-  for (const [what] of uncompared) console.log(`\nnone of the ${what} could be compared`)
-  console.log(`\n${differences === 0 ? "no difference" : `${differences} differences`} (seed ${seed})`)
-  return differences === 0 && uncompared.length === 0 ? 0 : 1
+  const gaps = [...tallies].flatMap(([what, tally]) => (hasCompared(tally) ? [] : [`none of the ${what} could be compared`]))
+  const { lines, exitCode } = conclusionOf(differences, tallies.size === 0 ? ["no expression and no specification was generated"] : gaps)
+  console.log([`\n${differences === 0 ? "no difference" : `${differences} differences`} (seed ${seed})`, ...lines].join("\n"))
+  return exitCode
 }
 
 export const differential = (args: readonly string[]): Promise<number> =>

@@ -1,6 +1,18 @@
 /** The campaigns `prover` and `sets`, which compare two parts of the TLA+ checker with each other. */
+import { conclusionOf } from "../../engine/judgement.ts"
 import fc from "fast-check"
-import { duration, integer, randomSeed, runCommand, secondsOf, seedOption, someOf, UsageError, type Values } from "../../engine/options.ts"
+import {
+  decisionSecondsMax,
+  duration,
+  integer,
+  randomSeed,
+  runCommand,
+  secondsOf,
+  seedOption,
+  someOf,
+  UsageError,
+  type Values,
+} from "../../engine/options.ts"
 import { findingLine } from "../../engine/report/log-line.ts"
 import { MissingSolver, startSolver } from "../../../packages/tla/cli/solver.ts"
 import { compareProver } from "../../../packages/tla/differential/prover/comparison.ts"
@@ -19,8 +31,12 @@ const campaign = async <Case>(
   values: Values<typeof options>,
 ): Promise<number> => {
   const { seed = randomSeed(), runs = Number.POSITIVE_INFINITY } = values
-  const end = performance.now() + 1000 * secondsOf(values, values.runs === undefined ? 60 : Number.POSITIVE_INFINITY)
+  const begun = performance.now()
+  const seconds = secondsOf(values, values.runs === undefined ? undefined : Number.POSITIVE_INFINITY)
   const counts = new Map<string, number>()
+  const hasCompared = (): boolean => [...counts.keys()].some((kind) => kind !== "refused")
+  const awaitsDecision = (values.seconds ?? values.minutes ?? values.runs) === undefined
+  const isOver = (): boolean => performance.now() - begun > 1000 * (awaitsDecision && !hasCompared() ? decisionSecondsMax : seconds)
   const property = fc.asyncProperty(cases, async (each) => {
     const kind = await compare(each)
     counts.set(kind, (counts.get(kind) ?? 0) + 1)
@@ -32,7 +48,7 @@ const campaign = async <Case>(
   }
   console.log(`seed ${seed}`)
   let done = 0
-  for (let printed = performance.now(); done < runs && performance.now() < end; done += 1) {
+  for (let printed = performance.now(); done < runs && !isOver(); done += 1) {
     // Each case has a seed of its own, so that it can be repeated alone.
     const { failed, errorInstance } = await fc.check(property, { seed: seed + done, numRuns: 1 })
     if (failed) {
@@ -46,12 +62,9 @@ const campaign = async <Case>(
     printCounts(done + 1)
   }
   printCounts(done)
-  if ([...counts.keys()].every((kind) => kind === "refused")) {
-    console.log(`no case was compared (seed ${seed}); allow more runs or more time`)
-    return 2
-  }
-  console.log(`no difference (seed ${seed})`)
-  return 0
+  const { lines, exitCode } = conclusionOf(0, hasCompared() ? [] : ["no case was compared; allow more runs or more time"])
+  console.log([`no difference (seed ${seed})`, ...lines].join("\n"))
+  return exitCode
 }
 
 const prover = {

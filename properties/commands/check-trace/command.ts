@@ -1,4 +1,5 @@
 /** `npm run check:trace`: checks if the specification allows recorded traces. */
+import { combinedVerdict, exitCodes, type Verdict as Outcome } from "../../../src/base/verdict.ts"
 import { tlcEngine } from "../../../src/cli/engines/tlc.ts"
 import { TlaError } from "../../../packages/tla/src/index.ts"
 import { flag, helpOf, integer, readWords, runWithHelp, shellWord, someOf, UsageError } from "../../engine/options.ts"
@@ -32,7 +33,8 @@ const help = helpOf({
   usage: "npm run check:trace -- [options] FILE…",
   about: "Checks if the specification allows the recorded events of each trace. spec/traces/README.md describes the format.",
   options,
-  notes: "Exit codes: 0 all traces are allowed; 1 some are rejected; 2 some could not be checked, the engines disagree, or invalid usage.",
+  notes:
+    "Exit codes: 0 all traces are allowed; 1 some are rejected; 2 some could not be checked or have no events, the engines disagree, or invalid usage.",
 })
 
 type EngineName = Verdict["engine"]
@@ -113,7 +115,8 @@ const check = async (file: string, engine: EngineName, missing: number): Promise
     throw new TraceError(file, 1, `--missing only works for traces of elections, but this is a trace of ${titles[trace.protocol]}`)
   if (missing > 0 && trace.observed !== null)
     throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
-  return engine === "tlc" ? withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
+  const result = engine === "tlc" ? await withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
+  return result.verdict === "allowed" && result.events === 0 ? refused("the trace has no events") : result
 }
 
 /** Checks a file with all engines. An unreadable file is reported once. */
@@ -144,7 +147,7 @@ const disagreementIn = (verdicts: readonly Verdict[]): string | undefined => {
 const commandOf = ({ file, engine }: Verdict, missing: number): string =>
   `npm run check:trace -- ${shellWord(file)}${engine === "embedded" ? "" : ` --engine ${engine}`}${missing === 0 ? "" : ` --missing ${missing}`}`
 
-const exitCodes = { allowed: 0, rejected: 1, "not checked": 2 } as const
+const outcomes = { allowed: "holds", rejected: "violated", "not checked": "undecided" } as const
 
 /** Checks all files, and returns the exit code. */
 const run = async (
@@ -152,23 +155,20 @@ const run = async (
   write: Write,
   complain: Write,
 ): Promise<number> => {
-  let code = 0
+  const all: Outcome[] = []
   for (const file of files) {
     const verdicts = await checkFile(file, engines, missing)
     for (const verdict of verdicts) {
-      code = Math.max(code, exitCodes[verdict.verdict])
       if (html && verdict.verdict !== "not checked") write(tracePage(verdict))
-      else if (json) write(JSON.stringify(verdict))
+      else if (json) write(JSON.stringify({ ...verdict, verdict: outcomes[verdict.verdict] }))
       else if (verdict.line !== null) write(rejectionLines(verdict, commandOf(verdict, missing), styleOf({ verbose })).join("\n"))
       else for (const line of verdictText(verdict)) (verdict.verdict === "not checked" ? complain : write)(line)
     }
     const disagreement = disagreementIn(verdicts)
-    if (disagreement !== undefined) {
-      complain(disagreement)
-      code = 2
-    }
+    if (disagreement !== undefined) complain(disagreement)
+    all.push(disagreement === undefined ? combinedVerdict(verdicts.map(({ verdict }) => outcomes[verdict])) : "undecided")
   }
-  return code
+  return exitCodes[combinedVerdict(all)]
 }
 
 type Write = (line: string) => void

@@ -14,7 +14,8 @@ npm run mutants -- zab [NAME ...] [--write]           the same for Zab
 npm run mutants -- generated [--help]                 the share of generated mutants that fast-check finds`,
   about: "Explores the code with each mutant until a run violates a property. The specification must reject the trace of that run.",
   options,
-  notes: "Exit codes: 0 every mutant is found, except the controls, which must not violate a property; 1 otherwise; 2 invalid usage.",
+  notes:
+    "Exit codes: 0 every mutant is found, except the controls, which must not violate a property; 1 otherwise; 2 an exploration is undecided, or invalid usage.",
 })
 
 const lineOf = (result: MutantResult): string => {
@@ -44,7 +45,7 @@ const run = async <Name extends string>(protocol: MutatedProtocol<Name>, names: 
       return { result, text: `${name} ${lineOf(result)}`, isExpected: isExpected(protocol.mutantNamed(name).breaks, result) }
     } catch (error) {
       if (!(error instanceof Undecided)) throw error
-      return { text: `${name} is ${error.message}`, isExpected: false }
+      return { text: `${name} is ${error.message}` }
     }
   }
   return runMutants(chosen, search, write ? protocol.explorations : undefined)

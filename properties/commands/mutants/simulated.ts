@@ -2,6 +2,7 @@
  * `npm run campaign -- mutants server|service|members|recipes`: runs the simulation with each mutant of a part of `src` until a check
  * fails. `mutants renew` replaces the stored runs that miss their witness.
  */
+import { exitCodes, verdictOf } from "../../../src/base/verdict.ts"
 import {
   families,
   type FamilyName,
@@ -41,7 +42,9 @@ const findMutant = async (
 const withSearch = async (use: (search: WitnessSearch) => Promise<readonly boolean[]>): Promise<number> => {
   const search = openWitnessSearch(say)
   const results = await use(search).finally(search.close)
-  return results.includes(false) || search.hasWrongRuns() ? 1 : 0
+  if (results.length === 0) say("undecided: the options select nothing")
+  const violations = results.filter((isFound) => !isFound).length + Number(search.hasWrongRuns())
+  return exitCodes[verdictOf({ violations, gaps: results.length === 0 ? ["a search"] : [] })]
 }
 
 /** More names would hide the other options in the help. */

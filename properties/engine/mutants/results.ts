@@ -1,12 +1,13 @@
 /** The loop of all commands that search for mutants, and the files with their results. */
+import { combinedVerdict, exitCodes, type Verdict } from "../../../src/base/verdict.ts"
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { say } from "../options.ts"
 
 /** The results of one kind of search, by mutant. */
 export type Results<Result, Name extends string = string> = { readonly [name in Name]?: Result }
 
-/** The end of the search for one mutant. Without a `result`, the mutant has none in the file. */
-export type Searched<Result> = { readonly result?: Result | undefined; readonly text: string; readonly isExpected: boolean }
+/** The end of the search for one mutant. Without a `result`, the mutant has none in the file. Without `isExpected`, the search is undecided. */
+export type Searched<Result> = { readonly result?: Result | undefined; readonly text: string; readonly isExpected?: boolean }
 
 const urlOf = (file: string): URL => new URL(`../../corpus/mutants/${file}`, import.meta.url)
 
@@ -29,12 +30,12 @@ export const runMutants = async <Name extends string>(
   search: (name: Name) => Promise<Searched<unknown>>,
   file: string | undefined,
 ): Promise<number> => {
-  let code = 0
+  const verdicts: Verdict[] = []
   for (const name of names) {
     const { result, text, isExpected } = await search(name)
     say(text)
-    if (!isExpected) code = 1
+    verdicts.push(isExpected === undefined ? "undecided" : isExpected ? "holds" : "violated")
     if (file !== undefined) store(file, name, result)
   }
-  return code
+  return exitCodes[combinedVerdict(verdicts)]
 }

@@ -1,4 +1,5 @@
 /** Formats the result of the suite as text, JSON, JUnit XML or a page. */
+import { exitCodes, type Verdict, verdictOf as verdictFrom } from "../../base/verdict.ts"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import type { Accepted } from "../accepted.ts"
 import type { Answer } from "./answers.ts"
@@ -19,8 +20,11 @@ export type Report = SuiteResult & {
 
 const verdicts = ["supported", "different", "missing", "accepted", "skipped"] as const
 
+export const suiteVerdict = ({ rows, undecided }: SuiteResult): Verdict =>
+  verdictFrom({ violations: rows.filter(isNew).length, gaps: undecided })
+
 /** The exit code: 0 without new differences, 1 with some, 2 if the result is undecided. */
-export const exitCodeOf = ({ rows, undecided }: SuiteResult): number => (rows.some(isNew) ? 1 : undecided.length > 0 ? 2 : 0)
+export const exitCodeOf = (result: SuiteResult): number => exitCodes[suiteVerdict(result)]
 
 const areaName = (area: Row["area"]): string => (area === "generated" ? area : areas[area])
 const verdictOf = ({ verdict, isAccepted }: Row): (typeof verdicts)[number] => (isAccepted ? "accepted" : verdict)
@@ -73,14 +77,16 @@ const notesOf = ({ skipped, corrected, left, undecided }: Report): readonly stri
   ...undecided.map((reason) => `undecided: ${reason}`),
 ]
 
-const summaryOf = ({ rows, skipped, generated: { conversations, steps }, profile, seed }: Report): readonly string[] => {
+const summaryOf = (report: Report): readonly string[] => {
+  const { rows, skipped, generated, profile, seed } = report
+  const { conversations, steps } = generated
   const counts = verdicts.flatMap((verdict, index) => {
     const number = verdict === "skipped" ? skipped.length : rows.filter((row) => verdictOf(row) === verdict).length
     return index < 3 || number > 0 ? [`${number} ${verdict}`] : []
   })
   return [
     `Profile ${profile}, seed ${seed}: ${count(conversations)} generated conversations with ${count(steps)} steps have no difference.`,
-    `${counts.join(", ")}.`,
+    `${suiteVerdict(report) === "undecided" ? "Undecided: " : ""}${counts.join(", ")}.`,
   ]
 }
 
@@ -116,7 +122,7 @@ export const reportJson = (report: Report): string => {
   })
   const skipped = report.skipped.map((one) => ({ ...one, area: areaName(one.area) }))
   const unrepeated = report.unrepeated.map((finding) => details(finding))
-  const verdict = ["passed", "differences", "undecided"][exitCodeOf(report)]
+  const verdict = { holds: "passed", violated: "differences", undecided: "undecided" }[suiteVerdict(report)]
   const all = { version: 1, verdict, profile, seed, rows, skipped, generated, unrepeated, corrected, left, undecided }
   return `${JSON.stringify(all, undefined, 2)}\n`
 }
@@ -165,7 +171,7 @@ export const reportPage = (report: Report): string => {
       title: "Answers of a server",
       summary: [...summaryOf(report), ...notesOf(report)],
       violations: report.rows.filter(isNew).map(({ id, name }) => ({ property: id, guarantee: name })),
-      isUndecided: report.undecided.length > 0,
+      isUndecided: suiteVerdict(report) === "undecided",
       lanes: [],
       initial: [],
       steps: [],

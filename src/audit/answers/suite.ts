@@ -283,6 +283,16 @@ const playAll = async (run: Run): Promise<void> => {
   await generate(run, Math.max(begunMs + 1000 * seconds, target.nowMs() + 500 * seconds), slowCases)
 }
 
+/** The reasons why a finished suite without differences is no pass. */
+const gapsIn = (
+  { rows, skipped, generated: { conversations }, unrepeated }: SuiteResult,
+  { caseIds = [] }: SuiteOptions,
+): readonly string[] => [
+  ...skipped.flatMap(({ id, reason }) => (caseIds.includes(id) ? [`the selected case ${id} was skipped, because ${reason}`] : [])),
+  ...(rows.length + conversations === 0 ? ["no answers were compared"] : []),
+  ...(unrepeated.length === 0 ? [] : ["the server has given different answers to the same conversation"]),
+]
+
 /** Runs the suite. Each conversation has its own new node below `parent`, which is removed after it. */
 export const runSuite = async (options: SuiteOptions): Promise<SuiteResult> => {
   const { target, profile, parent, areas, accepted, signal } = options
@@ -312,6 +322,7 @@ export const runSuite = async (options: SuiteOptions): Promise<SuiteResult> => {
   if (only === undefined) await playAll(run)
   else await guarded(run, async () => (await replay(run, only)) || (result.generated = { conversations: 1, steps: only.length }))
   if (signal.aborted) result.undecided.push("the suite was interrupted")
+  result.undecided.push(...(result.undecided.length === 0 ? gapsIn(result, options) : []))
   const position = ({ id }: { readonly id: string }): number => cases.findIndex((one) => one.id === id) + 1 || cases.length + 1
   const supported = result.rows.filter(({ id, verdict }) => verdict === "supported" && accepted.some((one) => one.id === id))
   const sorted = <One extends { readonly id: string }>(all: readonly One[]) => all.toSorted((one, other) => position(one) - position(other))

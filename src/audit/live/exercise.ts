@@ -101,3 +101,19 @@ export const extentOf = (guarantee: Guarantee, exercise: Exercise) => {
   const of = situations[guarantee]
   return { of, count: exercise[of] ?? 0, needed: needed[of] }
 }
+
+const allGuarantees = Object.keys(situations) as readonly Guarantee[]
+
+/** A history of Jepsen has no sessions, zxids or watches, so only these guarantees apply to it. */
+export const notForJepsen = allGuarantees.filter((name) => situations[name] !== "completed operations")
+
+/** The guarantees that do not apply to servers without these features. */
+export const inapplicableWithout = (features: readonly string[]): readonly Guarantee[] =>
+  allGuarantees.filter((name) => features.includes(situations[name]))
+
+/** The guarantees that a run has exercised too little, apart from the `excused` ones. */
+export const hardlyExercised = (exercise: Exercise, excused: readonly string[]): readonly Guarantee[] =>
+  allGuarantees.filter((name) => {
+    const extent = extentOf(name, exercise)
+    return extent.count < extent.needed && !excused.includes(name)
+  })

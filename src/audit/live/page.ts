@@ -5,7 +5,7 @@ import type { Shown } from "./diagram.ts"
 import { evidenceOf } from "./explanation.ts"
 import type { Violation } from "./judging/verdict.ts"
 import { guarantees, sources } from "./judging/violation.ts"
-import { factsOf, remarksOf, type Result, summaryOf } from "./report.ts"
+import { factsOf, liveVerdict, remarksOf, type Result, summaryOf } from "./report.ts"
 import type { LiveReport } from "./run.ts"
 import type { JudgedFile } from "./saved-history.ts"
 
@@ -37,7 +37,7 @@ const page = (
   facts: readonly (readonly string[])[],
   evidence: (violation: Violation) => readonly Shown[],
 ): string => {
-  const { violations, undecided } = judgement
+  const { violations } = judgement
   const [first] = violations
   const others = violations.slice(1).map(({ guarantee, what }) => [guarantee, what])
   const picture = first === undefined ? { lanes: [], initial: [], steps: [], messages: [] } : pictureOf(evidence(first))
@@ -53,7 +53,7 @@ const page = (
         first === undefined
           ? []
           : [{ property: first.guarantee, guarantee: guarantees[first.guarantee], source: sources[first.guarantee] }],
-      isUndecided: undecided.length > 0,
+      isUndecided: liveVerdict(judgement) === "undecided",
       ...picture,
       tables,
     },

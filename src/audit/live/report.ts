@@ -1,7 +1,8 @@
 /** The reports of an audit and of a saved history, as text and as JSON. */
+import { type Verdict, verdictOf } from "../../base/verdict.ts"
 import { counted } from "../../base/plural.ts"
 import { formatAddress } from "../../wire/address.ts"
-import { type Exercise, extentOf } from "./exercise.ts"
+import { type Exercise, extentOf, hardlyExercised } from "./exercise.ts"
 import { explain } from "./explanation.ts"
 import type { Guarantee, Judgement, Violation } from "./judging/verdict.ts"
 import { firstOfEach, guarantees } from "./judging/violation.ts"
@@ -15,51 +16,50 @@ export type Result = Judgement & {
   readonly exercised: Exercise
   /** The violations of accepted guarantees, which are not in `violations`. */
   readonly accepted?: readonly Violation[]
-  /** True if a hardly exercised guarantee makes the whole result undecided. */
-  readonly isStrict?: boolean
+  /** The guarantees about features that the servers, or the format of the history, do not have. */
+  readonly inapplicable: readonly Guarantee[]
 }
 
 /** Separates the violations of accepted guarantees from the others. */
-export const withAccepted = <A extends Judgement>(found: A, names: ReadonlySet<string>, isStrict: boolean) => ({
+export const withAccepted = <A extends Judgement>(found: A, names: ReadonlySet<string>) => ({
   ...found,
   violations: found.violations.filter(({ guarantee }) => !names.has(guarantee)),
   accepted: found.violations.filter(({ guarantee }) => names.has(guarantee)),
-  isStrict,
 })
 
 /** The verdict for each guarantee. */
-const verdictsOf = ({ violations, accepted = [], exercised }: Result) =>
-  (Object.keys(guarantees) as readonly Guarantee[]).map((name) => {
+const verdictsOf = ({ violations, accepted = [], exercised, inapplicable }: Result) => {
+  const thin = hardlyExercised(exercised, inapplicable)
+  return (Object.keys(guarantees) as readonly Guarantee[]).map((name) => {
     const has = (some: readonly Violation[]): boolean => some.some(({ guarantee }) => guarantee === name)
-    const extent = extentOf(name, exercised)
-    const verdict = has(violations) ? "violated" : has(accepted) ? "accepted" : extent.count < extent.needed ? "undecided" : "holds"
-    return { name, verdict, ...extent }
+    const unviolated = thin.includes(name) ? "undecided" : inapplicable.includes(name) ? "inapplicable" : "holds"
+    return { name, verdict: has(violations) ? "violated" : has(accepted) ? "accepted" : unviolated, ...extentOf(name, exercised) }
   })
-
-const hardlyExercised = (result: Result) => verdictsOf(result).filter(({ verdict }) => verdict === "undecided")
-
-/** The exit code: 0 without violations, 1 with violations, 2 if the result is undecided. */
-export const exitCodeOf = (result: Result): number => {
-  if (result.violations.length > 0) return 1
-  return result.undecided.length > 0 || (result.isStrict === true && hardlyExercised(result).length > 0) ? 2 : 0
 }
+
+const undecidedIn = (result: Result) => verdictsOf(result).filter(({ verdict }) => verdict === "undecided")
+
+/** The verdict of the whole audit. It passes only if it has exercised each guarantee that applies. */
+export const liveVerdict = (result: Result): Verdict =>
+  verdictOf({ violations: result.violations.length, gaps: [...result.undecided, ...undecidedIn(result).map(({ name }) => name)] })
 
 /** The verdict in one sentence. */
 export const summaryOf = (result: Result): string => {
-  const { violations, undecided } = result
+  const { violations, undecided, inapplicable } = result
   const names = new Set(violations.map(({ guarantee }) => guarantee))
   if (names.size > 0) return `${counted(violations.length, "violation")} of ${[...names].join(", ")}.`
   if (undecided.length > 0) return "Undecided: not all checks were finished."
-  const all = verdictsOf(result)
-  const [holding, ...others] = ["holds", "accepted", "undecided"].map((name) => all.filter(({ verdict }) => verdict === name).length)
-  const rest = ["accepted", "undecided"].flatMap((name, index) => (others[index] === 0 ? [] : [`${others[index]} ${name}`]))
-  return `No violations of ${rest.length === 0 ? `the ${all.length} guarantees` : `${holding} of the ${all.length} guarantees; ${rest.join(", ")}`}.`
+  const all = verdictsOf(result).filter(({ verdict }) => verdict !== "inapplicable")
+  const [accepted = 0, thin = 0] = ["accepted", "undecided"].map((name) => all.filter(({ verdict }) => verdict === name).length)
+  const ofAll = `the ${all.length} guarantees${inapplicable.length === 0 ? "" : " that apply"}`
+  if (thin > 0) return `Undecided: no violations, but the run is too short for ${thin} of ${ofAll}.`
+  return `No violations of ${accepted === 0 ? ofAll : `${all.length - accepted} of ${ofAll}; ${accepted} accepted`}.`
 }
 
 /** The accepted violations, and the reasons for missing results. Hardly exercised guarantees only matter in a run that would pass otherwise. */
 export const remarksOf = (result: Result): readonly (readonly [name: string, text: string])[] => {
   const { violations, accepted = [], undecided } = result
-  const thin = violations.length + undecided.length === 0 ? hardlyExercised(result) : []
+  const thin = violations.length + undecided.length === 0 ? undecidedIn(result) : []
   const reasons = thin.map(({ count: found, needed, of }) => `the run has ${found} of ${needed} necessary ${of}`)
   const namesFor = (reason: string): string => thin.flatMap(({ name }, index) => (reasons[index] === reason ? [name] : [])).join(", ")
   return [
@@ -118,7 +118,7 @@ export const checkedLines = (file: JudgedFile): readonly string[] => [
 ]
 
 const jsonOf = (judgement: Result, facts: object): string => {
-  const verdict = ["passed", "violations", "undecided"][exitCodeOf(judgement)]
+  const verdict = { holds: "passed", violated: "violations", undecided: "undecided" }[liveVerdict(judgement)]
   const { violations, undecided, accepted = [] } = judgement
   const all = {
     version: 1,

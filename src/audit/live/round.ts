@@ -22,6 +22,8 @@ export type RoundOptions = {
   /** The parent of all nodes of the clients. It must exist. */
   readonly root: string
   readonly seconds: number
+  /** Ends the workload early, if it returns true for the seconds so far. */
+  readonly isEnough?: ((seconds: number, histories: readonly History[]) => boolean) | undefined
   /** The round also ends when the histories have this number of entries. */
   readonly entriesMax?: number | undefined
   readonly clients: number
@@ -173,7 +175,9 @@ const work = async (population: RecordedPopulation, options: RoundOptions): Prom
   const begunAt = performance.now()
   let passed = 0
   for (; passed < seconds && population.answers() < entriesMax && !isOver.aborted; passed = (performance.now() - begunAt) / 1000) {
-    progress(`${Math.floor(passed)} of ${Math.ceil(seconds)} s, ${population.answers().toLocaleString("en-US")} replies and events`)
+    if (options.isEnough?.(passed, population.histories()) === true) break
+    const limit = options.isEnough === undefined ? ` of ${Math.ceil(seconds)}` : ""
+    progress(`${Math.floor(passed)}${limit} s, ${population.answers().toLocaleString("en-US")} replies and events`)
     await sleep(Math.min(1000, (seconds - passed) * 1000), undefined, { signal: isOver }).catch(() => undefined)
   }
   ending.abort()

@@ -9,13 +9,14 @@ import { namedServers } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Access, closeSessions, connectToAll, describeReply, openSession, replyTo, type Server } from "./access.ts"
 import { auditPath, checkParent, createAuditNode, otherAudits, removeAuditNode } from "./audit-node.ts"
+import type { History } from "./clients/history.ts"
 import type { Totals } from "./clients/population.ts"
 import type { Feature } from "./clients/workload.ts"
-import { type Exercise, exerciseOf } from "./exercise.ts"
+import { type Exercise, exerciseOf, hardlyExercised, inapplicableWithout } from "./exercise.ts"
 import type { Fault, Target } from "./fault-commands.ts"
 import { missingFeatures, type OptionalFeature } from "./features.ts"
 import type { Recorded } from "./judging/evidence.ts"
-import type { Violation } from "./judging/verdict.ts"
+import type { Guarantee, Violation } from "./judging/verdict.ts"
 import { membersIn, targetsFrom } from "./roles.ts"
 import { playRound, type Round, type RoundOptions } from "./round.ts"
 import { unfinishedWork } from "./unfinished-work.ts"
@@ -29,6 +30,8 @@ type LiveOptions = {
   readonly root?: string | undefined
   /** The duration of the workload. Long audits consist of several rounds. */
   readonly seconds: number
+  /** If it is given, the workload continues after `seconds` until it has exercised all guarantees, at most up to this duration. */
+  readonly secondsMax?: number | undefined
   /** The maximum duration of a round. */
   readonly roundSeconds?: number | undefined
   /** The maximum number of entries in the histories of a round. */
@@ -83,6 +86,7 @@ export type LiveReport = {
   readonly violations: readonly Violation[]
   readonly undecided: readonly string[]
   readonly exercised: Exercise
+  readonly inapplicable: readonly Guarantee[]
   /** The history of the last round. */
   readonly recorded: Recorded
 }
@@ -215,22 +219,35 @@ const playRounds = async (
   client: Client,
   path: string,
   roundSeconds: number,
-  options: Omit<RoundOptions, "root">,
+  options: Omit<RoundOptions, "root"> & Pick<LiveOptions, "secondsMax"> & Pick<LiveReport, "inapplicable">,
 ): Promise<{ readonly all: readonly RoundSummary[]; readonly last: Round }> => {
-  const { seconds, seed, timeoutMs, signal, accepted } = options
+  const { seconds, secondsMax = seconds, inapplicable, seed, timeoutMs, signal, accepted } = options
   const all: RoundSummary[] = []
   const rootOf = (round: number): string => `${path}/tree-${round}`
   const createRoot = (round: number): Promise<unknown> =>
     replyTo(`create ${rootOf(round)}`, client.create(rootOf(round)), timeoutMs, signal)
   await createRoot(0)
-  for (let left = seconds; ;) {
+  let left = secondsMax
+  // More time does not help if the servers refuse the work of the clients.
+  const isEnough = (passed: number, histories: readonly History[]): boolean =>
+    secondsMax - left + passed >= seconds &&
+    (hardlyExercised(sum([...all.map(({ exercised }) => exercised), exerciseOf(histories)]), inapplicable).length === 0 ||
+      unfinishedWork(histories).length > 0)
+  for (;;) {
     const [number, root] = [all.length, rootOf(all.length)]
-    const played = await playRound({ ...options, root, seconds: Math.min(left, roundSeconds), seed: seed + number })
+    const played = await playRound({
+      ...options,
+      root,
+      seconds: Math.min(left, roundSeconds),
+      seed: seed + number,
+      ...(secondsMax > seconds && { isEnough }),
+    })
     const round = { ...played, undecided: [...unfinishedWork(played.histories), ...played.undecided] }
     const summary = { ...round, histories: [], last: undefined, exercised: exerciseOf(round.histories) }
     const isViolated = round.violations.some(({ guarantee }) => accepted?.has(guarantee) !== true)
+    const isOver = isEnough(round.seconds, round.histories)
     left -= round.seconds
-    if (left < shortestRoundSeconds || isViolated || round.last === undefined || round.problem !== undefined)
+    if (isOver || left < shortestRoundSeconds || isViolated || round.last === undefined || round.problem !== undefined)
       return { all: [...all, summary], last: round }
     try {
       await removeAuditNode(client, root, timeoutMs, signal)
@@ -238,7 +255,7 @@ const playRounds = async (
     } catch (error) {
       if (!(signal.aborted || error instanceof NotAudited || isClientError(error))) throw error
       const cause = signal.aborted ? "it was interrupted" : `the next round could not begin: ${messageOf(error)}`
-      const reason = `the last ${Math.ceil(left)} s of the audit are missing, because ${cause}`
+      const reason = `${secondsMax > seconds ? "the rest of the audit is" : `the last ${Math.ceil(left)} s of the audit are`} missing, because ${cause}`
       return { all: [...all, { ...summary, undecided: [...round.undecided, reason] }], last: round }
     }
     all.push(summary)
@@ -291,21 +308,26 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
     const configuration = await configurationOf(client, timeoutMs, signal)
     const targets = targetsFrom(configuration, given.addresses)
     const unnamed = membersIn(configuration).length - targets.length
+    const inapplicable = inapplicableWithout([...missing.keys()])
     const { all, last } = await playRounds(client, path, options.roundSeconds ?? defaultRoundSeconds, {
       ...options,
       access,
       longTimeoutMs,
+      inapplicable,
       servers,
       targets,
       features: allFeatures.filter((feature) => !missing.has(feature)),
     })
     const recorded = { histories: last.histories, last: last.last, living: last.last?.sessions }
     await options.save?.(recorded)
+    const faults = sum(all.map((round) => Object.fromEntries(round.faults)))
+    const undecided = [...new Set(all.flatMap((round) => round.undecided))]
+    const lacksFaults = options.faults.length > 0 && Object.keys(faults).length === 0 && undecided.length === 0
     return {
       servers: targets,
       rounds: all.length,
       totals: sum(all.map(({ totals }) => totals)) as Totals,
-      faults: sum(all.map(({ faults }) => Object.fromEntries(faults))),
+      faults,
       nodes: last.last?.nodes.size ?? null,
       unchecked: [
         ...(unnamed > 0 ? [`the final tree of ${counted(unnamed, "more server")} of the ensemble, which you did not name`] : []),
@@ -315,7 +337,8 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
       // Earlier rounds have only accepted violations. They come last, because their histories are gone.
       violations: [...last.violations, ...all.slice(0, -1).flatMap(({ violations }) => violations)],
       exercised: sum(all.map(({ exercised }) => exercised)),
-      undecided: [...new Set(all.flatMap(({ undecided }) => undecided))],
+      inapplicable,
+      undecided: lacksFaults ? ["no fault has begun; use more --seconds, or a shorter --fault-pause"] : undecided,
       recorded,
     }
   } finally {

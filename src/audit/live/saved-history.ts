@@ -2,7 +2,7 @@
 import { NotAudited } from "../not-audited.ts"
 import { diagram, type Shown } from "./diagram.ts"
 import { textOf } from "./edn.ts"
-import { type Exercise, exerciseOf, jepsenExercise } from "./exercise.ts"
+import { type Exercise, exerciseOf, jepsenExercise, notForJepsen } from "./exercise.ts"
 import { evidenceOf, explain } from "./explanation.ts"
 import { isHistory, linesOf, readHistory } from "./history-file.ts"
 import { type JepsenOperation, readOperations } from "./jepsen-operations.ts"
@@ -10,7 +10,7 @@ import { judgeJepsen } from "./jepsen.ts"
 import type { Recorded } from "./judging/evidence.ts"
 import { judgeAside } from "./judging/thread.ts"
 import type { Judgement, JudgeOptions, Violation } from "./judging/verdict.ts"
-import { guarantees } from "./judging/violation.ts"
+import { type Guarantee, guarantees } from "./judging/violation.ts"
 
 export type JudgedFile = Judgement & {
   readonly format: "zoocheck" | "Jepsen"
@@ -19,6 +19,7 @@ export type JudgedFile = Judgement & {
   /** The number of replies and events, or of operations. */
   readonly entries: number
   readonly exercised: Exercise
+  readonly inapplicable: readonly Guarantee[]
   /** The lines that explain a violation. */
   readonly explain: (violation: Violation) => readonly string[]
   /** The requests and events that contradict each other. */
@@ -49,6 +50,7 @@ export const judgedHistory = (recorded: Recorded, judgement: Judgement): JudgedF
     recorded,
     entries: histories.reduce((sum, { entries }) => sum + entries.length, 0),
     exercised: exerciseOf(histories),
+    inapplicable: [],
     explain: (violation) => explain(violation, histories, { last }),
     evidenceOf: (violation) => evidenceOf(violation, histories),
   }
@@ -92,6 +94,7 @@ const judgeLines = async (path: string, lines: AsyncGenerator<string>, options: 
     recorded: undefined,
     entries: operations.length,
     exercised: jepsenExercise(operations),
+    inapplicable: notForJepsen,
     explain: (violation) => {
       const { guarantee, what } = violation
       return [`${guarantee}: ${guarantees[guarantee]}`, what, "", ...diagram(evidence(violation), () => "")]

@@ -6,7 +6,8 @@ import { presetFor, type PresetName, presetNames } from "./fault-presets.ts"
 
 /** All settings. Times are in seconds. */
 export type Settings = {
-  readonly seconds: number
+  /** Without it, the audit runs until it is decided. */
+  readonly seconds?: number
   readonly clients: number
   readonly rate: number
   readonly seed: number
@@ -17,9 +18,11 @@ export type Settings = {
   readonly "fault-pause": number
 } & { readonly [name in FaultCommand]?: string }
 
+/** The shortest and the longest workload of an audit that runs until it is decided, in seconds. */
+export const untilDecided = { seconds: 60, secondsMax: 900 } as const
+
 /** The default settings. */
 export const defaultSettings: Settings = {
-  seconds: 60,
   clients: 10,
   rate: 200,
   seed: 1,

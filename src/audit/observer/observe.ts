@@ -2,6 +2,7 @@
  * `zoocheck audit observe`: joins a running ensemble as an observer, and repeatedly compares the tree that the leader sends with the trees
  * that clients read from each server. Changes no node, never votes, and closes its sessions at the end.
  */
+import { verdictOf } from "../../base/verdict.ts"
 import { setTimeout as pause } from "node:timers/promises"
 import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
@@ -95,16 +96,24 @@ const refuseOldLeaders = async (address: Address): Promise<void> => {
   )
 }
 
-const verdictOf = (servers: readonly ObservedServer[], leaders: ObserveReport["leaders"]): ObserveReport["verdict"] => {
-  if (servers.some(({ difference }) => difference !== null) || leaders.some(({ digestDiffersSince }) => digestDiffersSince !== null))
-    return "different"
-  return servers.some(({ problem, comparisons }) => problem !== null || comparisons === 0) ? "undecided" : "equal"
+const missedIn = (servers: readonly ObservedServer[]): readonly string[] =>
+  servers.flatMap(({ name, problem, comparisons }) => (problem !== null || comparisons === 0 ? [name] : []))
+
+const observedVerdict = (
+  servers: readonly ObservedServer[],
+  leaders: ObserveReport["leaders"],
+  hidden: Iterable<string>,
+): ObserveReport["verdict"] => {
+  const differences = [...servers.map(({ difference }) => difference), ...leaders.map(({ digestDiffersSince }) => digestDiffersSince)]
+  const verdict = verdictOf({ violations: differences.filter((one) => one !== null).length, gaps: [...missedIn(servers), ...hidden] })
+  return ({ holds: "equal", violated: "different", undecided: "undecided" } as const)[verdict]
 }
 
 const summaryOf = (verdict: ObserveReport["verdict"], servers: readonly ObservedServer[], leaders: ObserveReport["leaders"]): string => {
   const differing = servers.filter(({ difference }) => difference !== null).length
-  const missed = servers.filter(({ problem, comparisons }) => problem !== null || comparisons === 0).length
+  const missed = missedIn(servers).length
   if (verdict === "equal") return `${counted(servers.length, "server")} compared: all trees are equal to the leader's.`
+  if (verdict === "undecided" && missed === 0) return "Undecided: the readable nodes are equal, but some paths could not be compared."
   if (verdict === "undecided") return `Undecided: ${missed} of ${counted(servers.length, "server")} could not be compared to the end.`
   const digests = leaders.flatMap(({ id, digestDiffersSince }) =>
     digestDiffersSince === null ? [] : [`The tree that server ${id} has sent does not match its digests since ${digestDiffersSince}.`],
@@ -211,7 +220,7 @@ export const auditObserve = async (target: string, options: ObserveOptions = {})
       progress("waiting for the next comparison")
       await pause(Math.min(leftMs, intervalSeconds * 1000), undefined, { signal })
     }
-    const verdict = verdictOf(servers, leaders)
+    const verdict = observedVerdict(servers, leaders, hidden)
     const unnamed = Math.max(0, members.length - compared.length)
     return { version: 1, verdict, leaders, servers, hidden: [...hidden].sort(), unnamed, summary: summaryOf(verdict, servers, leaders) }
   } finally {

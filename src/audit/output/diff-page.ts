@@ -9,7 +9,7 @@ export const diffPage = (report: DiffReport): string =>
   pageOf(
     "zoocheck audit diff",
     `<h1>Two trees</h1>
-<p class="summary${report.nodes + report.sessions.length === 0 ? "" : " findings"}">${escaped(report.summary)}</p>
+<p class="summary${{ holds: "", violated: " findings", undecided: " undecided" }[report.verdict]}">${escaped(report.summary)}</p>
 <p>First: <code>${escaped(sideText(report.first))}</code><br>Second: <code>${escaped(sideText(report.second))}</code></p>
 ${tableOf([["node", "difference", "caused by"], ...rowsOf(report).map((row) => row.map(escaped))])}
 ${report.sessions.map((session) => `<p>Session <code>${session}</code> differs</p>`).join("\n")}

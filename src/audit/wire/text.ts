@@ -1,4 +1,5 @@
 /** The output of a wire audit as text. */
+import { exitCodes, type Verdict, verdictOf } from "../../base/verdict.ts"
 import { counted } from "../../base/plural.ts"
 import type { WireAudit, WireEvent, WireResult } from "./audit.ts"
 import type { WireViolation } from "./violation.ts"
@@ -54,11 +55,15 @@ export const lastStep = "Now start the servers with their old files: with the ne
 export const comparingLine = (packets: number): string =>
   `Comparing ${counted(packets, "packet")} with the specification. Ctrl-C ends the comparison.`
 
+export const wireVerdict = ({ violations, undecided }: WireResult): Verdict => verdictOf({ violations, gaps: undecided })
+
 /** The last lines: the parts that were not checked, and the verdict. */
-export const resultLines = ({ violations, undecided, packets, notifications, leaders, allowedPackets }: WireResult): readonly string[] => {
+export const resultLines = (result: WireResult): readonly string[] => {
+  const { violations, undecided, packets, notifications, leaders, allowedPackets } = result
   const read = `${counted(packets, "packet")}, ${counted(notifications, "notification")} and ${counted(leaders.size, "leader")}`
-  const verdict =
-    violations > 0 ? counted(violations, "violation") : undecided.length > 0 ? "Undecided, but no violations" : "No violations"
+  const verdict = { holds: "No violations", violated: counted(violations, "violation"), undecided: "Undecided, but no violations" }[
+    wireVerdict(result)
+  ]
   return [
     ...undecided.map((reason) => `Not checked: ${reason}.`),
     ...(allowedPackets === undefined ? [] : [`The specification allows all ${counted(allowedPackets, "packet")} of the protocol.`]),
@@ -66,5 +71,4 @@ export const resultLines = ({ violations, undecided, packets, notifications, lea
   ]
 }
 
-/** 0 for a result without violations, 1 for violations, 2 if the result is undecided. */
-export const wireExitCode = ({ violations, undecided }: WireResult): number => (violations > 0 ? 1 : undecided.length > 0 ? 2 : 0)
+export const wireExitCode = (result: WireResult): number => exitCodes[wireVerdict(result)]

@@ -1,4 +1,5 @@
 /** The command `zoocheck audit diff`. */
+import { exitCodes } from "../../base/verdict.ts"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -37,7 +38,7 @@ export const runDiff = async (
       steps.end,
     )
     await out(json ? `${JSON.stringify(report, undefined, 2)}\n` : html ? diffPage(report) : `${diffLines(report).join("\n")}\n`)
-    return report.nodes + report.sessions.length === 0 ? 0 : 1
+    return exitCodes[report.verdict]
   } catch (error) {
     if (!(error instanceof NotAudited)) throw error
     err(`${error.message}\n`)
@@ -78,6 +79,6 @@ export const diffCommand = (finish: (exitCode: number) => void) =>
     ),
   ).pipe(
     Command.withDescription(
-      "Compares two trees, and names the transactions that caused the differences. Exit codes: 0 equal, 1 different, 2 a tree cannot be read",
+      "Compares two trees, and names the transactions that caused the differences. Exit codes: 0 equal, 1 different, 2 a tree, or a part of it, cannot be read",
     ),
   )

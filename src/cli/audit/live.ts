@@ -1,4 +1,5 @@
 /** The command `zoocheck audit live`. */
+import { exitCodes } from "../../base/verdict.ts"
 import { closeSync, existsSync, openSync, rmSync } from "node:fs"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -13,21 +14,21 @@ import type { Judgement } from "../../audit/live/judging/verdict.ts"
 import { firstOfEach, guarantees } from "../../audit/live/judging/violation.ts"
 import { saveHistory } from "../../audit/live/history-file.ts"
 import { checkedPage, livePage } from "../../audit/live/page.ts"
-import { checkedJson, checkedLines, exitCodeOf, liveJson, liveLines, withAccepted } from "../../audit/live/report.ts"
+import { checkedJson, checkedLines, liveJson, liveLines, liveVerdict, withAccepted } from "../../audit/live/report.ts"
 import { addressesIn, auditLive } from "../../audit/live/run.ts"
 import { judgeFile } from "../../audit/live/saved-history.ts"
-import { faultsFrom, type Settings, settingsFrom } from "../../audit/live/settings.ts"
+import { faultsFrom, type Settings, settingsFrom, untilDecided } from "../../audit/live/settings.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { isClientError } from "../../client/failure.ts"
 import { acceptedFlags, accessFlags, flag, securityFrom, toggle } from "./shared-flags.ts"
 import { type Outputs, processSteps, toReader, untilCleaned } from "./terminal.ts"
 
-/** The options that decide which violations and undecided guarantees make the command fail. */
-type VerdictOptions = AcceptedOptions & { readonly strict?: boolean; readonly linearizableSync?: boolean }
+/** The options that decide which violations make the command fail. */
+type VerdictOptions = AcceptedOptions & { readonly linearizableSync?: boolean }
 
 /** Reads the file of accepted differences. `apply` updates it if that is requested, and sets the accepted violations aside. */
 const acceptance = (options: VerdictOptions) => {
-  const { accepted: file, updateAccepted = false, strict = false } = options
+  const { accepted: file, updateAccepted = false } = options
   const before = readAccepted(options)
   const names = new Set(updateAccepted ? Object.keys(guarantees) : before.flatMap((entry) => entry.guarantees ?? []))
   const apply = <A extends Judgement>(found: A) => {
@@ -36,7 +37,7 @@ const acceptance = (options: VerdictOptions) => {
       .map(({ guarantee, what }) => ({ id: `live/${guarantee}`, what, guarantees: [guarantee] }))
     // A run without a violation does not show that its cause is gone, so no entry is removed.
     if (file !== undefined && updateAccepted) writeAccepted(file, before, entries, [])
-    return withAccepted(found, names, strict)
+    return withAccepted(found, names)
   }
   return { names, apply }
 }
@@ -158,7 +159,7 @@ export const runLive = async (
     const audited = await auditLive({
       hosts,
       root,
-      seconds: settings.seconds,
+      ...(settings.seconds === undefined ? untilDecided : { seconds: settings.seconds }),
       clients: settings.clients,
       rate: settings.rate,
       seed: settings.seed,
@@ -194,7 +195,7 @@ export const runLive = async (
     const found = apply(audited)
     await out(json ? liveJson(found) : html ? livePage(found) : `${liveLines(found).join("\n")}\n`)
     if (evidence !== undefined) isSaved = (await saveEvidence(evidence, found.recorded, found, verdictOptions, say)) && isSaved
-    return exitCodeOf(found) || (isSaved ? 0 : 2)
+    return exitCodes[liveVerdict(found)] || (isSaved ? exitCodes.holds : exitCodes.undecided)
   } catch (error) {
     removeFile()
     if (signal.aborted && !(error instanceof NotAudited)) {
@@ -223,7 +224,7 @@ export const runCheck = async (
       isSaved = await saveEvidence(evidence, found.recorded, found, verdictOptions, err)
     else if (evidence !== undefined && found.violations.length > 0)
       err(`--evidence ${evidence}: nothing was written, because ${file} is a history of Jepsen. --html shows the violations as a page`)
-    return exitCodeOf(found) || (isSaved ? 0 : 2)
+    return exitCodes[liveVerdict(found)] || (isSaved ? exitCodes.holds : exitCodes.undecided)
   } catch (error) {
     if (!(error instanceof NotAudited)) throw error
     err(error.message)
@@ -234,7 +235,10 @@ export const runCheck = async (
 const command = (name: string, what: string) => flag(Flag.String(name), `Shell command that ${what}`)
 
 const settingFlags = {
-  seconds: flag(Flag.Finite("seconds"), "Duration of the workload (default: 60)"),
+  seconds: flag(
+    Flag.Finite("seconds"),
+    `Duration of the workload (default: ${untilDecided.seconds}, and then until all guarantees are decided, for at most ${untilDecided.secondsMax / 60} minutes)`,
+  ),
   clients: flag(Flag.Int("clients"), "Number of clients at the same time (default: 10)"),
   rate: flag(Flag.Finite("rate"), "Average number of actions per second of all clients together (default: 200)"),
   seed: flag(Flag.Int("seed"), "Seed of the workload and of the faults (default: 1)"),
@@ -268,7 +272,7 @@ const parameters = {
   settings: settingFlags,
   ...accessFlags,
   ...acceptedFlags,
-  strict: toggle("strict", "End with exit code 2 if the run has hardly exercised a guarantee"),
+  strict: toggle("strict", "No effect: a hardly exercised guarantee always leaves the audit undecided"),
   linearizableSync: toggle(
     "linearizable-sync",
     "Demand a current reply to sync also of a deposed leader and its learners, which Apache ZooKeeper does not promise",

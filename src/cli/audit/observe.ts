@@ -1,4 +1,5 @@
 /** The command `zoocheck audit observe`. */
+import { exitCodes } from "../../base/verdict.ts"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -12,7 +13,7 @@ export type ObserveArguments = Pick<ObserveOptions, "seconds" | "intervalSeconds
   readonly json: boolean
 }
 
-const exitCodes = { equal: 0, different: 1, undecided: 2 } as const
+const verdicts = { equal: "holds", different: "violated", undecided: "undecided" } as const
 
 /** Observes an ensemble, prints the report, and returns the exit code. */
 export const runObserve = async (
@@ -24,7 +25,7 @@ export const runObserve = async (
   try {
     const report = await auditObserve(target, { ...options, progress: steps.show }).finally(steps.end)
     await out(json ? `${JSON.stringify(report, undefined, 2)}\n` : `${observeLines(report).join("\n")}\n`)
-    return exitCodes[report.verdict]
+    return exitCodes[verdicts[report.verdict]]
   } catch (error) {
     if (!(error instanceof NotAudited)) throw error
     err(`${error.message}\n`)

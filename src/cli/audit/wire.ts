@@ -8,7 +8,7 @@ import { auditCapture } from "../../audit/wire/capture/audit-capture.ts"
 import { startWireAudit, type WireEvent, type WireResult } from "../../audit/wire/audit.ts"
 import { type FaultRule, InvalidRule, parseFaultRule, parseFaultRules } from "../../audit/wire/fault-rules.ts"
 import { refusalOf } from "../../audit/wire/observed-run.ts"
-import { comparingLine, eventLines, lastStep, resultLines, startLines, wireExitCode } from "../../audit/wire/text.ts"
+import { comparingLine, eventLines, lastStep, resultLines, startLines, wireExitCode, wireVerdict } from "../../audit/wire/text.ts"
 import { NotAudited } from "../../audit/not-audited.ts"
 import { readNamed } from "../../platform/small-files.ts"
 import { type WireRule, wireRules } from "../../audit/wire/violation.ts"
@@ -116,7 +116,7 @@ export const runWireAudit = (
   const onEvent = (event: WireEvent): void => print(event, eventLines(event))
   const begins = (packets: number): void => print({ event: "comparing", packets }, [comparingLine(packets)])
   const end = (result: WireResult): void => {
-    print({ event: "result", ...result, leaders: Object.fromEntries(result.leaders) }, resultLines(result))
+    print({ event: "result", verdict: wireVerdict(result), ...result, leaders: Object.fromEntries(result.leaders) }, resultLines(result))
     finish(wireExitCode(result))
   }
   const check = (file: string): Effect.Effect<void, NotAudited> =>

@@ -12,7 +12,7 @@ import { opCode } from "../../../src/request/request.ts"
 import { standalone, type TestEnsemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { closeProxies, lacking, listen, refuse } from "./lacking-proxy.ts"
-import { runCommand } from "./run-command.ts"
+import { expectNoViolations, runCommand } from "./run-command.ts"
 
 describe("zoocheck audit live", () => {
   let server: TestEnsemble
@@ -104,13 +104,13 @@ describe("zoocheck audit live", () => {
       (name) => `unchecked   ${name}: refused by ${hosts} (${reason})`,
     )
     expect(out).toContain(`\n${lines.join("\n")}\n`)
-    expect(code).toBe(0)
+    expectNoViolations({ code, out })
   })
 
   it("accepts changes whose result the server does not know", async () => {
     const hosts = await lacking(server.connectString, [opCode.create2], errorCode.operationTimeout, (frame) => frame.includes("/queue/n-"))
     const { code, out } = await runCommand({ hosts })
-    expect([code, out]).toEqual([0, expect.stringContaining("No violations")])
+    expectNoViolations({ code, out })
   })
 
   it("names a missing permission, and uses credentials", async () => {
@@ -126,7 +126,8 @@ describe("zoocheck audit live", () => {
       ),
     ])
     const accepted = await runCommand({ hosts: server.connectString, root: "/closed", settings: { auth: ["ann:secret"] } })
-    expect(accepted).toEqual({ code: 0, err: "", out: expect.stringContaining("No violations") })
+    expectNoViolations(accepted)
+    expect(accepted.err).toBe("")
     expect((await client.getChildren("/closed")).children).toEqual([])
   })
 
@@ -134,7 +135,8 @@ describe("zoocheck audit live", () => {
     const hosts = await lacking(server.connectString, [opCode.exists], errorCode.noAuth, (frame) => frame.readInt32BE(12) === 1)
     // The proxy does not reply to `srvr`, with which the audit looks for the leader for two seconds.
     const { code, out } = await runCommand({ hosts, settings: { seconds: 4, kill: "true", "fault-pause": 0 }, json: true })
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ faults: { kill: 1 } })])
+    expectNoViolations({ code, out })
+    expect(JSON.parse(out)).toMatchObject({ faults: { kill: 1 } })
   })
 
   it("creates no node that it could not delete", async () => {

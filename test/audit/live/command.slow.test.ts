@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
 import { connect } from "../../../src/client/connect.ts"
 import { ensemble, type TestEnsemble } from "../../../src/testing/index.ts"
 import { closeProxies, refuse } from "./lacking-proxy.ts"
-import { runCommand } from "./run-command.ts"
+import { expectNoViolations, runCommand } from "./run-command.ts"
 
 describe("zoocheck audit live", () => {
   let servers: TestEnsemble
@@ -21,36 +21,40 @@ describe("zoocheck audit live", () => {
 
   it("finds no violation in a healthy ensemble, and removes its nodes", async () => {
     const { code, out, err } = await runCommand({ hosts: servers.connectString })
-    expect([err, out, code]).toEqual([
-      "",
-      expect.stringMatching(/^servers .*\nsessions +\d.*\n[^]*\nNo violations of (?:\d+ of )?the \d+ guarantees.*\.\n$/),
-      0,
-    ])
+    expect([err, out]).toEqual(["", expect.stringMatching(/^servers .*\nsessions +\d/)])
+    expectNoViolations({ code, out })
     expect(await rootNodes()).toEqual(["zookeeper"])
   })
 
   it("divides a long audit into rounds", async () => {
     const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 4 }, roundSeconds: 2, json: true })
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: 2 })])
+    expectNoViolations({ code, out })
+    expect(JSON.parse(out)).toMatchObject({ rounds: 2 })
     expect(await rootNodes()).toEqual(["zookeeper"])
   })
 
   it("divides an audit with many replies into rounds", async () => {
     const { code, out } = await runCommand({ hosts: servers.connectString, settings: { seconds: 2 }, entriesMax: 1, json: true })
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: "passed", rounds: 2 })])
+    expectNoViolations({ code, out })
+    expect(JSON.parse(out)).toMatchObject({ rounds: 2 })
+  })
+
+  it("is undecided if none of its faults has begun", async () => {
+    const { code, out } = await runCommand({ hosts: servers.connectString, settings: { kill: "true", "fault-pause": 86_400 } })
+    expect([code, out]).toEqual([2, expect.stringContaining("undecided: no fault has begun")])
   })
 
   it("does not wait for the next action of slow clients", async () => {
     const settings = { seconds: 1, clients: 100, rate: 1, timeout: 60 }
     const { code, out } = await runCommand({ hosts: servers.connectString, settings })
-    expect([code, out]).toEqual([0, expect.stringContaining("No violations")])
+    expectNoViolations({ code, out })
   })
 
   it("prints the report even if the history cannot be saved", async () => {
     const { code, out, err } = await runCommand({ hosts: servers.connectString, save: "/dev/full" })
     expect([code, out, err]).toEqual([
       2,
-      expect.stringContaining("No violations"),
+      expect.stringMatching(/no violations/i),
       expect.stringMatching(/^the history could not be saved to \/dev\/full: ENOSPC/),
     ])
   })

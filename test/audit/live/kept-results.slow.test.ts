@@ -12,7 +12,7 @@ import { opCode } from "../../../src/request/request.ts"
 import { standalone, type TestEnsemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
 import { closeProxies, lacking } from "./lacking-proxy.ts"
-import { runCommand } from "./run-command.ts"
+import { expectNoViolations, runCommand } from "./run-command.ts"
 
 /**
  * Replaces the time limits for replies, so that a busy machine does not reach them. The returned function ends all limits that have begun,
@@ -162,8 +162,9 @@ describe("zoocheck audit live", () => {
     await client.create(path, "created by zoocheck audit live")
     await client.create(`${path}/tree-0`)
     const hosts = await lacking(server.connectString, [opCode.delete], errorCode.noAuth, (frame) => frame.includes(path))
-    const { code, err } = await runCommand({ hosts, clean: true })
-    expect([code, err]).toEqual([0, expect.stringMatching(new RegExp(`^${path}, which .* left, could not be removed: .*NoAuth`))])
+    const { err, ...result } = await runCommand({ hosts, clean: true })
+    expectNoViolations(result)
+    expect(err).toMatch(new RegExp(`^${path}, which .* left, could not be removed: .*NoAuth`))
     await client.delete(path, { recursive: true })
   })
 })

@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import type { Lie } from "../../../properties/campaigns/audit/lies/lie.ts"
 import { lies } from "../../../properties/campaigns/audit/lies/lies.ts"
 import { openLyingProxies } from "../../../properties/campaigns/audit/lies/proxy.ts"
+import { expectNoViolations } from "./run-command.ts"
 import { runLive } from "../../../src/cli/audit/live.ts"
 import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { ensemble } from "../../../src/testing/index.ts"
@@ -59,5 +60,6 @@ it.each([
 })
 
 it("finds nothing without a lie", async () => {
-  expect(await auditThrough(undefined)).toEqual({ code: 0, text: expect.stringContaining("No violations") })
+  const { code, text } = await auditThrough(undefined)
+  expectNoViolations({ code, out: text })
 })

@@ -6,7 +6,7 @@ import { runAnswers } from "../../../src/cli/audit/run-answers.ts"
 import { noSteps } from "../../../src/cli/audit/terminal.ts"
 import { ensemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
-import { runCommand } from "./run-command.ts"
+import { expectNoViolations, runCommand } from "./run-command.ts"
 
 afterEach(() => vi.unstubAllEnvs())
 
@@ -19,7 +19,8 @@ it("logs in with the properties of zkCli.sh", async () => {
   expect(await runCommand({ hosts })).toMatchObject({ code: 2, err: expect.stringContaining("the server requires SASL") as unknown })
   vi.stubEnv("CLIENT_JVMFLAGS", `-Djava.security.auth.login.config=${file}`)
   const { code, out, err } = await runCommand({ hosts })
-  expect([code, out, err]).toEqual([0, expect.stringContaining("No violations"), ""])
+  expectNoViolations({ code, out })
+  expect(err).toBe("")
   const ignored = { out: async () => undefined, err: () => undefined, steps: noSteps }
   expect(await runAnswers({ target: hosts, case: "permissions/digest", timeout: 60 }, ignored)).toBe(0)
 })

@@ -11,7 +11,7 @@ import { tlsOptionsFrom } from "../../../src/cli/shell/security.ts"
 import { connect } from "../../../src/client/index.ts"
 import { ensemble, type TestEnsemble } from "../../../src/testing/index.ts"
 import { newFolder } from "../../apache/servers.ts"
-import { runCommand } from "./run-command.ts"
+import { expectNoViolations, runCommand } from "./run-command.ts"
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../../server/client-port/fixtures/${name}`, import.meta.url))
 
@@ -56,7 +56,8 @@ describe("zoocheck audit live with TLS", () => {
 
   it("finds no violation, and removes its nodes", async () => {
     const { code, out, err } = await runCommand({ hosts, clientConfiguration: properties(secure) })
-    expect([code, out, err]).toEqual([0, expect.stringMatching(/^servers .*localhost[^]*No violations/), ""])
+    expectNoViolations({ code, out })
+    expect([out, err]).toEqual([expect.stringMatching(/^servers .*localhost/), ""])
     await using client = await connect(servers.connectString)
     await client.sync()
     expect((await client.getChildren("/")).children).toEqual(["zookeeper"])

@@ -3,6 +3,8 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { writeAccepted } from "../../../src/audit/accepted.ts"
+import { inapplicableWithout, notForJepsen } from "../../../src/audit/live/exercise.ts"
+import { liveVerdict, summaryOf } from "../../../src/audit/live/report.ts"
 import { runCheck } from "../../../src/cli/audit/live.ts"
 import { newFolder } from "../../apache/servers.ts"
 
@@ -34,19 +36,33 @@ it("reports a session that a server has silently replaced", async () => {
 
 it("names the guarantees that a run has hardly exercised", async () => {
   const [code, text] = await check("0xa")
-  expect([code, text]).toEqual([0, expect.stringContaining("No violations of 0 of the 23 guarantees; 23 undecided.")])
+  expect([code, text]).toEqual([
+    2,
+    expect.stringContaining("Undecided: no violations, but the run is too short for 23 of the 23 guarantees."),
+  ])
   expect(text).toMatch(/^undecided: WatchBeforeState, .*: the run has 0 of 20 necessary watch events$/m)
-  expect(await check("0xa", { strict: true })).toEqual([2, text])
+})
+
+it("needs only the guarantees that apply", () => {
+  const after = (operations: number) => ({
+    violations: [],
+    undecided: [],
+    exercised: { "completed operations": operations },
+    inapplicable: notForJepsen,
+  })
+  expect([after(99), after(100)].map(liveVerdict)).toEqual(["undecided", "holds"])
+  expect(summaryOf(after(100))).toBe("No violations of the 2 guarantees that apply.")
+  expect(inapplicableWithout(["multis", "syncs", "ttls"])).toEqual(["MultiIsAtomic", "ReadsAfterSync"])
 })
 
 it("accepts violations with a file that it has written", async () => {
   const accepted = join(newFolder(), "accepted.json")
-  expect((await check("0xb", { accepted, updateAccepted: true }))[0]).toBe(0)
-  expect(await check("0xb", { accepted })).toEqual([0, expect.stringContaining("accepted: SessionContinues: ")])
+  expect((await check("0xb", { accepted, updateAccepted: true }))[0]).toBe(2)
+  expect(await check("0xb", { accepted })).toEqual([2, expect.stringContaining("accepted: SessionContinues: ")])
 })
 
 it.each([
-  ["SessionContinues", 0],
+  ["SessionContinues", 2],
   ["StatsAreExact", 1],
 ])("reads a difference of audit answers that accepts %s", async (guarantee, code) => {
   const accepted = join(newFolder(), "accepted.json")

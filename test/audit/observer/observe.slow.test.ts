@@ -67,9 +67,10 @@ describe("zoocheck audit observe", () => {
     const { status, stdout, stderr } = await observe(servers.connectString, { seconds: 10, intervalSeconds: 1, json: true })
     over.abort()
     expect(await writes).toBeGreaterThan(0)
-    expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
+    expect({ status, stderr }).toEqual({ status: 2, stderr: "" })
     const report = JSON.parse(stdout) as ObserveReport
-    expect(report).toMatchObject({ verdict: "equal", leaders: [{ epoch: 1, digestDiffersSince: null }], hidden: ["/a2"], unnamed: 0 })
+    expect(report.summary).toBe("Undecided: the readable nodes are equal, but some paths could not be compared.")
+    expect(report).toMatchObject({ verdict: "undecided", leaders: [{ epoch: 1, digestDiffersSince: null }], hidden: ["/a2"], unnamed: 0 })
     expect(report.servers.map(({ comparisons }) => comparisons > 1)).toEqual([true, true, true])
 
     await client.sync()

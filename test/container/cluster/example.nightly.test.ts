@@ -201,9 +201,7 @@ describe("Kubernetes", { timeout, ...needsCluster() }, () => {
     // The DNS cache also remembers that a name was missing before its pod existed.
     for (const name of names) await until(async () => (await run(`getent hosts ${name} || true`)) !== "")
     const hosts = names.map((name) => `${name}:2181`)
-    const report = await run(
-      `${executable} audit live ${hosts.join()} --faults kubernetes --linearizable-sync --seconds 90 --timeout 300 --quiet`,
-    )
+    const report = await run(`${executable} audit live ${hosts.join()} --faults kubernetes --linearizable-sync --timeout 300 --quiet`)
     print(report)
     expect(await identities()).not.toBe(before)
   })

@@ -1,11 +1,12 @@
 /** `npm run campaign -- answers`: runs the suite of `zoocheck audit answers` against Apache ZooKeeper, zoocheck, and ensembles of both. */
+import { combinedVerdict, exitCodes, type Verdict } from "../../../../src/base/verdict.ts"
 import { apache } from "../tools/product.ts"
 import { allAreas } from "../../../../src/audit/answers/cases.ts"
 import { decoded } from "../../../../src/audit/answers/encoding.ts"
 import { generated } from "../../../../src/audit/answers/generator.ts"
 import { withoutExcluded } from "../../../../src/audit/answers/features.ts"
 import { networkTarget } from "../../../../src/audit/answers/network.ts"
-import { exitCodeOf, reportLines } from "../../../../src/audit/answers/report.ts"
+import { reportLines, suiteVerdict } from "../../../../src/audit/answers/report.ts"
 import { runSuite, type SuiteOptions, type SuiteResult } from "../../../../src/audit/answers/suite.ts"
 import { NotAudited } from "../../../../src/audit/not-audited.ts"
 import { integer, oneOf, randomSeed, runCommand, say, seedOption, text, UsageError } from "../../../engine/options.ts"
@@ -49,7 +50,7 @@ every server.
     path: text("P", "plays only this conversation from a report, or the generated one with this number; needs --role and --seed"),
   },
   notes: `Needs Apache ZooKeeper: version 3.8.0 of Debian's package zookeeper, or the jars in ZOOCHECK_APACHE_CLASSPATH.
-Exit codes: 0 no difference; 1 a difference; 2 invalid usage, or Apache ZooKeeper is missing.`,
+Exit codes: 0 no difference; 1 a difference; 2 the suite is undecided, invalid usage, or Apache ZooKeeper is missing.`,
 }
 
 /** The conversation that `--path` selects. Paths of fast-check begin with the number of their run. */
@@ -61,17 +62,18 @@ const selectedBy = (path: string, seed: number) => {
   }
 }
 
-const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "seed" | "seconds" | "replay">): Promise<boolean> => {
+const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "seed" | "seconds" | "replay">): Promise<Verdict> => {
   const servers = await startServers(role)
   try {
     const only = replay && (await withoutExcluded(replay, servers.profile.exclusions)).conversation
     const result = await compare(servers, { seed, seconds, replay: only })
     // A difference that does not occur again can be a race in a server.
-    if (exitCodeOf(result) !== 0 || result.unrepeated.length > 0) {
-      say(findingLine(`DIFFERENCE in the role ${role}`))
+    const verdict = result.unrepeated.length > 0 ? "violated" : suiteVerdict(result)
+    if (verdict !== "holds") {
+      say(verdict === "violated" ? findingLine(`DIFFERENCE in the role ${role}`) : `undecided in the role ${role}`)
       const repeat = (conversation: string) => `npm run campaign -- answers --role ${role} --seed ${seed} --path ${conversation}`
       for (const line of reportLines({ ...result, profile: servers.profileName, seed, repeat })) say(line)
-      return false
+      return verdict
     }
     const { conversations, steps } = result.generated
     const counts = [result.rows.length, conversations, steps].map((count) => count.toLocaleString("en-US"))
@@ -82,7 +84,7 @@ const play = async (role: Role, { seed, seconds, replay }: Pick<SuiteOptions, "s
         ? "  zoocheck can start with the files of every server, and their digests are correct"
         : findingLine(`  WRONG: ${fault}`),
     )
-    return fault === undefined
+    return fault === undefined ? "holds" : "violated"
   } finally {
     await servers.stop()
   }
@@ -97,6 +99,8 @@ export const answers = (args: readonly string[]): Promise<number> =>
     if (path !== undefined && (role === undefined || options.seed === undefined)) throw new UsageError("--path needs --role and --seed")
     const replay = path === undefined ? undefined : selectedBy(path, seed)
     say(`answers, seed ${seed}`)
-    for (const one of role === undefined ? roles : [role]) if (!(await play(one, { seed, seconds, replay }))) return 1
-    return 0
+    const verdicts: Verdict[] = []
+    for (const one of role === undefined ? roles : [role])
+      if (!verdicts.includes("violated")) verdicts.push(await play(one, { seed, seconds, replay }))
+    return exitCodes[combinedVerdict(verdicts)]
   })

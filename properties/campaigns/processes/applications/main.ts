@@ -1,4 +1,5 @@
 /** `npm run campaign -- applications`: tests applications that use ZooKeeper, and kills the leader of their servers. */
+import { conclusionOf } from "../../../engine/judgement.ts"
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
@@ -27,7 +28,7 @@ leader is killed and restarted. The application must continue, and no acknowledg
   },
   notes: `The applications are downloaded with Maven, pip, Go and Cargo, and kept in the user's cache folder. An application is skipped if it cannot be
 downloaded or needs a program that is not installed. The reason is printed.
-Exit codes: 0 all applications that ran have passed; 1 one has failed; 2 invalid usage, or all were skipped.`,
+Exit codes: 0 all applications have passed; 1 one has failed; 2 one was skipped, or invalid usage.`,
 })
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
@@ -73,12 +74,11 @@ const runAll = async (
   const outcomes: Outcome[] = []
   for (const application of wanted) outcomes.push(await runOne(application, faults, logs, withinMs, interrupted))
   const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length
-  if (count("skipped") === wanted.length) {
-    say("all applications were skipped")
-    return 2
-  }
   say(`${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped`)
-  return count("failed") === 0 ? 0 : 1
+  const skipped = wanted.flatMap(({ name }, at) => (outcomes[at] === "skipped" ? [`${name} was skipped; --only selects the others`] : []))
+  const { lines, exitCode } = conclusionOf(count("failed"), skipped)
+  lines.forEach(say)
+  return exitCode
 }
 
 export const runApplications = (args: readonly string[], all: readonly Application[] = applications): Promise<number> =>

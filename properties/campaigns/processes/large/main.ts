@@ -1,4 +1,5 @@
 /** `npm run campaign -- large`: restarts an ensemble with a large tree, and synchronizes two servers while clients write. */
+import { conclusionOf } from "../../../engine/judgement.ts"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -6,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { ask, statusOf } from "../../../../src/audit/live/clients/status.ts"
 import { type Client, connect } from "../../../../src/client/index.ts"
 import { ensemble } from "../../../../src/testing/index.ts"
-import { decimal, jsonFlag, runCommand, UsageError } from "../../../engine/options.ts"
+import { decimal, jsonFlag, runCommand, say, UsageError } from "../../../engine/options.ts"
 import { findingLine } from "../../../engine/report/log-line.ts"
 import { startWriters, type Written } from "./writers.ts"
 
@@ -200,7 +201,7 @@ much memory for the tree or answers ruok too late.`,
     json: jsonFlag,
   },
   notes: `Needs Linux.
-Exit codes: 0 no violation; 1 a violation; 2 invalid usage.`,
+Exit codes: 0 no violation; 1 a violation; 2 no write was acknowledged, or invalid usage.`,
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
@@ -214,7 +215,6 @@ const textOf = ({ nodes, treeBytes, steps, servers, acknowledged, wrong }: Await
         `server ${id}: memory up to ${memoryRatio.toFixed(1)} times the size of the tree; slowest reply to ruok after ${seconds(longestMs)}`,
     ),
     ...(wrong.length === 0 ? ["all acknowledged writes are on every server"] : wrong.map((what) => findingLine(`WRONG: ${what}`))),
-    "",
   ].join("\n")
 
 export const large = (args: readonly string[]): Promise<number> =>
@@ -222,6 +222,7 @@ export const large = (args: readonly string[]): Promise<number> =>
     if (process.platform !== "linux") throw new UsageError("this campaign reads the memory of the servers from /proc, so it needs Linux")
     const said = (line: string): void => void (json || process.stderr.write(`${line}\n`))
     const report = await playLarge(gib * 2 ** 30, bytes, said)
-    process.stdout.write(json ? `${JSON.stringify(report)}\n` : textOf(report))
-    return report.wrong.length === 0 ? 0 : 1
+    const conclusion = conclusionOf(report.wrong.length, report.acknowledged === 0 ? ["no write was acknowledged"] : [])
+    say(json ? JSON.stringify({ ...conclusion.json, ...report }) : [textOf(report), ...conclusion.lines].join("\n"))
+    return conclusion.exitCode
   })

@@ -1,4 +1,6 @@
 /** `npm run campaign -- memory`: three servers in small containers, with loads that fit and loads that exceed the limits. */
+import { combinedVerdict, exitCodes, type Verdict } from "../../../../src/base/verdict.ts"
+import { conclusionOf } from "../../../engine/judgement.ts"
 import { spawnSync } from "node:child_process"
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -140,6 +142,7 @@ const startBystander = (server: Server, onLoss: (reason: string) => void): Promi
 
 const playStages = async (servers: readonly Server[], stages: readonly Stage[], seconds: number) => {
   const wrong = new Set<string>()
+  const gaps: string[] = []
   const reached: LoadName[] = []
   const followers = servers.filter(({ isLeader }) => !isLeader).slice(0, servers.length >> 1)
   const targetsOf = ({ only }: Load) =>
@@ -177,7 +180,7 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
     const isFull = reached.map((earlier): Load => loads[earlier]).some(({ fillsMemory }) => fillsMemory)
     const isReached = (server: Server): boolean => load.isReached(server, notes) || (isFull && isTurnedAway(server, notes))
     if (await waitFor(() => servers.some(isReached))) reached.push(name)
-    else wrong.add(`the load ${name} has not reached its limit`)
+    else gaps.push(`the load ${name} has not reached its limit`)
   }
   for (const stage of stages) await Promise.all(stage.map(drive))
   await pause(1000 * seconds)
@@ -196,7 +199,7 @@ const playStages = async (servers: readonly Server[], stages: readonly Stage[], 
   for (const [at, { id, metric, log }] of steady.entries())
     if (metric("looking_count") !== looked[at] && !all.some(({ endsLead }) => endsLead))
       wrong.add(`server ${id} has looked for a leader: ${/(?:lost its|resigned).*/.exec(log())?.[0] ?? ""}`)
-  return { peakMib: servers.map(({ peakMib }) => peakMib()), countedMib, mntrMs, reached, wrong: [...wrong] }
+  return { peakMib: servers.map(({ peakMib }) => peakMib()), countedMib, mntrMs, reached, wrong: [...wrong], gaps }
 }
 
 /** Plays one row with a new ensemble. */
@@ -217,9 +220,14 @@ const playRow = async (stages: readonly Stage[], setup: Setup, seconds: number) 
 }
 
 /** The text of a row's line, and its fields for `--json`. */
-type Report = { readonly text: string; readonly wrong?: readonly string[]; readonly [field: string]: unknown }
+type Report = {
+  readonly text: string
+  readonly wrong?: readonly string[]
+  readonly gaps?: readonly string[]
+  readonly [field: string]: unknown
+}
 
-const skippedFor = (reason: string): Report => ({ text: `skipped: ${reason}`, skipped: reason })
+const skippedFor = (reason: string): Report => ({ text: "skipped", skipped: reason, gaps: [reason] })
 
 const reportExcess = async (row: string, seconds: number): Promise<Report> => {
   const setup = setups[row] ?? {}
@@ -252,28 +260,29 @@ const command = {
   usage: "npm run campaign -- memory [options]",
   about: `Tells three servers that their containers have ${containerMib} MiB. They must serve ordinary loads without an error. Then clients
 exceed the limits, one by one and together. The campaign fails if a server closes a client that keeps sending and reading, needs more
-memory, ends, or looks for a leader, or if a load does not reach its limit.`,
+memory, ends, or looks for a leader.`,
   options: {
     row: someOf("loads", rowNames, "all"),
     seconds: integer("time for which a load continues at its limit", 1, 5),
     json: jsonFlag,
   },
   notes: `Needs Linux with user namespaces, and 13,000 open files. The ordinary loads need iproute2, and the rows with tickets a KDC of MIT Kerberos.
-Exit codes: 0 no violation; 1 a violation; 2 invalid usage.`,
+Exit codes: 0 no violation; 1 a violation; 2 a row is skipped, a load does not reach its limit, or invalid usage.`,
 }
 
 export const memory = (args: readonly string[]): Promise<number> =>
   runCommand(args, command, async ({ row: names = rowNames, seconds, json }) => {
     if (process.constrainedMemory() !== containerMib * mebibyte)
       return spawnSync("unshare", [...containedNode(containerMib), ...process.argv.slice(1)], { stdio: "inherit" }).status ?? 2
-    let code = 0
+    const verdicts: Verdict[] = []
     for (const row of names) {
       const ordinary = ordinaryNames.find((name) => name === row)
       const { text, ...report } = await (ordinary ? reportOrdinary(ordinary) : reportExcess(row, seconds))
-      const { wrong = [] } = report
-      const lines = [`${row.padEnd(15)} ${text}`, ...wrong.map((what) => findingLine(`WRONG: ${what}`))]
-      process.stdout.write(`${json ? JSON.stringify({ row, ...report }) : lines.join("\n")}\n`)
-      if (wrong.length > 0) code = 1
+      const { wrong = [], gaps = [] } = report
+      const conclusion = conclusionOf(wrong.length, gaps)
+      const lines = [`${row.padEnd(15)} ${text}`, ...wrong.map((what) => findingLine(`WRONG: ${what}`)), ...conclusion.lines]
+      process.stdout.write(`${json ? JSON.stringify({ row, ...report, ...conclusion.json }) : lines.join("\n")}\n`)
+      verdicts.push(conclusion.verdict)
     }
-    return code
+    return exitCodes[combinedVerdict(verdicts)]
   })

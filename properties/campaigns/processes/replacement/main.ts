@@ -1,4 +1,5 @@
 /** `npm run campaign -- replacement`: replaces the servers of a running ensemble of Apache ZooKeeper by zoocheck, and back. */
+import { conclusionOf } from "../../../engine/judgement.ts"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -260,7 +261,7 @@ the longest pause of each replacement: the longest time without an acknowledged 
     json: jsonFlag,
   },
   notes:
-    "Exit codes: 0 no acknowledged write is missing; 1 some are missing, or a server failed; 2 invalid usage, or Apache ZooKeeper is missing.",
+    "Exit codes: 0 no acknowledged write is missing; 1 some are missing, or a server failed; 2 no write was acknowledged, invalid usage, or Apache ZooKeeper is missing.",
 }
 
 const medianOf = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
@@ -283,7 +284,6 @@ const textOf = ({ replacements, acknowledged, ends, missing }: Awaited<ReturnTyp
     ...[...new Set(ends.map(({ way }) => way))].map((way) => endOf(way, ends)),
     `${acknowledged.toLocaleString("en-US")} writes acknowledged, ${missing.length === 0 ? "all of them on every server" : `${missing.length} missing`}`,
     ...missing.slice(0, 20),
-    "",
   ].join("\n")
 
 export const replacement = (args: readonly string[]): Promise<number> =>
@@ -305,6 +305,7 @@ export const replacement = (args: readonly string[]): Promise<number> =>
       kerberos,
       say: (line) => void process.stderr.write(`${line}\n`),
     }).finally(kerberos?.stop)
-    process.stdout.write(json ? `${JSON.stringify(report)}\n` : textOf(report))
-    return report.missing.length === 0 ? 0 : 1
+    const conclusion = conclusionOf(report.missing.length, report.acknowledged === 0 ? ["no write was acknowledged"] : [])
+    process.stdout.write(`${json ? JSON.stringify({ ...conclusion.json, ...report }) : [textOf(report), ...conclusion.lines].join("\n")}\n`)
+    return conclusion.exitCode
   })

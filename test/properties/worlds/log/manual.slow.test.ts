@@ -18,9 +18,10 @@ const campaignWith = (text: string, ...options: readonly string[]) => {
 describe("the adapter of the manual", needs("python", spawnSync("python3", ["--version"]).status === 0), () => {
   it("violates nothing with one server, but passes only after 1,000 runs", async () => {
     const { code, out } = await campaignWith(source, "--servers", "1", "--seconds", "1", "--json")
-    const { runs, verdict } = JSON.parse(out) as { runs: number; verdict: string }
-    const [expected, words] = runs < 1000 ? [2, "runs, but 1,000 are needed"] : [0, "no property is violated by"]
-    expect([code, verdict]).toEqual([expected, expect.stringContaining(words)])
+    const { runs, verdict, gaps } = JSON.parse(out) as { runs: number; verdict: string; gaps: string[] }
+    expect([code, verdict, gaps[0]]).toEqual(
+      runs < 1000 ? [2, "undecided", `it has ${runs} of 1,000 necessary runs`] : [0, "holds", undefined],
+    )
   })
 
   it("loses a value without Sync", async () => {
