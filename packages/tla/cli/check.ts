@@ -2,6 +2,9 @@
 import { randomInt } from "node:crypto"
 import { availableParallelism } from "node:os"
 import type { Cause } from "../src/explanation/cause.ts"
+import { actionUses } from "../src/explore/action-counts.ts"
+import type { CheckResult } from "../src/explore/result.ts"
+import { formatLocation } from "../src/error.ts"
 import { counted } from "../src/plural.ts"
 import type { Spec } from "../src/spec.ts"
 import { readArguments } from "./arguments.ts"
@@ -103,9 +106,20 @@ const reportAll = (run: SearchRun, spec: Spec, given: CheckArguments, printer: P
   return run.isInterrupted ? exitCodes.interrupted : exitCode
 }
 
+/** The properties hold for an action that never happens, even if it is wrong. The exit code stays that of TLC. */
+const withIdleActions = (result: CheckResult): CheckResult => {
+  const isComplete = result.outcome._tag === "Holds" && result.distinct > 0 && result.queue === 0
+  const idle = isComplete ? actionUses(result.coverage).filter(({ isTaken }) => !isTaken) : []
+  return {
+    ...result,
+    warnings: [...result.warnings, ...idle.map(({ name, at }) => `${formatLocation(at)}: the action ${name} is never enabled`)],
+  }
+}
+
 /** Searches all states, and prints the result. Returns the exit code. */
 const checkSpec = (spec: Spec, given: CheckArguments, printer: Printer): number => {
-  const run = searchStates(spec, given, printer)
+  const searched = searchStates(spec, given, printer)
+  const run = { ...searched, result: withIdleActions(searched.result) }
   const { result, hasInitialStates } = run
   const cause = spec.causeOf(result)
   const exitCode = result.violations.length === 0 ? reportOutcome(run, cause, spec, given, printer) : reportAll(run, spec, given, printer)

@@ -53,21 +53,34 @@ const printGap = (gap: Gap, printer: Printer): void => {
   printer.line(`The constants are\n${stateText(values, printer)}\n`)
 }
 
-/** The exit code, which is 0 only if every theorem is proved, from assumptions that are not known to be contradictory. */
-export const exitCodeOf = ({ gaps, theory, isContradictory }: Proof): number => {
-  if (gaps.some(({ example }) => example !== null)) return exitCodes.safety
-  if (isContradictory) return exitCodes.assumption
-  return gaps.length > 0 || theory.theorems.skipped.length > 0 ? exitCodes.general : exitCodes.success
-}
-
 const theoremForms =
   "Write Spec => []Inv with the same Spec in all theorems, or Inv => Safety where Inv consists of all invariants, in a module that has all assumptions."
 
 /** The reasons other than gaps for which a module is not proved. */
-const objectionsTo = ({ theory, isContradictory }: Proof): readonly string[] => [
+const objectionsTo = ({ theory, isContradictory, idle }: Proof): readonly string[] => [
   ...theory.theorems.skipped.map((at) => `${at}: this theorem is not checked, because of its form or its module. ${theoremForms}`),
   ...(isContradictory ? ["The assumptions and Init contradict each other if no constant set is empty, so a proof says nothing."] : []),
+  ...idle.flatMap(({ name, at, isDisabled }) =>
+    isDisabled
+      ? [`${formatLocation(at)}: the action ${name} is never enabled, or changes nothing. So the proof says nothing about it.`]
+      : [],
+  ),
+  ...new Set(
+    theory.steps.flatMap(({ name, at, frozen }) =>
+      frozen.map(
+        (variable) =>
+          `${formatLocation(at)}: the action ${name} changes ${variable}, but also leaves it UNCHANGED. So it is never enabled if that change has an effect.`,
+      ),
+    ),
+  ),
 ]
+
+/** The exit code, which is 0 only if every theorem is proved, and neither the assumptions nor an action are known to be contradictory. */
+export const exitCodeOf = (proof: Proof): number => {
+  if (proof.gaps.some(({ example }) => example !== null)) return exitCodes.safety
+  if (proof.isContradictory) return exitCodes.assumption
+  return proof.gaps.length + objectionsTo(proof).length > 0 ? exitCodes.general : exitCodes.success
+}
 
 /** The proved conjuncts with their sentences: those of the last theorem, because the others only help to prove it. */
 const provedParts = ({ theory: { promises } }: Proof, sources: readonly Source[]): readonly (readonly [string, string | null])[] =>
@@ -84,6 +97,8 @@ const printProof = (proof: Proof, sources: readonly Source[], printer: Printer):
       "No small constant sets were found that satisfy the assumptions and Init. If these contradict each other, the proof says nothing.",
       severities.warning,
     )
+  for (const { name } of proof.isPossible ? proof.idle : [])
+    printer.message(codes.general, `No small state was found in which the action ${name} is enabled.`, severities.warning)
   for (const [name, text] of provedParts(proof, sources)) printer.line(`${printer.strong(name)}${text === null ? "" : `: ${text}`}`)
   const sorts = [...theory.translator.constants.sorts.keys()].join(", ")
   const scope = sorts === "" ? "" : ` for any size above 0 of ${sorts}`
@@ -105,8 +120,8 @@ const gapJson = (gap: Gap): { readonly [key: string]: unknown } => ({
 /** The page with the first gap that has an example. */
 const pageFor = (module: string, proof: Proof): string => {
   const { gaps } = proof
-  const reason = objectionsTo(proof).join(" ")
-  const gap = gaps.find(({ example }) => example !== null) ?? gaps[0]
+  const reason = [...gaps.map((gap) => `${gapText(gap)}.`), ...objectionsTo(proof)].join(" ")
+  const gap = gaps.find(({ example }) => example !== null)
   const outcome: CheckOutcome =
     gap !== undefined
       ? { _tag: "InvariantViolated", name: gap.conjunct.name }
@@ -143,6 +158,7 @@ export const runProof = async (given: CheckArguments, module: string): Promise<n
           skipped: theory.theorems.skipped,
           isPossible,
           isContradictory,
+          objections: objectionsTo(proof),
         })}\n`,
       )
     if (given.isHtml) standardOutput().write(pageFor(module, proof))

@@ -11,6 +11,7 @@ export type PageResult = Pick<CheckResult, "outcome" | "trace" | "loopsTo" | "ac
   /** Null for random behaviours, which have no complete state graph. */
   readonly distinct: number | null
   readonly diameter: number | null
+  readonly warnings?: readonly string[]
 }
 
 const stepOf = ({ action, parameters, state }: TraceStep): Step => ({
@@ -41,6 +42,7 @@ export const resultPage = (module: string, result: PageResult, cause: Cause | nu
       summary: [
         ...(outcome._tag === "Holds" ? ["No error was found."] : outcome._tag === "NotFinished" ? [outcome.reason] : []),
         ...(distinct === null || diameter === null ? [] : [`${distinct.toLocaleString("en-US")} distinct states, depth ${diameter}.`]),
+        ...(result.warnings ?? []).map((warning) => `Warning: ${warning}`),
       ],
       violations: isViolated ? [{ property: nameOf(result), ...error, ...(cause === null ? {} : { formula: formulaOf(cause) }) }] : [],
       isUndecided: outcome._tag === "NotFinished",

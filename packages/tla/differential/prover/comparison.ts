@@ -85,7 +85,12 @@ const compareModule = async (specimen: Specimen, solver: Solver): Promise<Agreem
   if (theory === null || accepted(() => problemOf(theory, true)) === null) return "refused"
   const verdict = async () => {
     const proof = await prove(spec, (question) => solver({ ...question, steps: Math.min(question.steps, stepsMax) }))
-    return { isProved: exitCodeOf(proof) === 0, isContradictory: proof.isContradictory }
+    // Random actions are often disabled, but the invariant of such a module must still hold.
+    const steps = proof.theory.steps.map((step) => ({ ...step, frozen: [] }))
+    return {
+      isProved: exitCodeOf({ ...proof, idle: [], theory: { ...proof.theory, steps } }) === 0,
+      isContradictory: proof.isContradictory,
+    }
   }
   if (nearMiss === "contradiction" && (await verdict()).isProved) throw new Error("the exit code is 0, with contradictory assumptions")
 

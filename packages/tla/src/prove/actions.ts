@@ -20,17 +20,38 @@ export type Step = {
   readonly choices: readonly { readonly name: string; readonly type: Type }[]
   readonly condition: Formula
   readonly next: State
+  /** The variables that one definition both changes and lists under UNCHANGED. The step is only enabled if the change has no effect. */
+  readonly frozen: readonly string[]
 }
 
-/** A step that is not read completely. `isNamed` is true once the name is final. */
-type Draft = Omit<Step, "condition"> & { readonly conditions: readonly Formula[]; readonly isNamed: boolean }
+/** A step that is not read completely. `isNamed` is true once the name is final. `uses` lists the variables with a next value. */
+type Draft = Omit<Step, "condition" | "frozen"> & {
+  readonly conditions: readonly Formula[]
+  readonly isNamed: boolean
+  readonly uses: readonly { readonly variable: string; readonly isKept: boolean; readonly definition: object | undefined }[]
+}
 
 type Reader = {
   readonly translator: Translator
   readonly types: ReadonlyMap<string, Type>
   /** False for Init, which gives values to variables without `'`. */
   readonly isAction: boolean
+  /** The definition that is being read. */
+  readonly definition?: object
 }
+
+const withUses = ({ definition }: Reader, draft: Draft, variables: readonly string[], isKept: boolean): Draft => ({
+  ...draft,
+  uses: [...draft.uses, ...variables.map((variable) => ({ variable, isKept, definition }))],
+})
+
+const frozenIn = ({ uses }: Draft): readonly string[] =>
+  uses
+    .filter(
+      ({ variable, isKept, definition }) =>
+        !isKept && uses.some((use) => use.isKept && use.variable === variable && use.definition === definition),
+    )
+    .map(({ variable }) => variable)
 
 /** The variable that an expression names: `x` in Init, and `x'` in an action. */
 const assigned = ({ translator, isAction }: Reader, expr: Expr): string | null => {
@@ -99,20 +120,30 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
   if (isAction && node.kind === "apply" && node.name === "UNCHANGED") {
     const [subject] = node.args
     if (subject === undefined || subject.kind === "lambda") throw wrong(node.at, "UNCHANGED needs variables")
+    const kept = unchanged(translator.spec.resolution, subject)
     return [
-      unchanged(translator.spec.resolution, subject).reduce((each, name) => {
-        const value = scope.state.get(name)
-        const given = each.next.get(name)
-        if (value === undefined || given === value) return each
-        if (given === undefined) return { ...each, next: new Map(each.next).set(name, value) }
-        return { ...each, conditions: [...each.conditions, translator.equal(given, value, node.at)] }
-      }, draft),
+      kept.reduce(
+        (each, name) => {
+          const value = scope.state.get(name)
+          const given = each.next.get(name)
+          if (value === undefined || given === value) return each
+          if (given === undefined) return { ...each, next: new Map(each.next).set(name, value) }
+          return { ...each, conditions: [...each.conditions, translator.equal(given, value, node.at)] }
+        },
+        withUses(reader, draft, kept, true),
+      ),
     ]
   }
   const [left, right] = node.kind === "apply" && (node.name === "=" || node.name === "\\in") ? node.args : []
   const name = left === undefined || left.kind === "lambda" ? null : assigned(reader, left)
-  if (node.kind === "apply" && name !== null && right !== undefined && !draft.next.has(name)) {
-    if (node.name === "=") return [withValue(reader, draft, name, translator.value(right, inside()), right.at)]
+  if (node.kind === "apply" && node.name === "=" && name !== null && right !== undefined) {
+    const isKnown = draft.next.has(name)
+    const after = isKnown
+      ? condition(translator.formula(node, inside()))
+      : withValue(reader, draft, name, translator.value(right, inside()), right.at)
+    return [withUses(reader, after, [name], right.kind === "name" && right.name === name)]
+  }
+  if (name !== null && right !== undefined && !draft.next.has(name)) {
     const type = translator.type(right)
     if (type !== null && type.kind !== "element") {
       const choice = { name: translator.variable(name, "").name, type }
@@ -128,7 +159,7 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
   if ((node.kind === "name" || node.kind === "apply") && symbol?.kind === "definition") {
     const { body, scope: inner } = translator.called(node, symbol, inside())
     const named = draft.isNamed ? draft : { ...draft, name: symbol.name, at: symbol.at }
-    return read(reader, body, { ...scope, names: inner.names }, named)
+    return read({ ...reader, definition: symbol }, body, { ...scope, names: inner.names }, named)
   }
   // A condition that compares the two states.
   return [condition(translator.formula(node, inside()))]
@@ -144,12 +175,14 @@ export const readSteps = (reader: Reader, formula: Expr, state: State): readonly
     choices: [],
     conditions: [],
     next: new Map(),
+    uses: [],
     isNamed: !reader.isAction,
   }
   const scope: Scope = { state, next: null, names: new Map() }
-  return read(reader, formula, scope, first).map(({ name, at, parameters, choices, conditions, next }) => {
+  return read(reader, formula, scope, first).map((draft) => {
+    const { name, at, parameters, choices, conditions, next } = draft
     const missing = [...reader.types.keys()].find((each) => !next.has(each))
     if (missing !== undefined) throw wrong(at, `${name} gives no value to ${missing}`, reader.isAction ? `Add UNCHANGED ${missing}.` : null)
-    return { name, at, parameters, choices, condition: and(conditions), next }
+    return { name, at, parameters, choices, condition: and(conditions), next, frozen: frozenIn(draft) }
   })
 }

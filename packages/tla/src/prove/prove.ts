@@ -1,9 +1,10 @@
 // Proves that the invariant of a specification holds for constant sets of any size.
 import type { ResolvedSpec } from "../resolve/resolution.ts"
+import type { Step } from "./actions.ts"
 import { counterexampleTo, interpret, type Example } from "./counterexample.ts"
 import { Instance, type Sizes } from "./instance.ts"
-import { all as forAll, equal, equivalent, call, implies, type Formula } from "./logic.ts"
-import { problemOf, readTheory, type Obligation, type Theory } from "./obligations.ts"
+import { all as forAll, and, equal, equivalent, call, implies, no, not, type Formula } from "./logic.ts"
+import { problemOf, readTheory, type Conjunct, type Obligation, type Theory } from "./obligations.ts"
 import { ask, type Solver } from "./solver.ts"
 import { membershipIn } from "./value.ts"
 
@@ -19,7 +20,12 @@ export type Proof = {
   readonly isPossible: boolean
   /** True if the solver has confirmed that the assumptions and Init contradict each other. Everything follows from them. */
   readonly isContradictory: boolean
+  /** The actions for which no example of a step was found. Empty if there is a gap or a contradiction. */
+  readonly idle: readonly IdleAction[]
 }
+
+/** Such an action preserves every invariant, even if it is wrong. `isDisabled` is true if the solver has confirmed that it takes no step. */
+export type IdleAction = Pick<Step, "name" | "at"> & { readonly isDisabled: boolean }
 
 /** A way to use the solver. */
 type Attempt = {
@@ -37,13 +43,14 @@ const attempts: readonly Attempt[] = [
   { hasRelations: false, hasPatterns: false, steps: 1_000_000 },
 ]
 
-/** The obligations of a theory, and those that the solver cannot confirm. */
+/** The obligations of a theory, or the `given` ones, and those that the solver cannot confirm. */
 export const openObligations = async (
   theory: Theory,
   solver: Solver,
+  given?: readonly Obligation[],
 ): Promise<{ readonly all: readonly Obligation[]; readonly open: readonly Obligation[] }> => {
   const problem = problemOf(theory, true)
-  const all = problem.obligations
+  const all = given ?? problem.obligations
   let open = all
   for (const { hasRelations, hasPatterns, steps } of attempts) {
     if (open.length === 0) break
@@ -100,10 +107,15 @@ const extensionality = ({ translator }: Theory, sort: string, elements: string):
   return forAll([a, b], implies(haveSameMembers, equal(a, b)))
 }
 
+const falsity = ({
+  theorems: {
+    init: { at },
+  },
+}: Theory): Conjunct => ({ name: "FALSE", at, expr: { kind: "boolean", value: false, at } })
+
 /** True if the solver proves that FALSE holds in all initial states. */
 const isContradictory = async (theory: Theory, solver: Solver): Promise<boolean> => {
-  const { translator, theorems } = theory
-  const { at } = theorems.init
+  const { translator } = theory
   const sorts = [...translator.constants.sorts]
   // The solver uses an assumption only for objects that it knows.
   const objects = sorts.map(([sort]) => translator.variable("one", sort))
@@ -115,10 +127,37 @@ const isContradictory = async (theory: Theory, solver: Solver): Promise<boolean>
     ],
     initial: theory.initial.map((step) => ({ ...step, parameters: [...step.parameters, ...objects] })),
     steps: [],
-    invariant: [{ name: "FALSE", at, expr: { kind: "boolean", value: false, at } }],
+    invariant: [falsity(theory)],
     consequences: [],
   }
   return (await openObligations(denial, solver)).open.length === 0
+}
+
+/** The claim that a step never happens. If the step gives new values to variables, it must change one of them to count. */
+const neverHappens = (theory: Theory, step: Step): Obligation => {
+  const same = [...theory.state].flatMap(([name, value]) => {
+    const next = step.next.get(name)
+    return next === undefined || next === value ? [] : [theory.translator.equal(next, value, step.at)]
+  })
+  const condition = same.length === 0 ? step.condition : and([step.condition, not(and(same))])
+  return { step: { ...step, condition }, conjunct: falsity(theory), goal: no }
+}
+
+const hasExample = async (theory: Theory, claims: readonly Obligation[], solver: Solver): Promise<boolean> => {
+  for (const size of [2, 3, 1])
+    for (const claim of claims) if ((await counterexampleTo(theory, claim, sizesOf(theory, size), solver)) !== null) return true
+  return false
+}
+
+/** The actions that take no step from a small state that satisfies the invariant. */
+const idleActions = async (theory: Theory, solver: Solver): Promise<readonly IdleAction[]> => {
+  const idle: IdleAction[] = []
+  for (const { name, at } of new Map(theory.steps.map((step) => [step.name, step])).values()) {
+    const claims = theory.steps.filter((step) => step.name === name).map((step) => neverHappens(theory, step))
+    if (!(await hasExample(theory, claims, solver)))
+      idle.push({ name, at, isDisabled: (await openObligations(theory, solver, claims)).open.length === 0 })
+  }
+  return idle
 }
 
 /** Proves the theorems of the root module, or finds out which step breaks which conjunct. */
@@ -142,5 +181,7 @@ export const prove = async (spec: ResolvedSpec, solver: Solver): Promise<Proof> 
     gaps.push({ step, conjunct, example })
   }
   const isPossible = gaps.length > 0 || (await hasInstance(theory, solver))
-  return { theory, proved, gaps, isPossible, isContradictory: !isPossible && (await isContradictory(theory, solver)) }
+  const isVoid = !isPossible && (await isContradictory(theory, solver))
+  const idle = gaps.length > 0 || isVoid ? [] : await idleActions(theory, solver)
+  return { theory, proved, gaps, isPossible, isContradictory: isVoid, idle }
 }

@@ -21,6 +21,18 @@ const check = (name: string, config: string, options: readonly string[] = []): P
   return zoocheckTla(["Clock", "-config", file, ...options])
 }
 
+it("warns about an action that is never enabled, and keeps the exit code of TLC", async () => {
+  const module = join(folder, "Idle.tla")
+  writeFileSync(
+    module,
+    "---- MODULE Idle ----\nVARIABLE x\nInit == x = 0\nStay == x' = x\nSet == x' = 1 /\\ UNCHANGED x\nNext == Stay \\/ Set\n====",
+  )
+  writeFileSync(join(folder, "Idle.cfg"), "INIT Init NEXT Next")
+  const run = await zoocheckTla([module])
+  expect(run).toMatchObject({ code: 0 })
+  expect(JSON.stringify(run).match(/the action \w+ is never enabled/g)).toEqual(["the action Set is never enabled"])
+})
+
 const counts = /(\d+) states generated, (\d+) distinct states found, (\d+) states left on queue/
 
 /** Configurations with TLC's exit code, a part of its output, and its counts: generated, distinct, on the queue. */

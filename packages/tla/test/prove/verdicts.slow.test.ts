@@ -205,6 +205,13 @@ describe("exit code 0", () => {
       { head: "Type == x \\subseteq Node", inv: "Type", tail: `THEOREM Spec => []Type\nTHEOREM Inv => ${atMostOne}` },
     ],
     ["a consequence of one of two invariants", 255, { tail: "THEOREM Spec => [](x = x)\nTHEOREM Inv => x = x" }],
+    [
+      "an action that the invariant never enables",
+      255,
+      { next: "\\E n \\in Node : n \\in x /\\ x' = {}", inv: "x \\subseteq Node /\\ x = {}" },
+    ],
+    ["an action that can change nothing", 255, { next: "\\E n \\in x : x' = x \\cup {n}" }],
+    ["an assignment beside UNCHANGED", 255, { next: "\\E n \\in Node : x' = x \\cup {n} /\\ UNCHANGED x" }],
     ["a theorem about liveness", 255, { tail: "THEOREM Spec => <>(x = Node)" }],
     ["a theorem with ASSUME and PROVE", 255, { tail: "THEOREM ASSUME Inv PROVE FALSE" }],
     [
