@@ -1,11 +1,11 @@
-/** Finds the expressions in the changed lines of a specification, and observes which of them a search evaluates. */
+/** Finds the expressions in the changed lines of a specification, and observes which of them a search evaluates, and which actions it takes. */
 import { children } from "../src/compile/children.ts"
 import { Probes } from "../src/compile/probes.ts"
 import type { SourceLocation } from "../src/error.ts"
 import { Model } from "../src/model/model.ts"
 import type { Symbol } from "../src/resolve/symbol.ts"
 import { modelOf, Spec } from "../src/spec.ts"
-import type { Expr, Source, Unit } from "../src/syntax/ast.ts"
+import type { Expr, Identifier, Source, Unit } from "../src/syntax/ast.ts"
 import { sourceText } from "../src/syntax/print.ts"
 
 /** Ranges of lines by module name. If lines were only removed, `first` is the line after them and `last` the line before them. */
@@ -13,14 +13,31 @@ export type ChangedLines = Readonly<Record<string, readonly { readonly first: nu
 
 export type ChangedExpression = { readonly at: SourceLocation; readonly text: string; readonly isEvaluated: boolean }
 
+/** A part of an action that refers to the next state. `isTaken` is true if it occurs in a step. */
+export type ActionPart = {
+  readonly at: SourceLocation
+  readonly definition: string
+  readonly text: string
+  readonly isChanged: boolean
+  readonly isTaken: boolean
+}
+
+/** The facts that the probes have recorded. Outer expressions come first. */
+export type Probed = {
+  readonly expressions: readonly ChangedExpression[]
+  readonly actionParts: readonly ActionPart[]
+  /** The checked invariants and properties that use a changed definition. */
+  readonly changedProperties: readonly string[]
+}
+
 const expressionsIn = (unit: Unit): readonly Expr[] => {
   if (unit.kind === "module") return unit.module.units.flatMap(expressionsIn)
   if (unit.kind === "instance") return unit.substitutions.map(({ value }) => (value.kind === "lambda" ? value.body : value))
   return unit.kind === "operator" || unit.kind === "function" || unit.kind === "assume" ? [unit.body] : []
 }
 
-/** The bodies of the definitions that the behaviour and the checks of a model refer to, directly or not. */
-const usedBodies = ({ spec, config }: Model): ReadonlySet<Expr> => {
+/** The bodies of the definitions that these formulas of a model refer to, directly or not. */
+const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)[]): ReadonlySet<Expr> => {
   const used = new Set<Expr>()
   const named = (name: string): Symbol | undefined => spec.root.entries.get(name)?.reference.symbol
   const replacements = new Map(config.overrides.map(({ name, definition }) => [named(name), named(definition)]))
@@ -34,16 +51,12 @@ const usedBodies = ({ spec, config }: Model): ReadonlySet<Expr> => {
     use(spec.resolution.reference(expr)?.symbol)
     children(expr).forEach(visit)
   }
-  for (const root of [config.specification, config.init, config.next, ...config.invariants, ...config.properties])
-    if (root !== null) use(named(root.name))
+  for (const root of roots) if (root !== null) use(named(root.name))
   return used
 }
 
-/** A copy of a specification with probes in the changed lines. After its search, `expressions` lists them, outer ones first. */
-export const withProbes = (
-  plain: Spec,
-  changed: ChangedLines,
-): { readonly spec: Spec; readonly expressions: () => readonly ChangedExpression[] } => {
+/** A copy of a specification with probes in the changed lines and in all actions. Call `probed` after its search. */
+export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec: Spec; readonly probed: () => Probed } => {
   const model = modelOf(plain)
   const modules = [...new Set([model.spec.root.module, ...Array.from(model.spec.modules.values(), ({ module }) => module)])]
   const ranges = new Map(modules.map(({ name, source }) => [source.file, changed[name] ?? []]))
@@ -51,7 +64,9 @@ export const withProbes = (
     ranges.get(at.file)?.some(({ first, last }) => at.line <= last && first <= at.endLine) === true
   const probes = new Probes(isChanged)
   const spec = new Spec(new Model(model.spec, model.config, {}, undefined, model.context.host, probes))
-  const used = usedBodies(model)
+  const { specification, init, next, invariants, properties } = model.config
+  const checks = [...invariants, ...properties]
+  const used = usedBodies(model, [specification, init, next, ...checks])
 
   // An expression without code of its own, such as a temporal formula, counts as evaluated together with its context.
   const list = (expr: Expr, source: Source, isContextEvaluated: boolean): readonly ChangedExpression[] => {
@@ -63,9 +78,22 @@ export const withProbes = (
     ]
     return [{ at: expr.at, text: sourceText(expr, source), isEvaluated: hasRun || parts.some((part) => part.isEvaluated) }, ...parts]
   }
-  const expressions = (): readonly ChangedExpression[] =>
-    modules.flatMap(({ units, source }) =>
-      units.flatMap((unit) => expressionsIn(unit).flatMap((body) => list(body, source, unit.kind === "instance" || used.has(body)))),
-    )
-  return { spec, expressions }
+  const partsIn = (expr: Expr, source: Source, definition: string): readonly ActionPart[] => {
+    const isTaken = probes.isTaken(expr)
+    const inner = [...(expr.kind === "let" ? expr.units.flatMap(expressionsIn) : []), ...children(expr)]
+    const own =
+      isTaken === undefined ? [] : [{ at: expr.at, definition, text: sourceText(expr, source), isChanged: isChanged(expr), isTaken }]
+    return [...own, ...inner.flatMap((child) => partsIn(child, source, definition))]
+  }
+  const bodies = modules.flatMap(({ name, units, source }) =>
+    units.flatMap((unit) =>
+      expressionsIn(unit).map((body) => ({ body, unit, source, definition: unit.kind === "operator" ? unit.name.name : name })),
+    ),
+  )
+  const probed = (): Probed => ({
+    expressions: bodies.flatMap(({ body, unit, source }) => list(body, source, unit.kind === "instance" || used.has(body))),
+    actionParts: bodies.flatMap(({ body, source, definition }) => partsIn(body, source, definition)),
+    changedProperties: checks.filter((check) => [...usedBodies(model, [check])].some(isChanged)).map(({ name }) => name),
+  })
+  return { spec, probed }
 }

@@ -1,10 +1,10 @@
 /** Checks a model, and records the facts that show the effect of an edit. */
 import { type CheckOptions, type ExplainedResult, loadFiles, type SpecFiles } from "../src/index.ts"
-import { type ChangedExpression, type ChangedLines, withProbes } from "./changed-expressions.ts"
+import { type ChangedLines, type Probed, withProbes } from "./changed-expressions.ts"
 import { graphDigest } from "./graph-digest.ts"
 
 /** `graph` is a digest of the state graph. */
-export type EditFacts = { readonly graph: string; readonly expressions: readonly ChangedExpression[] }
+export type EditFacts = Probed & { readonly graph: string }
 
 /** @throws TlaError if the specification cannot be loaded */
 export const checkEdit = async (
@@ -12,8 +12,8 @@ export const checkEdit = async (
   options: CheckOptions,
   changed: ChangedLines,
 ): Promise<ExplainedResult & { readonly edit: EditFacts }> => {
-  const { spec, expressions } = withProbes(await loadFiles(files), changed)
+  const { spec, probed } = withProbes(await loadFiles(files), changed)
   const { onTransition, digest } = graphDigest(spec)
   const result = spec.check({ ...options, onTransition })
-  return { ...result, edit: { graph: digest(), expressions: expressions() }, cause: spec.causeOf(result) }
+  return { ...result, edit: { graph: digest(), ...probed() }, cause: spec.causeOf(result) }
 }

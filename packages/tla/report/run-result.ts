@@ -1,5 +1,6 @@
 /** The progress and the result of a model check, in the same form for this checker and for TLC. */
 import type { Cause } from "../src/explanation/cause.ts"
+import type { ActionUse } from "../src/explore/action-counts.ts"
 import type { Step } from "./steps.ts"
 import type { EditFacts } from "./edit-check.ts"
 import type { Evidence } from "./evidence.ts"
@@ -43,6 +44,8 @@ export type RunResult = {
   readonly cause?: Cause | null
   /** The values that violate the property, if they were asked for. */
   readonly evidence?: Evidence | null
+  /** The actions of the model, if the engine counts their steps. */
+  readonly actions?: readonly ActionUse[]
   /** The effect of an edit on this model, if it was asked for. */
   readonly edit?: EditFacts
 }

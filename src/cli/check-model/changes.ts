@@ -74,23 +74,25 @@ export const concernedAmong = (
   selected: readonly Model[],
   { used, unused, proofs, affected, concerned }: Changes,
   hasMutants: boolean,
-): { readonly chosen: readonly Model[]; readonly notes: readonly string[] } => {
+): { readonly chosen: readonly Model[]; readonly skipped: readonly Model[]; readonly notes: readonly string[] } => {
   if (used.length + unused.length === 0)
     throw new Error("no module or configuration has changed; --since COMMIT compares with an earlier commit")
   const candidates = concerned.filter((model) => selected.includes(model))
   const chosen = candidates.filter((model) => hasMutants || isOrdinary(model) || used.includes(normalize(model.config)))
   const deep = concerned.filter((model) => model.profile === "deep" && !selected.includes(model)).length
-  const mutants = candidates.length - chosen.length
+  const skipped = candidates.filter((model) => !chosen.includes(model))
   const notes = [
     `Changed: ${[...used, ...unused].join(", ")}.`,
     ...(unused.length === 0 ? [] : [`Not checked: ${unused.join(", ")}, which no model uses.`]),
     ...(affected.length === 0 ? [] : [`Also affected, but used by no model: ${affected.join(", ")}; run the tests.`]),
     ...(proofs.length === 0 ? [] : [`Not proved again: ${proofs.join(", ")}; run npm run check:proof, or zoocheck tla -prove FILE.`]),
     ...(deep === 0 ? [] : [`Not checked: ${counted(deep, "deep model")}; add --deep.`]),
-    ...(mutants === 0
+    ...(skipped.length === 0
       ? []
-      : [`Not checked: ${counted(mutants, "model")} with a mutant or an expected violation; add --update, which also renews the counts.`]),
+      : [
+          `Not checked: ${counted(skipped.length, "model")} with a mutant or an expected violation, unless their property has changed; add --update, which also renews the counts.`,
+        ]),
   ]
   if (chosen.length === 0) throw new Error(["the changes concern none of the selected models", ...notes].join("\n"))
-  return { chosen, notes }
+  return { chosen, skipped, notes }
 }

@@ -8,14 +8,16 @@ import * as Result from "effect/Result"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import { TlaError } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
+import { exitCodes } from "../../base/verdict.ts"
 import { dockerEngine } from "../engines/docker.ts"
 import { shellText } from "../engines/tlc-command.ts"
 import { tlcEngine } from "../engines/tlc.ts"
 import { embeddedEngine } from "../engines/embedded.ts"
 import { engineNames, type Engine, type EngineName, type Job } from "../engines/engine.ts"
 import { counterexampleLines } from "./counterexample.ts"
-import { compareGraphs, type EditEffect, effectLines, unevaluatedIn } from "./effect.ts"
+import { type EditEffect, effectGaps, effectLines, examineEdit } from "./effect.ts"
 import { flags, type Input, ownManifest } from "./flags.ts"
+import { idleActions } from "./idle-actions.ts"
 import { differencesInCounts, differencesInVerdict, judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
@@ -41,7 +43,7 @@ const screenOf = (stream: NodeJS.WriteStream) => ({
 const fail = (message: string): Effect.Effect<number> =>
   Effect.sync(() => {
     process.stderr.write(`check:model: ${message}\n`)
-    return 2
+    return exitCodes.undecided
   })
 
 /** Runs a function, and returns its result or the message of its error. */
@@ -61,6 +63,24 @@ const missingFiles = (models: readonly Model[], specDirectory: string): readonly
 const missingFolders = (library: readonly string[], specDirectory: string): readonly string[] =>
   library.filter((folder) => !existsSync(`${join(specDirectory, folder)}/`)).map((folder) => `library: the folder ${folder} does not exist`)
 
+const limitsOf = (input: Input): Job["limits"] => ({
+  maxStates: Option.getOrNull(input.maxStates),
+  maxSeconds: Option.getOrNull(input.timeout),
+  maxMemoryMiB: Option.getOrElse(input.maxMemory, () => defaultMemoryMiB(input.workers)),
+  memoryShare: Option.isNone(input.maxMemory) ? defaultMemoryShare(input.workers) : undefined,
+})
+
+const option = (name: string, values: readonly string[]): string => (values.length === 0 ? "" : ` --${name} ${shellText([values.join()])}`)
+
+/** The command that checks the same edit with one more of a budget; null without budgets. */
+const widerCommand = ({ more, since, module, model }: Input, budgets: readonly string[], suffix: string): string | null => {
+  const budget = budgets.find((name) => !more.includes(name)) ?? budgets[0]
+  if (budget === undefined) return null
+  const edit = Option.isSome(since) ? option("since", [since.value]) : " --changed"
+  // One more fault can make a large model a hundred times larger.
+  return `npm run check:model --${edit}${option("module", module)}${option("model", model)}${suffix} --max-states 200000${option("more", [budget])}`
+}
+
 /** Runs the command. Returns its exit code. */
 export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.Return<number> {
   const manifestPath = resolve(input.manifest)
@@ -77,14 +97,14 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const missingFileLines = [...missingFolders(library, specDirectory), ...missingFiles(selected, specDirectory)]
   if (missingFileLines.length > 0) return yield* fail(missingFileLines.map((line) => `${manifestName}: ${line}`).join("\n"))
   if (manifestPath === ownManifest) refreshCopies(manifest.success)
-  const edited = hasCopies(specDirectory) ? editedCopies(specDirectory, manifest.success) : []
-  if (edited.length > 0) return yield* fail(edited.join("\n"))
+  const copies = hasCopies(specDirectory) ? editedCopies(specDirectory, manifest.success) : []
+  if (copies.length > 0) return yield* fail(copies.join("\n"))
   const isNamed = input.model.length > 0
   const scope = yield* attempt(() => scopeOf(input, selected, models, specDirectory, library))
   if (Result.isFailure(scope)) return yield* fail(scope.failure)
-  const { order, chosen, notes, edit, raise, budgetNames } = scope.success
+  const { order, chosen, skipped, notes, edit, raise, budgetNames } = scope.success
   const derived = new Map<Model, string | undefined>()
-  for (const model of chosen) {
+  for (const model of [...chosen, ...skipped]) {
     const complete = Result.try(() => derivedConfiguration(join(specDirectory, model.config)))
     if (Result.isFailure(complete)) return yield* fail(`${model.config}: ${(complete.failure as Error).message}`)
     derived.set(model, complete.success)
@@ -93,8 +113,6 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   if (input.json && input.html) return yield* fail("--json and --html exclude each other; use one of them")
   const unknownEngine = unknownNames("engine", input.engine, engineNames)
   if (unknownEngine !== null) return yield* fail(unknownEngine)
-  const option = (name: string, values: readonly string[]): string =>
-    values.length === 0 ? "" : ` --${name} ${shellText([values.join()])}`
   const suffix = manifestPath === ownManifest ? "" : ` --manifest ${shellText([manifestName])}`
   const reproduce = ({ model, engine }: Pick<Job, "model" | "engine">): string =>
     reproduceCommand(model, engine, models) + option("more", input.more) + suffix
@@ -103,18 +121,15 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     tlc: () => tlcEngine(process.env),
     docker: () => dockerEngine(dirname(ownManifest)),
   }
-  const requested = [...new Set(input.engine.filter(isEngineName))]
+  const named = input.engine.filter(isEngineName)
+  // Only the embedded engine can tell whether the models have exercised an edit.
+  const requested = [...new Set<EngineName>(edit !== undefined && named.length > 0 ? [...named, "embedded"] : named)]
   const isForChange = edit !== undefined || input.update
   const usual: readonly EngineName[] = isForChange ? ["embedded"] : ["embedded", "tlc"]
   const candidates = (requested.length > 0 ? requested : usual).map((name) => make[name]())
-  const limits = {
-    maxStates: Option.getOrNull(input.maxStates),
-    maxSeconds: Option.getOrNull(input.timeout),
-    maxMemoryMiB: Option.getOrElse(input.maxMemory, () => defaultMemoryMiB(input.workers)),
-    memoryShare: Option.isNone(input.maxMemory) ? defaultMemoryShare(input.workers) : undefined,
-  }
-  const jobsOf = (engines: readonly Engine[]): readonly Job[] =>
-    chosen.flatMap((model) =>
+  const limits = limitsOf(input)
+  const jobsOf = (engines: readonly Engine[], some = chosen): readonly Job[] =>
+    some.flatMap((model) =>
       engines.map((engine) =>
         raise({
           model,
@@ -178,6 +193,14 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const isStopped = outcomes.length < jobs.length
   const remarks = isStopped ? [`Stopped after ${outcomes.length} of ${counted(jobs.length, "run")}.`] : [...notes]
 
+  // A weakened property holds in every ordinary model, but no longer finds its mutants.
+  const edited = new Set(outcomes.flatMap(({ result }) => result.edit?.changedProperties ?? []))
+  const refuting = skipped.filter(({ expected }) => expected.property !== null && edited.has(expected.property))
+  if (refuting.length > 0 && input.more.length === 0 && judge(outcomes, true).verdict === "holds") {
+    screen.write(`Checking ${counted(refuting.length, "model")} that must violate a changed property.\n`)
+    outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
+  }
+
   if (input.update && !isStopped && requested.length === 0 && judge(outcomes).unexpected.length === 0) {
     const tlc = make.tlc()
     const open = outcomes
@@ -186,38 +209,47 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     const repeated = jobsOf([tlc]).filter(({ model }) => open.includes(model))
     if (tlc.readiness._tag === "Ready") outcomes.push(...(yield* run([tlc], repeated)))
   }
-  const judgement = judge(outcomes, isForChange)
-  if (input.update) {
-    const renewed = Result.try(() =>
-      isStopped || judgement.exitCode === 1 ? ["No count was renewed."] : renewCounts(manifestPath, outcomes),
+
+  const gaps = outcomes
+    .filter(({ model }) => isNamed && !ready.some(({ name }) => isAssigned(model, name)))
+    .map(({ model }) => `Not checked: ${model.model}, which needs the engine ${model.engines.join(" or ")}.`)
+  let effect: EditEffect | undefined
+  const embedded = ready.find(({ name }) => name === "embedded")
+  if (edit !== undefined && embedded !== undefined && judge(outcomes, true).verdict === "holds") {
+    screen.write(`Comparing the state graphs with those at ${edit.commit}.\n`)
+    const formerJobs = new Map(jobsOf([embedded]).map((job) => [job.model, edit.formerJob(job)]))
+    const found = yield* examineEdit(outcomes, input.workers, (model) => {
+      const job = formerJobs.get(model)
+      return job === undefined ? Effect.undefined : runJob(raise(job), embedded, () => undefined)
+    })
+    const unevaluated = [...found.unevaluated, ...edit.unloaded]
+    const isOpen = unevaluated.length + found.neverEnabled.length > 0 || found.sameGraphs === true
+    const budgets = isOpen ? yield* Effect.promise(budgetNames) : []
+    effect = { ...found, unevaluated, next: widerCommand(input, budgets, suffix) }
+    remarks.push(...effectLines(effect, edit.commit, budgets))
+    gaps.push(...effectGaps(effect))
+  } else if (edit === undefined && embedded !== undefined && judge(outcomes).unexpected.length === 0) {
+    const searches = new Map(jobsOf([embedded]).map((job) => [job.model, { ...job, changedLines: {}, isGraphOnly: true }]))
+    const idle = yield* idleActions(outcomes, models, { specDirectory, library }, (model) =>
+      runJob(searches.get(model)!, embedded, () => undefined),
     )
+    gaps.push(...idle.gaps)
+    remarks.push(...idle.notes)
+  }
+  const judgement = judge(outcomes, isForChange, gaps)
+  if (input.update) {
+    // With renewed counts, later checks would not notice a disabled action.
+    const isRefused = isStopped || judgement.verdict === "violated" || gaps.length > 0
+    const renewed = Result.try(() => (isRefused ? ["No count was renewed."] : renewCounts(manifestPath, outcomes)))
     if (Result.isFailure(renewed)) return yield* fail(`cannot renew the counts: ${(renewed.failure as Error).message}`)
     remarks.push(...renewed.success)
   }
 
-  let effect: EditEffect | undefined
-  const embedded = ready.find(({ name }) => name === "embedded")
-  if (edit !== undefined && embedded !== undefined && judgement.exitCode === 0) {
-    screen.write(`Comparing the state graphs with those at ${edit.commit}.\n`)
-    const formerJobs = new Map(jobsOf([embedded]).map((job) => [job.model, edit.formerJob(job)]))
-    const graphs = yield* compareGraphs(outcomes, input.workers, (model) => {
-      const job = formerJobs.get(model)
-      return job === undefined ? Effect.undefined : runJob(raise(job), embedded, () => undefined)
-    })
-    const unevaluated = [...unevaluatedIn(outcomes), ...edit.unloaded]
-    const budgets = unevaluated.length > 0 || graphs.sameGraphs === true ? yield* Effect.promise(budgetNames) : []
-    const budget = budgets.find((name) => !input.more.includes(name)) ?? budgets[0]
-    const since = Option.isSome(input.since) ? option("since", [edit.commit]) : " --changed"
-    // One more fault can make a large model a hundred times larger.
-    const again = `npm run check:model --${since}${option("module", input.module)}${option("model", input.model)}${suffix} --max-states 200000`
-    effect = { unevaluated, ...graphs, next: budget === undefined ? null : again + option("more", [budget]) }
-    remarks.push(...effectLines(effect, edit.commit, budgets))
-  }
-
   if (input.json || input.html) {
     const page = () => outcomesPage(outcomes, judgement, { isNamed, reproduce })
-    process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome, effect)}\n`).join(""))
-    for (const line of [...judgement.changed, ...judgement.unexpected, ...judgement.unchecked, ...remarks]) screen.write(`${line}\n`)
+    process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome, judgement, effect)}\n`).join(""))
+    for (const line of [...judgement.changed, ...judgement.unexpected, ...judgement.unchecked, ...remarks, ...gaps])
+      screen.write(`${line}\n`)
   } else {
     const tableWidth = screen.live ? screen.columns : Number.POSITIVE_INFINITY
     const options = {
@@ -229,13 +261,13 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     }
     process.stdout.write(`${report(outcomes, judgement, options).join("\n")}\n`)
   }
-  return judgement.exitCode
+  return exitCodes[judgement.verdict]
 })
 
 /** The command for `effect/cli`. It passes its exit code to `finish`. */
 export const checkModelCommand = (finish: (exitCode: number) => void) =>
   Command.make("check:model", flags, (input) => Effect.map(checkModel(input), finish)).pipe(
     Command.withDescription(
-      "Checks the models of spec/manifest.json. Exit code 0: all results are as expected; 1: a verdict is not as expected, two engines disagree, or a count has changed (except with --changed or --update); 2: a search failed or reached a limit, or no model was checked.",
+      "Checks the models of spec/manifest.json. Exit code 0: all results are as expected; 1: a verdict is not as expected, two engines disagree, or a count has changed (except with --changed or --update); 2: undecided, because a search failed or reached a limit, or the models have missed an action or a part of the edit.",
     ),
   )

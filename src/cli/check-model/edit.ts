@@ -2,17 +2,19 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs"
 import { basename, join, relative } from "node:path"
 import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
+import { changedLines } from "../changed-lines.ts"
 import type { Job } from "../engines/engine.ts"
 import { configurationText } from "../spec/configuration.ts"
+import { moduleCode } from "../spec/dependencies.ts"
 import type { Changes } from "./changes.ts"
 import type { Unevaluated } from "./effect.ts"
-import { changedLinesOf, textAt } from "./git.ts"
+import { textAt } from "./git.ts"
 import type { Model } from "./manifest.ts"
 
 export type Edit = {
   readonly commit: string
   readonly lines: ChangedLines
-  /** The changed lines of the modules that no chosen model uses. */
+  /** The changed lines of the modules and configurations that no chosen model uses. */
   readonly unloaded: readonly Unevaluated[]
   /** The job that searches the state graph of the commit; undefined if the commit lacks the model. */
   readonly formerJob: (job: Job) => Job | undefined
@@ -23,14 +25,16 @@ export const editSince = (commit: string, directory: string, changes: Changes, c
   const paths = [...changes.used, ...changes.unused]
   const folder = realpathSync(directory)
   const former = new Map(paths.map((path) => [path, textAt(folder, commit, path)]))
-  const lines: Record<string, ChangedLines[string]> = {}
-  const moduleTexts: Record<string, string> = {}
-  for (const [path, text] of former) {
-    if (!path.endsWith(".tla")) continue
-    const [name, file] = [basename(path, ".tla"), join(folder, path)]
-    if (text !== undefined) moduleTexts[name] = text
-    if (existsSync(file)) lines[name] = text === undefined ? [{ first: 1, last: Infinity }] : changedLinesOf(file, commit)
-  }
+  const ranges = new Map(
+    paths
+      .filter((path) => existsSync(join(folder, path)))
+      .map((path) => [path, changedLines(moduleCode(former.get(path) ?? ""), moduleCode(readFileSync(join(folder, path), "utf8")))]),
+  )
+  const byModule = <T>(byPath: ReadonlyMap<string, T | undefined>): Record<string, T> =>
+    Object.fromEntries(
+      [...byPath].flatMap(([path, value]) => (path.endsWith(".tla") && value !== undefined ? [[basename(path, ".tla"), value]] : [])),
+    )
+  const moduleTexts = byModule(former)
   const read = (file: string): string => {
     const path = relative(folder, file)
     const text = former.has(path) ? former.get(path) : readFileSync(file, "utf8")
@@ -46,15 +50,15 @@ export const editSince = (commit: string, directory: string, changes: Changes, c
     }
   }
   const loaded = new Set(chosen.flatMap(changes.usedBy))
-  const unloaded = paths
-    .filter((path) => path.endsWith(".tla") && !loaded.has(path) && existsSync(join(folder, path)))
-    .flatMap((path) =>
-      (lines[basename(path, ".tla")] ?? []).map(({ first }) => ({
+  const unloaded = [...ranges]
+    .filter(([path]) => !loaded.has(path))
+    .flatMap(([path, some]) =>
+      some.map(({ first }) => ({
         file: relative(process.cwd(), join(directory, path)),
         line: first,
         column: 1,
-        text: "(no checked model uses this module)",
+        text: "(no checked model uses this file)",
       })),
     )
-  return { commit, lines, unloaded, formerJob }
+  return { commit, lines: byModule(ranges), unloaded, formerJob }
 }

@@ -1,7 +1,6 @@
 /** Asks Git for the differences between a commit and the files of a specification. */
 import { spawnSync } from "node:child_process"
-import { basename, dirname, join, resolve } from "node:path"
-import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
+import { join, resolve } from "node:path"
 
 const run = (folder: string, args: readonly string[]) => {
   // A hook of a linked worktree gets GIT_DIR alone, with which Git takes any folder for the top of the worktree.
@@ -30,14 +29,4 @@ export const changedFiles = (folder: string, commit: string): readonly string[] 
 export const textAt = (folder: string, commit: string, path: string): string | undefined => {
   const { status, stdout } = run(folder, ["cat-file", "blob", `${commit}:./${path.replaceAll("\\", "/")}`])
   return status === 0 ? stdout : undefined
-}
-
-/** The lines in which a file differs from a commit that contains it. */
-export const changedLinesOf = (file: string, commit: string): ChangedLines[string] => {
-  const options = ["--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv"]
-  const diff = git(dirname(file), "diff", ...options, "--end-of-options", commit, "--", basename(file))
-  return Array.from(diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm), ([, line, count = "1"]) => {
-    const first = Number(line) + (count === "0" ? 1 : 0)
-    return { first, last: first + Number(count) - 1 }
-  })
 }

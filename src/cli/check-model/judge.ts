@@ -1,9 +1,10 @@
 /**
- * Compares the results of the engines with the manifest and with each other, and derives the exit code. A search that failed or reached a
+ * Compares the results of the engines with the manifest and with each other, and derives the verdict. A search that failed or reached a
  * limit never counts as a pass. A model that the manifest assigns only to other engines is ignored. But if this leaves no model to check,
- * the exit code is 2.
+ * the run is undecided.
  */
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
+import { type Verdict, verdictOf } from "../../base/verdict.ts"
 import type { EngineName } from "../engines/engine.ts"
 import type { Model } from "./manifest.ts"
 
@@ -88,26 +89,22 @@ export const disagreements = (outcomes: readonly Outcome[]): readonly string[] =
 
 /** The result of the whole run. */
 export type Judgement = {
-  readonly exitCode: 0 | 1 | 2
+  readonly verdict: Verdict
   /** Counts that differ from the manifest. A correct change of the protocol has these, too. */
   readonly changed: readonly string[]
   /** Verdicts that differ from the manifest, and differences between engines. */
   readonly unexpected: readonly string[]
   /**
-   * One message for each search that failed or reached a limit. A message can have several lines. If the manifest assigns all selected
+   * One message for each search that failed, reached a limit or found no state. A message can have several lines. If the manifest assigns all selected
    * models to other engines, a single message says so.
    */
   readonly unchecked: readonly string[]
+  /** The actions and the parts of an edit that the models have missed. A message can have several lines. */
+  readonly gaps: readonly string[]
 }
 
-/**
- * Judges all outcomes. The exit code is
- *
- * - 1 if a result differs from the manifest, or between engines. With `acceptsCounts`, the counts may differ from the manifest
- * - otherwise 2 if a search failed or reached a limit, or if the manifest assigns all selected models to other engines
- * - otherwise 0
- */
-export const judge = (outcomes: readonly Outcome[], acceptsCounts = false): Judgement => {
+/** Judges all outcomes. With `acceptsCounts`, the counts may differ from the manifest. */
+export const judge = (outcomes: readonly Outcome[], acceptsCounts = false, gaps: readonly string[] = []): Judgement => {
   const described = (differences: (outcome: Outcome) => readonly string[]): readonly string[] =>
     outcomes.flatMap((outcome) => differences(outcome).map((difference) => `${labelOf(outcome)}: ${difference}`))
   const changed = described(differencesInCounts)
@@ -117,6 +114,11 @@ export const judge = (outcomes: readonly Outcome[], acceptsCounts = false): Judg
     .map((outcome) => `${labelOf(outcome)}: ${outcome.result.verdict}: ${outcome.result.detail ?? "no reason given"}`)
   const decided = outcomes.some(isDecided)
   const nothing = decided || unchecked.length > 0 ? [] : ["nothing was checked: the manifest assigns the selected models to other engines"]
-  const exitCode = unexpected.length > 0 || (changed.length > 0 && !acceptsCounts) ? 1 : unchecked.length + nothing.length > 0 ? 2 : 0
-  return { exitCode, changed, unexpected, unchecked: [...unchecked, ...nothing] }
+  // A module without variables has only assumptions, and its manifest says so.
+  const empty = outcomes
+    .filter(({ model, result }) => result.verdict === "holds" && result.distinct === 0 && model.expected.distinct !== 0)
+    .map((outcome) => `${labelOf(outcome)}: the model has no state`)
+  const missed = [...unchecked, ...empty, ...nothing]
+  const verdict = verdictOf({ violations: unexpected.length + (acceptsCounts ? 0 : changed.length), gaps: [...missed, ...gaps] })
+  return { verdict, changed, unexpected, unchecked: missed, gaps }
 }

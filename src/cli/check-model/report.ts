@@ -53,13 +53,16 @@ const skippedLines = (outcomes: readonly Outcome[]): readonly string[] => {
   return [`${counted(skipped.length, "model")} not checked, because the manifest requires ${needed}: ${names}.`]
 }
 
-const lastLine = (decided: readonly Outcome[], { exitCode, unexpected, unchecked }: Judgement): string => {
+/** The verdict of the run in one sentence. */
+export const conclusionOf = (outcomes: readonly Outcome[], { verdict, unexpected, unchecked }: Judgement): string => {
+  const decided = outcomes.filter(isDecided)
   const broken = decided.filter(({ model, result }) => model.expected.verdict === "holds" && result.verdict === "violated")
   const properties = [...new Set(broken.map(({ result }) => result.property ?? "a temporal property"))]
   if (broken.length > 0) return `Some results are not as expected: the specification violates ${properties.join(", ")}.`
   if (unexpected.length > 0) return "Some results are not as expected."
-  if (unchecked.length > 0) return "Some models could not be checked."
-  if (exitCode === 0) return `All as expected: ${decided.length} of ${decided.length} verdicts.`
+  if (verdict === "undecided")
+    return `Undecided: ${unchecked.length > 0 ? "some models could not be checked" : "no property is violated, but the models have missed the parts above"}.`
+  if (verdict === "holds") return `All as expected: ${decided.length} of ${decided.length} verdicts.`
   return "No property is violated, but counts have changed. If the change is intended, repeat the command with --update."
 }
 
@@ -68,8 +71,8 @@ export const report = (outcomes: readonly Outcome[], judgement: Judgement, optio
   const decided = outcomes.filter(isDecided)
   return [
     "",
-    // After a wrong verdict, a list of guarantees would mislead, and push the counterexample off the screen.
-    ...(judgement.unexpected.length > 0 ? [] : guaranteeLines(outcomes, options.propertiesOf, options.width)),
+    // After a wrong verdict or a gap, a list of guarantees would mislead, and push the cause off the screen.
+    ...(judgement.unexpected.length + judgement.gaps.length > 0 ? [] : guaranteeLines(outcomes, options.propertiesOf, options.width)),
     ...(options.tableWidth === undefined ? [] : [...table(outcomes, options.tableWidth), ""]),
     ...errorLines(outcomes, options),
     ...faultLines(decided),
@@ -79,6 +82,7 @@ export const report = (outcomes: readonly Outcome[], judgement: Judgement, optio
     ...judgement.unchecked.map((line) => `unchecked   ${line.split("\n")[0] ?? ""}`),
     ...skippedLines(outcomes),
     ...options.notes,
-    lastLine(decided, judgement),
+    ...judgement.gaps,
+    conclusionOf(outcomes, judgement),
   ]
 }

@@ -12,6 +12,8 @@ type Scope = {
   /** The models to check, in the order of the manifest, and in the order of their start. */
   readonly chosen: readonly Model[]
   readonly order: readonly Model[]
+  /** The concerned models that were left out, because they are not ordinary. */
+  readonly skipped: readonly Model[]
   /** Notes about everything that stays unchecked. */
   readonly notes: readonly string[]
   readonly edit: Edit | undefined
@@ -33,7 +35,8 @@ export const scopeOf = async (
   const isNamed = names.length > 0
   const commit = Option.getOrElse(since, () => (changed ? "HEAD" : null))
   const changes = commit === null ? null : changesSince(commit, all, specDirectory, library)
-  const usual = changes === null ? { chosen: inOrder(selected), notes: [] } : concernedAmong(selected, changes, update || isNamed)
+  const usual =
+    changes === null ? { chosen: inOrder(selected), skipped: [], notes: [] } : concernedAmong(selected, changes, update || isNamed)
   const budgetsOf = budgetReader(specDirectory, library)
   // With higher budgets, a mutant can violate another property than the expected one.
   const { raised, notes } =
@@ -49,6 +52,7 @@ export const scopeOf = async (
   const budgets = more.length === 0 ? undefined : await readBudgets()
   return {
     chosen,
+    skipped: usual.skipped,
     order: [...raised.values()],
     notes: [...usual.notes, ...notes],
     edit: commit === null || changes === null ? undefined : editSince(commit, specDirectory, changes, chosen),

@@ -1,6 +1,6 @@
 /** Formats outcomes as a table, or as one JSON object per line. */
 import type { EditEffect } from "./effect.ts"
-import { differencesFromManifest, type Outcome } from "./judge.ts"
+import { differencesFromManifest, type Judgement, type Outcome } from "./judge.ts"
 
 const count = (value: number): string => value.toLocaleString("en-US")
 
@@ -80,9 +80,9 @@ export const table = (outcomes: readonly Outcome[], width = Number.POSITIVE_INFI
 
 /**
  * Formats an outcome as a line of JSON. The first ten keys must not change, because scripts outside this repository may read them. The
- * other keys are details. Unknown counts are null. `edit` describes the whole run, so it is the same in all lines.
+ * other keys are details. Unknown counts are null. `run` and `edit` describe the whole run, so they are the same in all lines.
  */
-export const jsonLine = (outcome: Outcome, edit?: EditEffect): string => {
+export const jsonLine = (outcome: Outcome, { verdict, unchecked, gaps }: Judgement, edit?: EditEffect): string => {
   const { model, engine, result } = outcome
   return JSON.stringify({
     module: model.module,
@@ -100,6 +100,7 @@ export const jsonLine = (outcome: Outcome, edit?: EditEffect): string => {
     notChecked: [],
     detail: result.detail,
     unexpected: differencesFromManifest(outcome),
+    run: { verdict, gaps: [...unchecked, ...gaps] },
     edit,
   })
 }

@@ -5,6 +5,7 @@
 import { parentPort } from "node:worker_threads"
 import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
+import { actionUses } from "../../../packages/tla/src/explore/action-counts.ts"
 import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
 /** A message to the thread: one model to check. */
@@ -80,6 +81,7 @@ const resultOf = (check: ExplainedResult): RunResult => {
     diameter: finding.verdict === "violated" && states.length > 0 ? states.length : check.diameter,
     seconds: check.seconds,
     warnings: [...check.warnings],
+    actions: actionUses(check.coverage),
     ...(check.cause === undefined ? {} : { cause: check.cause }),
     trace:
       check.loopsTo === null ? states : [...states, { action: null, parameters: [], state: [], loop: loopText(check.loopsTo, states) }],

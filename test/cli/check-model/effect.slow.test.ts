@@ -44,11 +44,15 @@ const repository = () => {
 
 describe("check:model --changed", () => {
   it("names an edit that no model reaches, and a command that finds its bug", () => {
-    const { check, edit } = repository()
+    const { check, json, edit } = repository()
     edit("x' = x\n", "x' = x + 5\n")
     const { code, stdout } = check("--changed")
-    expect(code).toBe(0)
-    expect(stdout).toMatch(/Counter\.tla:11:\d+ {2}x' = x \+ 5\nNo effect: .*\nNext, .*\(crash, cut, txns\): .* --changed .*--more crash\n/)
+    expect(code).toBe(2)
+    expect(stdout).toMatch(
+      /No effect: .*\nNext, .*\(crash, cut, txns\): .* --changed .*--more crash\n[^]*Counter\.tla:11:\d+ {2}x' = x \+ 5\nUndecided/,
+    )
+    expect(json("--changed")).toMatchObject({ verdict: "holds", run: { verdict: "undecided" } })
+    expect(check("--changed --html").stdout).toContain('"isUndecided":true')
     expect(check("--changed --more crash")).toMatchObject({ code: 1, stdout: expect.stringMatching(/--model counter .*--more crash/) })
   })
 
@@ -57,7 +61,7 @@ describe("check:model --changed", () => {
     edit("x' = x + 1", "(x' = 1 + x \\/ x' = x + 1)")
     edit("VARIABLES x, crashes", "VARIABLES crashes, x")
     edit("<<x, crashes>>", "<<crashes, x>>")
-    expect(json("--changed")).toMatchObject({ edit: { unevaluated: [], sameGraphs: true, changedModel: null } })
+    expect(json("--changed")).toMatchObject({ run: { verdict: "holds" }, edit: { unevaluated: [], sameGraphs: true, changedModel: null } })
   })
 
   it.each([
@@ -81,8 +85,50 @@ describe("check:model --changed", () => {
   it("compares with the former configuration, and names a module that no model uses", () => {
     const { path, json, edit } = repository()
     edit("MaxWrites = 2", "MaxWrites = 3", "counter.cfg")
-    writeFileSync(path("Other.tla"), "")
+    writeFileSync(path("Other.tla"), "Unused == 7")
     expect(json("--changed")).toMatchObject({ edit: { sameGraphs: false, unevaluated: [{ file: expect.stringContaining("Other.tla") }] } })
+  })
+
+  it.each([
+    ["a stray UNCHANGED", "UNCHANGED crashes", "UNCHANGED <<x, crashes>>", "Counter.tla"],
+    ["an edit of Init", "x = 0 /\\ crashes = 0", "x = 2 /\\ crashes = 0", "Counter.tla"],
+    ["a constant", "MaxWrites = 2", "MaxWrites = 0", "counter.cfg"],
+  ])("names the action that %s disables, and renews no count", (_, from, to, file) => {
+    const { check, edit } = repository()
+    edit(from, to, file)
+    const { code, stdout } = check("--changed --update")
+    expect([code, stdout]).toEqual([2, expect.stringMatching(/No count was renewed.\nNever enabled: .*\n.*Counter\.tla:8:3 {2}Write: /)])
+  })
+
+  it("ignores edits of comments, but not code that has become a comment", () => {
+    const { path, check, edit } = repository()
+    edit("x' = x\n", "x' = x \\* No model reaches this line.\n")
+    expect(check("--changed").code).toBe(0)
+    writeFileSync(path("Other.tla"), "(* A note. *)\nUnused == 7\n")
+    commitAll(path("."))
+    edit("x' = x + 1", "x' = 1 + x")
+    edit("A note. *)\nUnused == 7", "A note.\nUnused == 7\n*)", "Other.tla")
+    expect(check("--changed").code).toBe(2)
+  })
+
+  it("checks the mutants of a changed property", () => {
+    const { path, check, edit } = repository()
+    const { models } = JSON.parse(readFileSync(path("manifest.json"), "utf8")) as { readonly models: readonly object[] }
+    const expected = { verdict: "violated", property: "Small", distinct: null, diameter: 2 }
+    writeFileSync(
+      path("manifest.json"),
+      JSON.stringify({ models: [...models, { ...models[0], model: "jump", config: "jump.cfg", mutant: "Jump", expected }] }),
+    )
+    writeFileSync(path("jump.cfg"), "EXTENDS counter.cfg\nCONSTANTS\nWrite <- Jump\n")
+    edit("====", "Jump == x' = 3 /\\ UNCHANGED crashes\n====")
+    commitAll(path("."))
+    edit("x <= MaxWrites", "x < MaxWrites + 1")
+    expect(check("--changed").code).toBe(0)
+    edit("MaxWrites + 1", "MaxWrites + 2")
+    expect(check("--changed")).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("jump (embedded): verdict holds, expected violated"),
+    })
   })
 
   it("makes no claim about the graphs if the former specification fails", () => {
@@ -94,11 +140,18 @@ describe("check:model --changed", () => {
   })
 })
 
+it("check:model is undecided if no model takes an action", () => {
+  expect(repository().check("--model counter")).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining("no model takes the action Crash"),
+  })
+})
+
 describe("check:model --more", () => {
   it("raises fields and constants by one for each mention, and compares no counts", () => {
     const { check, json } = repository()
     expect(json("--more crash,txns --more crash")).toMatchObject({ distinct: 12, expectedDistinct: null, unexpected: [] })
-    expect(check("--more txns").code).toBe(0)
+    expect(check("--more txns,crash").code).toBe(0)
   })
 
   it("lists the budgets after an unknown name, and refuses --update", () => {

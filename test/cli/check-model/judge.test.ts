@@ -53,24 +53,26 @@ describe("disagreements", () => {
 
 describe("judge", () => {
   it("returns exit code 0 if every verdict is as expected", () => {
-    expect(judge([outcome(held), outcome(broken, mutant)]).exitCode).toBe(0)
+    expect(judge([outcome(held), outcome(broken, mutant)]).verdict).toBe("holds")
   })
 
   it("returns exit code 1 if a result differs, even if another model could not be checked", () => {
     const judgement = judge([outcome({ ...held, distinct: 1 }), outcome(withoutSearch("error", "boom"), mutant)])
-    expect(judgement.exitCode).toBe(1)
+    expect(judgement.verdict).toBe("violated")
     expect(judgement.changed).toEqual(["Election three-servers (embedded): 1 distinct states, expected 120"])
     expect(judgement.unchecked).toEqual(["Election order-not-total (embedded): error: boom"])
   })
 
   it("returns exit code 2 for a reached limit, for an error, and if nothing was checked", () => {
-    expect(judge([outcome({ ...held, verdict: "not finished", detail: "limit" })]).exitCode).toBe(2)
-    expect(judge([outcome(withoutSearch("error", "boom"))]).exitCode).toBe(2)
-    expect(judge([outcome(withoutSearch("not checked", ""))]).exitCode).toBe(2)
-    expect(judge([]).exitCode).toBe(2)
+    expect(judge([outcome({ ...held, verdict: "not finished", detail: "limit" })]).verdict).toBe("undecided")
+    expect(judge([outcome(withoutSearch("error", "boom"))]).verdict).toBe("undecided")
+    expect(judge([outcome(withoutSearch("not checked", ""))]).verdict).toBe("undecided")
+    expect(judge([outcome({ ...held, distinct: 0 })], true).verdict).toBe("undecided")
+    expect(judge([outcome(held)], false, ["an action"]).verdict).toBe("undecided")
+    expect(judge([]).verdict).toBe("undecided")
   })
 
   it("ignores a model of another engine if other models were checked", () => {
-    expect(judge([outcome(held), outcome(withoutSearch("not checked", ""), mutant)]).exitCode).toBe(0)
+    expect(judge([outcome(held), outcome(withoutSearch("not checked", ""), mutant)]).verdict).toBe("holds")
   })
 })

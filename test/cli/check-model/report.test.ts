@@ -43,7 +43,7 @@ describe("table", () => {
 
 describe("jsonLine", () => {
   it("begins with the ten documented keys in their order", () => {
-    const object = JSON.parse(jsonLine(outcome(broken, mutant))) as Record<string, unknown>
+    const object = JSON.parse(jsonLine(outcome(broken, mutant), judge([]))) as Record<string, unknown>
     expect(Object.keys(object).slice(0, 10)).toEqual([
       "module",
       "model",
@@ -68,7 +68,7 @@ describe("jsonLine", () => {
   })
 
   it("has null as counts if there was no search", () => {
-    expect(JSON.parse(jsonLine(outcome(withoutSearch("error", "boom"))))).toMatchObject({
+    expect(JSON.parse(jsonLine(outcome(withoutSearch("error", "boom")), judge([])))).toMatchObject({
       distinct: null,
       generated: null,
       detail: "boom",
@@ -101,7 +101,7 @@ describe("report", () => {
   it("shows complete error messages", () => {
     const shown = text([outcome(held), outcome(withoutSearch("error", "line one\nline two"), mutant)])
     expect(shown).toContain("  line one\n  line two")
-    expect(shown.split("\n").at(-1)).toBe("Some models could not be checked.")
+    expect(shown.split("\n").at(-1)).toBe("Undecided: some models could not be checked.")
   })
 
   it("shows warnings", () => {

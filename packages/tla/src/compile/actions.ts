@@ -25,8 +25,13 @@ import { unchangedCode } from "./unchanged.ts"
  * whenever `expr` is satisfied.
  */
 export const actionCode = (g: Generator, expr: Expr, env: Environment, block: Block, next: Continuation): void => {
+  const endProbe = g.probe(expr, env, block)
+  plainActionCode(g, expr, env, block, next)
+  endProbe?.()
+}
+
+const plainActionCode = (g: Generator, expr: Expr, env: Environment, block: Block, next: Continuation): void => {
   const assigned = assignedOf(env)
-  g.probe(expr, block)
   // Once all variables are assigned, TLC evaluates the remaining conjuncts as conditions. It does not generate several successors for them.
   const isComplete = env.mode.enabledIn === undefined && assigned.size === g.linker.variableCount
   if (isComplete || (!constructs(g, expr, env) && !branchesInTlc(g, expr, env))) return guardCode(g, expr, env, block, next)

@@ -215,10 +215,18 @@ export class Generator {
     return probe === undefined ? code : { js: `(${this.constant(probe)}.hasRun = true, ${code.js})`, type: code.type }
   }
 
-  /** Records the evaluation of an action, if it is observed. */
-  probe(action: Expr, block: Block): void {
-    const probe = this.probes?.of(action)
+  /**
+   * Records the evaluation of an action, if it is observed. Call the result after the action's code. That code contains all later
+   * conjuncts, so the action occurs in a step exactly if a state has been created meanwhile.
+   */
+  probe(action: Expr, env: Environment, block: Block): (() => void) | undefined {
+    if (this.probes === undefined) return undefined
+    const probe = this.probes.of(action)
     if (probe !== undefined) block.push(`${this.constant(probe)}.hasRun = true;`)
+    if (env.mode.enabledIn !== undefined || this.usage.of(action, env).next === 0n) return undefined
+    const [before, part] = [this.fresh("created"), this.constant(this.probes.ofPart(action))]
+    block.push(`const ${before} = nextState;`)
+    return () => block.push(`if (nextState !== ${before}) ${part}.isTaken = true;`)
   }
 
   /** Applies an operator that was passed as an argument. */

@@ -245,8 +245,20 @@ const addAlternative = (builder: ActionBuilder, subaction: number, at: SourceLoc
  * it. `at` is their location: that of the expression, or of the conjunction that ends with it.
  */
 const splitAction = (builder: ActionBuilder, expr: Expr, env: Environment, block: Block, subaction: number, at = expr.at): void => {
+  const endProbe = builder.g.probe(expr, env, block)
+  splitPlainAction(builder, expr, env, block, subaction, at)
+  endProbe?.()
+}
+
+const splitPlainAction = (
+  builder: ActionBuilder,
+  expr: Expr,
+  env: Environment,
+  block: Block,
+  subaction: number,
+  at: SourceLocation,
+): void => {
   const { g } = builder
-  g.probe(expr, block)
   const scoped = (generate: (b: Block) => void): void => {
     block.push("{")
     generate(block.nested())
