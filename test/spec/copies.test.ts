@@ -3,8 +3,7 @@ import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { editedCopies, passOnEdits, writeCopies } from "../../src/cli/spec/copies.ts"
-import { specFolder } from "../../src/cli/spec/files.ts"
+import { editedCopies, writeCopies } from "../../src/cli/spec/copies.ts"
 import { model } from "../cli/outcomes.ts"
 
 let folder = ""
@@ -33,38 +32,21 @@ const originals = { "Sync.tla": "zab/Sync.tla", "models/Sync.tla": "zab/Sync.tla
 
 it("the specification of this clone has no edit that the tests would ignore", () => expect(editedCopies()).toEqual([]))
 
-it.each(Object.entries(originals))("an edit of %s reaches %s, and can be undone there", (path, original) => {
-  writeCopies(folder, manifest)
-  const before = read(path)
-  write(path, "INVARIANT Idea\n")
-  expect(passOnEdits(folder, manifest)).toEqual([expect.stringMatching(`${path} is a copy.*${original}`)])
-  expect([read(original), edits()]).toEqual(["INVARIANT Idea\n", []])
-  write(original, before)
-  expect(passOnEdits(folder, manifest)).toEqual([])
-  writeCopies(folder, manifest)
-  expect([read(path), read(original)]).toEqual([before, before])
+it.each(Object.entries(originals))("the link %s always has the text of %s", (path, original) => {
+  writeCopies(folder, manifest, true)
+  replace(original, "INVARIANT Idea\n")
+  expect(read(path)).toBe("INVARIANT Idea\n")
+  write(path, "INVARIANT Other\n")
+  expect([read(original), edits()]).toEqual(["INVARIANT Other\n", []])
+  replace(path, "INVARIANT Lost\n")
+  expect(edits()).toHaveLength(1)
 })
 
-it.each([
-  ["of its original", "zab/Sync.tla"],
-  ["of another copy", "models/Sync.tla"],
-])("an edit of a copy overwrites no edit %s", (_, other) => {
+it("files replace the links for a package, because `npm pack` would leave links out", () => {
+  writeCopies(folder, manifest, true)
   writeCopies(folder, manifest)
-  write(other, "one idea")
-  write("Sync.tla", "another idea")
-  passOnEdits(folder, manifest)
-  writeCopies(folder, manifest)
-  expect([read("zab/Sync.tla"), read("Sync.tla"), edits().length]).toEqual(["one idea", "another idea", 1])
+  expect([lstatSync(join(folder, "models/Sync.tla")).isFile(), read("models/Sync.tla")]).toEqual([true, "first"])
 })
-
-it("an edit of a derived configuration does not replace its original", () => {
-  writeCopies(folder, manifest)
-  write("models/derived.cfg", "an idea")
-  expect([passOnEdits(folder, manifest), read("zab/derived.cfg"), edits().length]).toEqual([[], "EXTENDS base.cfg\nPROPERTY P\n", 1])
-})
-
-it("the copies of this clone are no links, which `npm pack --ignore-scripts` would leave out", () =>
-  expect(["VoteOrder.tla", "models/VoteOrder.tla"].map((path) => lstatSync(join(specFolder, path)).isFile())).toEqual([true, true]))
 
 it("an original among the copies stays as it is", () => {
   write("models/own.cfg", "mine")

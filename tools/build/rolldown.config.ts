@@ -11,7 +11,7 @@ import { defineConfig, type Plugin } from "rolldown"
 import { builtins, commandNames, others, plainExports, references, view } from "../../rolldown.plugins.ts"
 import { commitOf } from "./commit.ts"
 import { simulation } from "./rolldown.simulation.ts"
-import { editedCopies, refreshCopies, writeCopies } from "../../src/cli/spec/copies.ts"
+import { editedCopies, usesLinks, writeCopies } from "../../src/cli/spec/copies.ts"
 
 const { resolve: find } = createRequire(import.meta.url)
 const root = resolve(import.meta.dirname, "../..")
@@ -87,9 +87,8 @@ const isForPackage = process.env["ZOOCHECK_BUILD"] === "package"
 const specification: Plugin = {
   name: "specification",
   writeBundle() {
-    refreshCopies()
     // Unlike a check, a build fails if it cannot write them.
-    writeCopies()
+    writeCopies(undefined, undefined, usesLinks && !isForPackage)
     const edited = editedCopies().join("\n")
     if (edited !== "") this[isForPackage ? "error" : "warn"](edited)
   },

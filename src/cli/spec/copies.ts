@@ -1,11 +1,12 @@
 /**
  * The build repeats the specification in one folder, `spec/models`, in which any tool for TLA+ runs a model without a library path. It also repeats
- * the modules directly in `spec`, where earlier releases had them. These copies are no links, because `npm pack` would leave those out.
+ * the modules directly in `spec`, where earlier releases had them. In a clone, the copies are links, so they cannot be outdated. `npm pack`
+ * would leave links out, so a package has files.
  *
- * No check reads a copy. So a clone passes an edit on to the original. Where that is impossible, the checks refuse to run until the edit is gone.
+ * No check reads a copy. So the checks refuse to run while one differs from its original because of an edit.
  */
 import { createHash } from "node:crypto"
-import { copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { basename, dirname, join, posix, relative } from "node:path"
 import type { Manifest } from "../check-model/manifest.ts"
 import { derivedConfiguration } from "./configuration.ts"
@@ -90,28 +91,17 @@ const write = (file: string, text: string): void => {
   if (ownText(file) !== text) replace(file, (temporary) => writeFileSync(temporary, text))
 }
 
-const writeList = (folder: string, listed: ReadonlyMap<string, string>): void =>
-  write(join(folder, listFile), Array.from(listed, ([path, checksum]) => `${checksum} ${path}\n`).join(""))
-
-/**
- * Writes each edited copy into its original, and returns a message for each. An original that has changed since the copy was made stays as it is,
- * and so does that of a derived configuration.
- */
-export const passOnEdits = (folder: string, manifest: Manifest): readonly string[] => {
-  const listed = new Map(listIn(folder))
-  const messages: string[] = []
-  for (const [path, original] of editsIn(folder, manifest)) {
-    const before = original === undefined ? undefined : copyOf(folder, original)
-    if (original === undefined || before?.isDerived !== false || checksumOf(before.text) !== listed.get(path)) continue
-    replace(join(folder, original), (temporary) => copyFileSync(join(folder, path), temporary))
-    writeList(folder, listed.set(path, checksumOf(readFileSync(join(folder, path), "utf8"))))
-    messages.push(`${nameOf(folder, path)} is a copy. Your edit is now in its original, ${nameOf(folder, original)}.`)
-  }
-  return messages
+const link = (file: string, original: string): void => {
+  const target = relative(dirname(file), original)
+  const isLinked = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true && readlinkSync(file) === target
+  if (!isLinked) replace(file, (temporary) => symlinkSync(target, temporary))
 }
 
+/** True in a clone, except on Windows, where links need a privilege. */
+export const usesLinks = process.platform !== "win32" && existsSync(join(specFolder, "../src"))
+
 /** Brings the copies up to date, except for edited ones, which stay as they are. Writes nothing if nothing has changed. */
-export const writeCopies = (folder = specFolder, manifest: Manifest = specManifest()): void => {
+export const writeCopies = (folder = specFolder, manifest: Manifest = specManifest(), asLinks = false): void => {
   const [edits, originals, listed] = [editsIn(folder, manifest), originalsIn(folder, manifest), new Map(listIn(folder))]
   mkdirSync(join(folder, "models"), { recursive: true })
   for (const path of listed.keys()) {
@@ -122,19 +112,18 @@ export const writeCopies = (folder = specFolder, manifest: Manifest = specManife
   for (const [path, original] of originals) {
     const copy = edits.has(path) ? undefined : copyOf(folder, original)
     if (copy === undefined) continue
-    write(join(folder, path), copy.text)
+    if (asLinks && !copy.isDerived) link(join(folder, path), join(folder, original))
+    else write(join(folder, path), copy.text)
     listed.set(path, checksumOf(copy.text))
   }
   write(join(folder, "models/README.txt"), readme)
-  writeList(folder, listed)
+  write(join(folder, listFile), Array.from(listed, ([path, checksum]) => `${checksum} ${path}\n`).join(""))
 }
 
 /** Updates the copies after an edit or a checkout. No check depends on them, so a read-only folder is no error. */
 export const refreshCopies = (manifest: Manifest = specManifest()): void => {
   try {
-    // A package has no Git to undo the change of an original.
-    if (existsSync(join(specFolder, "../src"))) for (const message of passOnEdits(specFolder, manifest)) console.error(message)
-    writeCopies(specFolder, manifest)
+    writeCopies(specFolder, manifest, usesLinks)
   } catch (error) {
     if (!(error instanceof Error && "syscall" in error)) throw error
   }
