@@ -1,17 +1,24 @@
 /** The table of all campaigns. The code of a campaign is loaded when it starts. */
 import { isZabMutantName } from "../../worlds/zab/mutants/zab.ts"
-import { known } from "../../engine/options.ts"
+import { known, UsageError } from "../../engine/options.ts"
 import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
 import type { CampaignName } from "../../worlds/server/campaign-name.ts"
 
 /** Runs a campaign with its arguments, and returns the exit code. */
 type Run = (args: readonly string[]) => number | Promise<number>
 
+/** A campaign that judges with the TypeScript copies of the proofs' rules starts only if they are up to date. */
+const withCores =
+  (run: Run): Run =>
+  async (args) => {
+    const [gap] = args.includes("--help") ? [] : (await import("../../worlds/zab/checks/compared.ts")).uncomparedCores()
+    if (gap !== undefined) throw new UsageError(`undecided: ${gap}`)
+    return run(args)
+  }
+
 /** The campaign `zab`, or one of its variants. */
-const zab =
-  (about: "zab" | "failover" | "catch-up" | "recovery" | "soak"): Run =>
-  async (args) =>
-    (await import("../../campaigns/zab/main.ts")).zabCampaign(about, args)
+const zab = (about: "zab" | "failover" | "catch-up" | "recovery" | "soak"): Run =>
+  withCores(async (args) => (await import("../../campaigns/zab/main.ts")).zabCampaign(about, args))
 
 const serverMutants =
   (family: "server" | "service" | "members" | "recipes"): Run =>
@@ -67,8 +74,10 @@ const simulated = (about: string, module: () => Promise<{ readonly campaign: Any
   return { group: "simulated", about, ...storing, load, run }
 }
 
-const servers = (name: CampaignName, about: string): Campaign =>
-  simulated(about, async () => ({ campaign: (await import("../../campaigns/server/campaign.ts")).serverCampaigns[name] }))
+const servers = (name: CampaignName, about: string): Campaign => {
+  const campaign = simulated(about, async () => ({ campaign: (await import("../../campaigns/server/campaign.ts")).serverCampaigns[name] }))
+  return { ...campaign, run: withCores(campaign.run) }
+}
 
 const soak = servers("soak", "full-server simulation in long runs, in which phases with and without faults alternate")
 
@@ -87,7 +96,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     group: "main",
     about: "the main guarantees of the protocol, checked with the formulas of the specification",
     ...storing,
-    run: async (args) => (await import("../../campaigns/invariants/main.ts")).invariantsCampaign(args),
+    run: withCores(async (args) => (await import("../../campaigns/invariants/main.ts")).invariantsCampaign(args)),
   },
   elections: {
     group: "main",
@@ -123,7 +132,7 @@ export const campaigns: Readonly<Record<string, Campaign>> = {
     group: "simulated",
     about: "the server state machine: elections, Zab and disks together",
     ...storing,
-    run: async (args) => (await import("../../campaigns/machine/main.ts")).machine(args),
+    run: withCores(async (args) => (await import("../../campaigns/machine/main.ts")).machine(args)),
   },
   disk: simulated("crashes and damaged files of one server", () => import("../../campaigns/disk/campaign.ts")),
   service: servers("service", "full-server simulation, with clients that move their sessions and send many requests at a time"),

@@ -12,6 +12,7 @@ import { openSessionTrace } from "../../traces/sessions/trace-file.ts"
 import { checkTlc } from "../../traces/tlc.ts"
 import { openTrace } from "../../traces/trace-file.ts"
 import { tracePage } from "./page.ts"
+import { uncomparedCores } from "../../worlds/zab/checks/compared.ts"
 import { wrongStepIn } from "../../worlds/zab/checks/recorded-core.ts"
 import { openServerTrace } from "../../traces/zab/server-trace.ts"
 import { openZabTrace } from "../../traces/zab/trace-file.ts"
@@ -78,6 +79,8 @@ const validLinesOf = function* (trace: TraceFile): Generator<Recorded> {
 /** Compares the trace of Zab on one server also with module ZabCore. The earlier of both objections decides. */
 const withCore = (trace: TraceFile, result: Result): Result => {
   if (trace.protocol !== "zab" || trace.observed === null || result.verdict === "not checked") return result
+  const [gap] = uncomparedCores()
+  if (gap !== undefined) return result.verdict === "allowed" ? refused(gap) : result
   const wrong = wrongStepIn(validLinesOf(trace))
   if (wrong === undefined) return result
   const { line, rule, events, text } = wrong

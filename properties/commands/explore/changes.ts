@@ -1,20 +1,24 @@
 /** `npm run explore -- --changed`: tells whether the quick bounds have exercised the edits of `src` since a commit. */
 import { execFile, execFileSync } from "node:child_process"
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import Module from "node:module"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { counted } from "../../../src/base/plural.ts"
+import { changedLines } from "../../../src/cli/changed-lines.ts"
+import { textAt } from "../../../src/cli/check-model/git.ts"
 import { UsageError } from "../../engine/options.ts"
-import { codeOf, type Executed, type Gap, gapsIn, gapText, sourceOf } from "./coverage.ts"
+import { codeOf } from "../../engine/source-code.ts"
+import { type Executed, type Gap, gapsIn, gapText, sourceOf } from "./coverage.ts"
 
 const root = fileURLToPath(new URL("../../../", import.meta.url))
 
 /** A bound in which all properties hold. Equal state graphs have equal fingerprints. */
 export type Passed = { readonly bound: string; readonly states: number; readonly fingerprint: string; readonly seconds: number }
 
-/** The numbers of the changed lines of each file. A deletion counts for the line after it. */
+/** The numbers of the lines with changed code, for each changed file. A deletion counts for the line after it. */
 export type Edits = ReadonlyMap<string, readonly number[]>
 
 const git = (args: readonly string[], more: NodeJS.ProcessEnv = {}): string => {
@@ -30,10 +34,16 @@ const git = (args: readonly string[], more: NodeJS.ProcessEnv = {}): string => {
 /** @throws UsageError if Git does not know the commit */
 const treeOf = (commit: string): string => git(["rev-parse", "--verify", "--end-of-options", `${commit}^{tree}`]).trim()
 
-/** The changed lines in the output of `git diff --unified=0` for one file. */
-export const linesIn = (diff: string): readonly number[] =>
-  [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, first, count = "1"]) =>
-    count === "0" ? [Number(first) + 1] : Array.from({ length: Number(count) }, (_, at) => Number(first) + at),
+/** The types of Node.js 20 lack this function. Only a clone calls it. */
+const { stripTypeScriptTypes } = Module as unknown as { readonly stripTypeScriptTypes: (source: string) => string }
+
+/** The same text, with spaces in place of everything that cannot run. */
+const runnable = (source: string): string => codeOf(stripTypeScriptTypes(source)).replaceAll(/^ *;$/gm, "")
+
+/** The lines of a text whose code differs from that of its former version. */
+export const editedLines = (before: string, after: string): readonly number[] =>
+  changedLines(runnable(before), runnable(after)).flatMap(({ first, last }) =>
+    last < first ? [first] : Array.from({ length: last - first + 1 }, (_, at) => first + at),
   )
 
 /** The differences between a commit and the working tree, with untracked files. @throws UsageError outside a clone */
@@ -43,14 +53,13 @@ export const editsSince = (commit: string): Edits => {
     git([...args, "-z", "--", "src/*.ts"])
       .split("\0")
       .filter(Boolean)
-  return new Map([
-    ...files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", tree).map(
-      (file) => [file, linesIn(git(["diff", "--no-color", "--no-ext-diff", "--unified=0", tree, "--", file]))] as const,
-    ),
-    ...files("ls-files", "--others", "--exclude-standard").map(
-      (file) => [file, [...sourceOf(file).split("\n").keys()].map((at) => at + 1)] as const,
-    ),
-  ])
+  const edited = files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", tree)
+  return new Map(
+    [...edited, ...files("ls-files", "--others", "--exclude-standard")].map((file) => [
+      file,
+      editedLines(textAt(root, tree, file) ?? "", sourceOf(file)),
+    ]),
+  )
 }
 
 /** The results of a commit, from another process; undefined if it has none. They are kept for the next edit. */
@@ -120,7 +129,7 @@ export const effectOf = (
   near: readonly Passed[],
   isOnDisk = false,
 ): Effect => {
-  const notLoaded = [...edits.keys()].filter((file) => !executed.has(file))
+  const notLoaded = [...edits].flatMap(([file, lines]) => (lines.length === 0 || executed.has(file) ? [] : [file]))
   const notRun = [...edits].flatMap(([file, lines]) =>
     executed.has(file)
       ? gapsIn(file, executed.get(file)!).filter((gap) => lines.some((line) => gap.line <= line && line <= gap.lastLine))
@@ -143,8 +152,14 @@ const comparison = (changed: Effect["changedBounds"]): string => {
   return `The edit changes the state graphs of ${counted(changed.length, "bound")}, such as ${changed[0]}.`
 }
 
-export const effectLines = ({ notRun, notLoaded, isOnDisk, changedBounds, next }: Effect): readonly string[] => {
-  const missed = [...notRun.map(gapText), ...notLoaded.map((file) => `${file}: no bound loads this file`)]
+export const gapsOf = ({ notRun, notLoaded }: Effect): readonly string[] => [
+  ...notRun.map(gapText),
+  ...notLoaded.map((file) => `${file}: no bound loads this file`),
+]
+
+export const effectLines = (effect: Effect): readonly string[] => {
+  const { isOnDisk, changedBounds, next } = effect
+  const missed = gapsOf(effect)
   return [
     ...(missed.length === 0 ? [] : ["NOT EXERCISED: no bound has run this part of the edit:", ...missed.map((line) => `  ${line}`)]),
     ...(isOnDisk ? ["The bounds of explore disk have run changed lines. They have no state graphs that would show an effect."] : []),

@@ -34,7 +34,8 @@ npm run explore -- --subject FILE [options]
 
 Visits every state that simulated servers can reach within a bound, and checks the properties of each state.
 Without a name, explores the quick bounds of the default server. --changed then also tells whether they have exercised the
-uncommitted edits of src, and --since does so for all edits since a commit. The names are:
+uncommitted edits of src, and --since does so for all edits since a commit. A part of the edit that no bound runs
+makes the result undecided. The names are:
 
   elections  leader election (alias: election)
   zab        discovery, synchronization and broadcast

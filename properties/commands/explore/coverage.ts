@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { type BlockCounts, startCounting } from "../../engine/block-counts.ts"
+import { codeOf } from "../../engine/source-code.ts"
 
 const root = new URL("../../../", import.meta.url)
 
@@ -57,11 +58,6 @@ export class Coverage {
     return this.#total
   }
 }
-
-const comments = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/gm
-
-/** The same text, with spaces in place of its comments. */
-export const codeOf = (source: string): string => source.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, " "))
 
 const lineAt = (code: string, offset: number): number => code.slice(0, offset).split("\n").length
 

@@ -1,5 +1,6 @@
 /** `npm run explore -- disk`: runs the storage code through short sequences of tasks and all their crashes, and checks each recovery. */
 import { counted } from "../../../src/base/plural.ts"
+import { type Verdict, verdictOf } from "../../../src/base/verdict.ts"
 import { reportLines, styleOf, testedBy } from "../../../src/cli/report/layout.ts"
 import { diskMutantNames } from "../../campaigns/disk/mutants.ts"
 import { reportOf } from "../../campaigns/disk/report.ts"
@@ -39,7 +40,7 @@ Runs the storage code through all short sequences of disk tasks. The server cras
 data in each possible way. The invariants of module RecoveryProperties check what the next start finds.
 
 ${optionLines(options)}
-Exit code 0: all properties hold; 1: a property is violated; 2: the result is not decided, or the usage is invalid.
+Exit code 0: all properties hold; 1: a property is violated; 2: the result is undecided, or the usage is invalid.
 `
 
 export type DiskSearch = {
@@ -77,16 +78,18 @@ const report = async (thread: Thread, name: string, finding: Finding, search: Di
   )
 }
 
-/** Returns the exit code. */
-export const exploreDisk = async (search: DiskSearch, print: Print): Promise<number> => {
+export const exploreDisk = async (search: DiskSearch, print: Print): Promise<Verdict> => {
   const { names = Object.keys(quickBounds), only, mutant, ran } = search
   const thread = simulator(mutant, ran !== undefined)
   let [allPoints, allImages, incomplete] = [0, 0, 0]
+  const empty: string[] = []
   try {
     for (const name of names) {
       const begunMs = performance.now()
       const { finding, sequences, images, ...found } = await searchBound(thread, bounds[name]!, only && [only])
-      if (finding !== undefined) return (print((await report(thread, name, finding, search)).join("\n"), { violated: finding.property }), 1)
+      if (finding !== undefined)
+        return (print((await report(thread, name, finding, search)).join("\n"), { violated: finding.property }), "violated")
+      if (images === 0) empty.push(name)
       allImages += images
       allPoints += found.points
       incomplete += found.incomplete
@@ -100,9 +103,17 @@ export const exploreDisk = async (search: DiskSearch, print: Print): Promise<num
   } finally {
     await thread.close()
   }
-  print(`\nAll properties hold for the ${count(allImages)} disks of ${count(allPoints)} crash points.`)
-  if (incomplete > 0) print(`UNDECIDED: at ${counted(incomplete, "crash point")}, too much data is unsynced to try each way to lose it.`)
-  return incomplete === 0 ? 0 : 2
+  const gaps = [
+    ...(incomplete > 0 ? [`at ${counted(incomplete, "crash point")}, too much data is unsynced to try each way to lose it`] : []),
+    ...empty.map((name) => `the bound ${name} has no disk to check`),
+  ]
+  const scope = `the ${count(allImages)} disks of ${count(allPoints)} crash points`
+  print(
+    gaps.length === 0
+      ? `\nAll properties hold for ${scope}.`
+      : `\nUndecided: no property is violated for ${scope}, but ${gaps.join("; ")}.`,
+  )
+  return verdictOf({ violations: 0, gaps })
 }
 
 export const diskCommand = (args: readonly string[]): Promise<number> =>

@@ -1,11 +1,12 @@
 /** `npm run explore -- elections`: leader election. */
 import type { Exploration } from "../../engine/explorer/command.ts"
+import { missedProperties, unlessTaken } from "../../engine/explorer/gaps.ts"
 import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { type BoundName, boundNames } from "../../worlds/elections/bounds/bounds.ts"
 import { lines } from "../../worlds/elections/report/lines.ts"
 import { causeOf } from "../../worlds/elections/checks/specification.ts"
-import { checkedText, electionIn } from "../../worlds/elections/implementation.ts"
+import { checkedText, electionIn, uncheckedIn } from "../../worlds/elections/implementation.ts"
 import { electionRun } from "../../worlds/elections/report/picture.ts"
 import { view } from "../../worlds/elections/report/view.ts"
 import { take } from "../../worlds/elections/world/enabled.ts"
@@ -38,7 +39,10 @@ specification in each state.`,
       compare: async () => stateDeviationOf(steps, { first: taskOf({ ...task, mutant: undefined }).first, take, view }),
     }
   },
-  goal: { actions: ["Finalize", "HearDecision"], missing: "no server has completed an election" },
+  gaps: ({ subject, properties }, actions) => [
+    ...unlessTaken(actions, ["Finalize", "HearDecision"], "no server has completed an election"),
+    ...missedProperties(properties, (name) => subject === undefined || !uncheckedIn(electionIn(subject)).includes(name)),
+  ],
   notes: (file, only) => checkedText(electionIn(file), only),
   traceOf: (task, path) => traceOfPath(taskOf(task), path),
 }

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto"
 import type { Passed } from "./changes.ts"
 import { counted } from "../../../src/base/plural.ts"
+import * as Check from "../../../src/base/verdict.ts"
 import { startLog, timeOf } from "../../campaigns/invariants/timed/report.ts"
 import { exclude, mutantOption, oneOf, optionLines, readOptions, runWithHelp, shellWord, text } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
@@ -28,7 +29,7 @@ Goes through the combinations of disks, running servers and broken links, and ru
 The ensemble must serve whenever the specification allows it, and whenever ZooKeeper's peer without extensions does so at no risk.
 
 ${optionLines(options)}
-Exit code 0: all properties hold; 1: a property is violated; 2: the usage is invalid.
+Exit code 0: all properties hold; 1: a property is violated; 2: the ensemble serves from no situation, or the usage is invalid.
 `
 
 const situationLines = ({ start, servers, cuts, isMuted, disturbance }: Situation): readonly string[] => [
@@ -73,10 +74,9 @@ const reportOf = (verdict: Verdict, { mutant }: Judge): string =>
     `Repeat with: npm run explore -- failover --situation ${shellWord(textOf(verdict.situation))}${mutant === undefined ? "" : ` --mutant ${mutant}`}`,
   ].join("\n")
 
-/** Returns the exit code. */
-const printVerdict = (verdict: Verdict, judge: Judge, print: Print): number => {
+const printVerdict = (verdict: Verdict, judge: Judge, print: Print): Check.Verdict => {
   print(reportOf(verdict, judge), verdict._tag === "Violated" ? { violated: verdict.property } : {})
-  return verdict._tag === "Violated" ? 1 : 0
+  return verdict._tag === "Violated" ? "violated" : "holds"
 }
 
 function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
@@ -89,7 +89,6 @@ function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {
   }
 }
 
-/** Returns the exit code. */
 export const exploreFailover = async (
   names: readonly string[] | undefined,
   mutant: string | undefined,
@@ -98,7 +97,7 @@ export const exploreFailover = async (
     print(`${bound.padEnd(38)}${count(all).padStart(9)} situations${seconds.toFixed(1).padStart(7)} s`, {
       passed: { bound, situations: all, seconds },
     }),
-): Promise<number> => {
+): Promise<Check.Verdict> => {
   const judge = { oracle: await loadOracle(), mutant }
   const waits = new Map<Outage, number>()
   let served = 0
@@ -120,7 +119,9 @@ export const exploreFailover = async (
     `\nThe ensemble serves from ${counted(served, "situation")}.${waits.size === 0 ? "" : " In the others, it may wait (docs/limits.md):"}`,
   )
   for (const [outage, times] of waits) print(`${count(times).padStart(9)}  ${outages[outage].text}`)
-  return 0
+  const gaps = served === 0 ? ["Undecided: every situation has an excuse, so the properties had nothing to check."] : []
+  for (const gap of gaps) print(gap)
+  return Check.verdictOf({ violations: 0, gaps })
 }
 
 export const failoverCommand = (args: readonly string[]): Promise<number> =>

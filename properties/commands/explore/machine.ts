@@ -9,6 +9,7 @@ import { boundsOfMutants, defaultBoundNames, defaultBounds } from "../../worlds/
 import type { DefaultBound } from "../../worlds/machine/default/openings.ts"
 import { decisionProperties } from "../../worlds/machine/default/judge.ts"
 import { beginningOf, explore, objectionAfter, replay, type Task } from "../../worlds/machine/exploration.ts"
+import { gapsOf } from "../../worlds/machine/gaps.ts"
 import { serverIn, uncheckedText } from "../../worlds/machine/hosting.ts"
 import { serverProperties } from "../../worlds/machine/invariants.ts"
 import { take } from "../../worlds/machine/running.ts"
@@ -39,7 +40,7 @@ ${featureLines.join("\n")}`,
   properties: [...serverProperties, ...decisionProperties, ...invariants, ...coreRules, ...repairRules],
   threadsMax: 16,
   hasHosts: true,
-  goal: { actions: ["Finalize", "HearUptodate", "HearCommit"], missing: "no server has completed an election or a transaction" },
+  gaps: gapsOf,
   notes: (file) => uncheckedText(serverIn(file)),
   explore,
   replay: (task, path) => {

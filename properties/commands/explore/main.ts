@@ -1,6 +1,6 @@
 /**
  * `npm run explore [-- NAME] [options]`: visits every state that simulated servers can reach within a bound. Exit codes: 0 all properties
- * hold, 1 a property is violated, 2 the result is not decided or the usage is invalid.
+ * hold, 1 a property is violated, 2 the result is undecided or the usage is invalid.
  */
 import { runsFromSources } from "../../engine/mutants/loader.ts"
 import { Coverage } from "./coverage.ts"

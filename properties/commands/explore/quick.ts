@@ -1,13 +1,14 @@
 /** `npm run explore` without a name: explores all quick bounds, and says what they have exercised. */
 import { setImmediate } from "node:timers/promises"
 import { counted } from "../../../src/base/plural.ts"
-import { type Exploration, explorationCommand } from "../../engine/explorer/command.ts"
+import { exitCodes, type Verdict, verdictOf, verdictOfExitCode } from "../../../src/base/verdict.ts"
+import { type Exploration, explorationCommand, judged } from "../../engine/explorer/command.ts"
 import { flag, readOptions, text, UsageError } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { actionNames } from "../../worlds/machine/default/actions.ts"
 import { quickBounds } from "../../worlds/machine/default/bounds.ts"
 import * as Service from "../../worlds/service/bounds.ts"
-import { committedResults, effectLines, editsSince, effectOf, type Passed, touches } from "./changes.ts"
+import { committedResults, effectLines, editsSince, effectOf, gapsOf, type Passed, touches } from "./changes.ts"
 import type { Coverage } from "./coverage.ts"
 import { type DiskSearch, exploreDisk } from "./disk.ts"
 import { exploreFailover } from "./failover.ts"
@@ -15,8 +16,8 @@ import { machineExploration } from "./machine.ts"
 import { type Format, formatOptions, outputOf, type Print } from "./output.ts"
 import { serviceExploration } from "./service.ts"
 
-/** A part of the run. It reports each bound that holds, and returns an exit code. Only a violation and the summary are printed. */
-export type Part = (print: Print, passed: (bound: Passed) => void) => Promise<number>
+/** A part of the run. It reports each bound that holds, and returns its verdict. Only a violation and the summary are printed. */
+export type Part = (print: Print, passed: (bound: Passed) => void) => Promise<Verdict>
 
 const unlimited = { maxStates: Number.POSITIVE_INFINITY, timeoutSeconds: Number.POSITIVE_INFINITY }
 
@@ -33,19 +34,20 @@ export const partOf =
   async (print, passed) => {
     const missing = new Set(actions)
     for (const bound of bounds) {
-      const found = await exploration.explore({ bound, mutant: undefined, properties: undefined }, unlimited, silent, 1)
-      const { outcome, distinct: states, generated, fingerprint, seconds } = found
-      if (outcome._tag !== "Holds")
+      const task = { bound, mutant: undefined, properties: undefined }
+      const found = await exploration.explore(task, unlimited, silent, 1)
+      const { verdict, distinct: states, generated, fingerprint, seconds } = judged(exploration, task, unlimited, found)
+      if (verdict !== "holds")
         return explorationCommand({ ...exploration, explore: async () => found }, [
           "--bound",
           bound,
           ...(json === true ? ["--json"] : html === true ? ["--html"] : []),
-        ])
+        ]).then(verdictOfExitCode)
       passed({ bound: `${exploration.name} --bound ${bound}`, states, fingerprint: `${generated} ${fingerprint}`, seconds })
       for (const action of found.actions.keys()) missing.delete(action)
     }
-    if (missing.size > 0) print(`NOT COVERED: no bound of ${exploration.name} takes the actions ${[...missing].join(", ")}`)
-    return missing.size > 0 ? 1 : 0
+    if (missing.size > 0) print(`Undecided: no bound of ${exploration.name} takes the actions ${[...missing].join(", ")}`)
+    return verdictOf({ violations: 0, gaps: [...missing] })
   }
 
 const partsOf = (format: Format, ran: DiskSearch["ran"]): readonly Part[] => [
@@ -89,21 +91,26 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   coverage?.take()
   for (const part of parts(format, ran)) {
     let hasPrinted = false
-    const code = await part((...line) => {
+    const verdict = await part((...line) => {
       hasPrinted = true
       print(...line)
     }, passed)
-    if (code === 0) continue
+    if (verdict === "holds") continue
     end.abort()
     await before
     // A part without lines has printed its whole report in the chosen format.
-    return hasPrinted ? output.end(code, bounds) : code
+    return hasPrinted ? output.end(verdict, { bounds }) : exitCodes[verdict]
   }
   const states = bounds.reduce((sum, one) => sum + one.states, 0)
-  print(`\n${machineExploration.caveat}\n\nAll properties hold in the ${count(states)} states of ${counted(bounds.length, "bound")}.`)
   const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near, isOnDisk)
+  const verdict = verdictOf({ violations: 0, gaps: effect === undefined ? [] : gapsOf(effect) })
+  const scope = `the ${count(states)} states of ${counted(bounds.length, "bound")}`
+  print(`\n${machineExploration.caveat}\n`)
   for (const line of effect === undefined ? [] : effectLines(effect)) print(line)
-  if (!format.json) return output.end(0)
-  console.log(JSON.stringify({ verdict: "holds", bounds, ...(effect && { changes: effect }) }))
-  return 0
+  print(
+    verdict === "holds"
+      ? `All properties hold in ${scope}.`
+      : `Undecided: no property is violated in ${scope}, but they miss a part of the edit.`,
+  )
+  return output.end(verdict, { bounds, ...(effect && { changes: effect }) })
 }

@@ -1,11 +1,12 @@
 /** `npm run explore -- service`: the client service, with leases, holds and early commits. */
 import type { Exploration } from "../../engine/explorer/command.ts"
+import { missedActions, missedProperties } from "../../engine/explorer/gaps.ts"
 import { plant, runsFromSources } from "../../engine/mutants/loader.ts"
 import { UsageError } from "../../engine/options.ts"
 import { startThreads } from "../../engine/threads.ts"
 import { leasesMutants } from "../../worlds/server/mutants/leases.ts"
 import { serviceMutants } from "../../worlds/server/mutants/service.ts"
-import { type BoundName, boundNames, bounds } from "../../worlds/service/bounds.ts"
+import { appliesTo, type BoundName, boundNames, bounds } from "../../worlds/service/bounds.ts"
 import type { Path, reactionsOf } from "../../worlds/service/deviation.ts"
 import type { Replayed } from "../../worlds/service/exploration.ts"
 import { boundsOfMutants } from "../../worlds/service/mutants.ts"
@@ -74,7 +75,10 @@ Leases, Confirmation and EarlyReads.`,
     "DeadSessionsEnd",
     "ClientsMoveInTime",
   ],
-  goal: { actions: ["ExtendLease"], missing: "no server has got a lease" },
+  gaps: ({ bound, properties }, actions) => [
+    ...missedActions(actions, bounds[bound].actions),
+    ...missedProperties(properties, (name) => appliesTo(bounds[bound], name)),
+  ],
   explore: async ({ bound, more, mutant, properties }, limits, callbacks) => {
     if (more !== undefined)
       throw new UsageError(`--more: the bounds of the service are scripts without budgets; try --bound holds-failover`)

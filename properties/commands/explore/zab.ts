@@ -1,9 +1,11 @@
 /** `npm run explore -- zab`: Zab between two elections. */
 import type { Exploration } from "../../engine/explorer/command.ts"
+import { missedActions, unlessTaken } from "../../engine/explorer/gaps.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
-import { type BoundName, boundNames } from "../../worlds/zab/explorer/bounds.ts"
+import { type BoundName, boundNamed, boundNames } from "../../worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
-import { coreRules } from "../../worlds/zab/checks/core.ts"
+import { uncomparedCores } from "../../worlds/zab/checks/compared.ts"
+import { coreRules, isRule } from "../../worlds/zab/checks/core.ts"
 import { stateNames, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
 import { causeOf } from "../../worlds/zab/checks/specification.ts"
 import { hidden } from "../../worlds/zab/hosting/hosting.ts"
@@ -27,7 +29,11 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
   boundOf: (mutant) => zabMutantNamed(mutant).bound,
   properties: [...stateNames, ...coreRules],
   hasHosts: true,
-  goal: { actions: ["HearNewLeaderAck", "HearUptodate"], missing: "no server has completed its synchronization" },
+  gaps: ({ bound, subject, properties }, actions) => [
+    ...unlessTaken(actions, ["HearNewLeaderAck", "HearUptodate"], "no server has completed its synchronization"),
+    ...missedActions(actions, subject === undefined && boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit"] : []),
+    ...(properties?.some(isRule) === false ? [] : uncomparedCores()),
+  ],
   notes: () => [`not checked: ${hidden}`],
   explore,
   replay: (task, path) => {

@@ -4,6 +4,7 @@ import { dirname } from "node:path"
 import { setImmediate } from "node:timers/promises"
 import { pageOf, pageParts } from "../../../packages/viewer/page.ts"
 import { counted } from "../../../src/base/plural.ts"
+import { exitCodes, type Verdict, verdictOf } from "../../../src/base/verdict.ts"
 import { explanationsOf, violationsOf } from "../../../src/page/manual.ts"
 import type { Run as PageRun } from "../../../packages/viewer/run.ts"
 import { subjectIn, withSubject } from "../subject/subject.ts"
@@ -53,8 +54,8 @@ export type Exploration<B extends string, M extends string> = ExplorationNames<B
   readonly explore: (task: ExplorationTask<B, M>, limits: Limits, callbacks: SearchCallbacks, threads: number) => Promise<Found>
   /** Replays the path to a violation. */
   readonly replay: (task: ExplorationTask<B, M>, path: readonly number[]) => Run
-  /** The task of another implementation: one of these actions must occur. `missing` is the text for the report if none does. */
-  readonly goal: { readonly actions: readonly string[]; readonly missing: string }
+  /** Everything that the task exists for but lacks, if its complete search has taken these actions. Each entry is a phrase for the report. */
+  readonly gaps: (task: ExplorationTask<B, M>, actions: ReadonlySet<string>) => readonly string[]
   /** The checked and unchecked properties of another implementation, for the report. `only` are those that the user has selected. */
   readonly notes?: (file: string, only: readonly string[] | undefined) => readonly string[]
   /** A limit of the check, for a report without a violation. */
@@ -64,32 +65,44 @@ export type Exploration<B extends string, M extends string> = ExplorationNames<B
 }
 
 /** The part of an exploration that its report needs. */
-type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "goal" | "notes" | "caveat">
+type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "notes" | "caveat">
 
 /** The largest amount of memory that this process has used, in bytes. */
 const memory = (): number => process.resourceUsage().maxRSS * 1024
 
 const perSecond = (value: number, seconds: number): string => count(value / Math.max(seconds, 0.001))
 
-/** An implementation that does nothing violates no property, so its exploration is not decided. */
-const withGoal = (found: Found, { actions }: Reported["goal"]): Found =>
-  found.outcome._tag === "Holds" && !actions.some((action) => found.actions.has(action))
-    ? { ...found, outcome: { _tag: "Limit", limit: "idle" } }
-    : found
+/** A search with its verdict. */
+export type Judged = Found & { readonly verdict: Verdict; readonly gaps: readonly string[] }
 
-const verdict = ({ outcome }: Found, { maxStates, timeoutSeconds }: Limits, { missing }: Reported["goal"]): string => {
-  switch (outcome._tag) {
-    case "Holds":
-      return "All properties hold in every reachable state."
-    case "Violated":
-      return `${outcome.properties.join(", ")} ${outcome.properties.length === 1 ? "is" : "are"} broken after ${counted(outcome.path.length, "step")}. There is no shorter run.`
-    case "Limit":
-      if (outcome.limit === "interrupt") return "Interrupted: not decided."
-      if (outcome.limit === "idle") return `Not decided: ${missing}, so the properties had nothing to check.`
-      return outcome.limit === "states"
-        ? `Not decided: there are more than ${count(maxStates)} states (--max-states).`
-        : `Not decided: ${count(timeoutSeconds)} s have passed (--timeout).`
-  }
+const limitText = (limit: "states" | "time" | "interrupt", { maxStates, timeoutSeconds }: Limits): string =>
+  ({
+    interrupt: "the search was interrupted",
+    states: `there are more than ${count(maxStates)} states (--max-states)`,
+    time: `${count(timeoutSeconds)} s have passed (--timeout)`,
+  })[limit]
+
+/** Servers that do nothing violate no property, so a complete search can still be undecided. */
+export const judged = <B extends string, M extends string>(
+  exploration: Exploration<B, M>,
+  task: ExplorationTask<B, M>,
+  limits: Limits,
+  found: Found,
+): Judged => {
+  const { outcome, actions } = found
+  const gaps =
+    outcome._tag === "Holds"
+      ? exploration.gaps(task, new Set(actions.keys()))
+      : outcome._tag === "Limit"
+        ? [limitText(outcome.limit, limits)]
+        : []
+  return { ...found, verdict: verdictOf({ violations: Number(outcome._tag === "Violated"), gaps }), gaps }
+}
+
+const conclusionOf = ({ outcome, verdict, gaps }: Judged): string => {
+  if (outcome._tag === "Violated")
+    return `${outcome.properties.join(", ")} ${outcome.properties.length === 1 ? "is" : "are"} broken after ${counted(outcome.path.length, "step")}. There is no shorter run.`
+  return verdict === "holds" ? "All properties hold in every reachable state." : `Undecided: ${gaps.join("; ")}.`
 }
 
 type Options = ExplorationOptions<string, string>
@@ -105,7 +118,7 @@ const commandOf = (name: string, { task: { bound, more, mutant, subject: file, p
   ].join(" ")
 
 /** The result as an HTML page. Without a violation, the page shows what was covered. */
-const asPage = ({ name, section, goal, notes }: Reported, options: Options, found: Found, run: Explained | undefined): string => {
+const asPage = ({ name, section, notes }: Reported, options: Options, found: Judged, run: Explained | undefined): string => {
   const { outcome, distinct, diameter, actions } = found
   const { bound, mutant, subject: file } = options.task
   const picture = run?.picture() ?? { lanes: [], initial: [], steps: [], messages: [] }
@@ -114,13 +127,13 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
     {
       title: `Exploration of ${name}, bound ${bound}${mutant === undefined ? "" : `, mutant ${mutant}`}${file === undefined ? "" : `, ${file}`}`,
       summary: [
-        outcome._tag === "Violated" ? "There is no shorter run with a violation." : verdict(found, options.limits, goal),
+        outcome._tag === "Violated" ? "There is no shorter run with a violation." : conclusionOf(found),
         `${count(distinct)} distinct states, diameter ${diameter}.`,
         ...(file === undefined ? [] : (notes?.(file, options.task.properties) ?? [])),
       ],
       violations:
         outcome._tag === "Violated" ? violationsOf(outcome.properties, section).map((one, at) => withCause(one, run?.causes[at])) : [],
-      isUndecided: outcome._tag === "Limit",
+      isUndecided: found.verdict === "undecided",
       command: commandOf(name, options),
       ...picture,
       steps: stepsWithDeviation(picture.steps, run?.deviation),
@@ -132,9 +145,9 @@ const asPage = ({ name, section, goal, notes }: Reported, options: Options, foun
 }
 
 const asText = (
-  { name, section, threadsMax, goal, notes, caveat }: Reported,
+  { name, section, threadsMax, notes, caveat }: Reported,
   options: Options,
-  found: Found,
+  found: Judged,
   run: Explained | undefined,
 ): string => {
   const { distinct, generated, diameter, seconds, actions } = found
@@ -148,7 +161,7 @@ const asText = (
     `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
     ...(caveat === undefined || found.outcome._tag !== "Holds" || options.task.subject !== undefined ? [] : [caveat]),
   ]
-  const [result, command] = [verdict(found, options.limits, goal), commandOf(name, options)]
+  const [result, command] = [conclusionOf(found), commandOf(name, options)]
   if (found.outcome._tag !== "Violated" || run === undefined) return [result, ...statistics, `Repeat with: ${command}`, ""].join("\n")
   const [property = ""] = found.outcome.properties
   const { values, diagram } = explainedBy(run.causes[0], withDeviation(worldStory(run.picture()), run.deviation))
@@ -169,7 +182,7 @@ const asText = (
  * The result as JSON. If no limit is reached, it depends only on the task, except for `seconds`, `memory`, `threads`, and, with several
  * threads, `trace`.
  */
-const asJson = ({ task, threads }: Options, found: Found, run: Explained | undefined): string => {
+const asJson = ({ task, threads }: Options, found: Judged, run: Explained | undefined): string => {
   const { outcome, distinct, generated, diameter, seconds, levels, actions } = found
   return `${JSON.stringify({
     bound: task.bound,
@@ -177,9 +190,10 @@ const asJson = ({ task, threads }: Options, found: Found, run: Explained | undef
     mutant: task.mutant ?? null,
     ...(task.subject === undefined ? {} : { subject: task.subject }),
     threads,
-    verdict: { Holds: "holds", Violated: "violated", Limit: "not decided" }[outcome._tag],
+    verdict: found.verdict,
+    gaps: found.gaps,
     properties: outcome._tag === "Violated" ? outcome.properties : [],
-    limit: outcome._tag === "Limit" ? outcome.limit : null,
+    limit: outcome._tag === "Limit" ? outcome.limit : found.verdict === "undecided" ? "idle" : null,
     distinct,
     generated,
     diameter,
@@ -236,7 +250,7 @@ const run = async <B extends string, M extends string>(
     error.message += `\n\nrepeat with: ${commandOf(exploration.name, options)}`
     throw error
   })
-  const found = task.subject === undefined ? explored : withGoal(explored, exploration.goal)
+  const found = judged(exploration, task, limits, explored)
   const { outcome } = found
   const explained = async (path: readonly number[], properties: readonly string[]): Promise<Explained> => {
     const shortest = exploration.replay(task, path)
@@ -251,7 +265,7 @@ const run = async <B extends string, M extends string>(
   )
   if (trace !== undefined && outcome._tag === "Violated")
     withTrace(() => writeFileSync(trace, exploration.traceOf?.(task, outcome.path) ?? ""))
-  return { Holds: 0, Violated: 1, Limit: 2 }[outcome._tag]
+  return exitCodes[found.verdict]
 }
 
 /** Runs the command, and returns its exit code. */

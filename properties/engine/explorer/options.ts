@@ -115,7 +115,7 @@ export const helpOfExploration = (names: ExplorationNames<string, string>): stri
     usage: `npm run explore -- ${names.name} [options]`,
     about: names.about,
     options,
-    notes: "Exit codes: 0 all properties hold; 1 a property is violated; 2 not decided, or invalid usage.",
+    notes: "Exit codes: 0 all properties hold; 1 a property is violated; 2 undecided, or invalid usage.",
   })
 }
 

@@ -22,8 +22,7 @@ export type Outcome =
   | { readonly _tag: "Holds" }
   /** The shortest path to a violation, as codes of events from the initial state. */
   | { readonly _tag: "Violated"; readonly properties: readonly string[]; readonly path: readonly number[] }
-  /** `idle`: another implementation has never done its task, so the properties had nothing to check. */
-  | { readonly _tag: "Limit"; readonly limit: "states" | "time" | "interrupt" | "idle" }
+  | { readonly _tag: "Limit"; readonly limit: "states" | "time" | "interrupt" }
 
 /** A finished search. */
 export type Found = {

@@ -16,7 +16,7 @@ import { withCore, withDamage } from "../zab/explorer/core.ts"
 import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
 import { type DefaultBoundName, defaultBounds, isDefaultBoundName } from "./default/bounds.ts"
 import { decisionProperties, loadJudge } from "./default/judge.ts"
-import type { DefaultBound } from "./default/openings.ts"
+import { afterOpeningEvent, type DefaultBound } from "./default/openings.ts"
 import * as Default from "./default/world.ts"
 import { codeOf, type Event, eventOf, isFault, type Listing } from "./events.ts"
 import { serverIn } from "./hosting.ts"
@@ -39,11 +39,11 @@ import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
 /** The task of an exploration. */
 export type Task = ExplorationTask<BoundName | DefaultBoundName, string>
 
-const constantsOf = ({ bound, more }: Task): Omit<DefaultBound, "features"> =>
+export const constantsOf = ({ bound, more }: Task): Omit<DefaultBound, "features"> =>
   withMore(isDefaultBoundName(bound) ? defaultBounds[bound] : boundNamed(bound), more)
 
 /** The states of a bound's opening. The exploration begins in the last one. Without a `judge`, the decisions of default servers are not checked. */
-const openingOf = (task: Task, judge: Default.Judge = () => undefined): readonly World[] => {
+const openingOf = (task: Task, judge: Default.Judge = () => undefined, refused: Event[] = []): readonly World[] => {
   const { bound, mutant, subject } = task
   const constants = constantsOf(task)
   if (!isDefaultBoundName(bound))
@@ -53,10 +53,24 @@ const openingOf = (task: Task, judge: Default.Judge = () => undefined): readonly
   const rules = mutant === undefined ? protocol : decorated(protocol, mutant)
   // The opening takes the first possible event each time, so it could neglect a slow link for ever.
   const worlds = begin(constants, Default.first({ ...constants, slowLinks: [] }, rules, judge)).slice(-1)
-  for (const event of opening)
-    worlds.push(...(event._tag === "Rest" ? resting(settled(worlds.at(-1)!), event.paused) : [after(worlds.at(-1)!, event).world]))
+  for (const event of opening) {
+    const last = worlds.at(-1)!
+    if (event._tag === "Rest") worlds.push(...resting(settled(last), event.paused))
+    else {
+      const next = afterOpeningEvent(last, event)
+      if (next === undefined) refused.push(event)
+      else worlds.push(next)
+    }
+  }
   const stage = { ...worlds[0]!.stage, constants }
   return [...worlds, ...begin(constants, settled(worlds.at(-1)!), paused)].map(({ parts }) => ({ stage, parts }))
+}
+
+/** The events of a bound's opening that do not happen. */
+export const refusedIn = (task: Task): readonly Event[] => {
+  const refused: Event[] = []
+  if (constantsOf(task).opening !== undefined) openingOf(task, undefined, refused)
+  return refused
 }
 
 /** The state in which an exploration begins. */

@@ -6,15 +6,16 @@ import { reads } from "./scenarios/reads.ts"
 import { syncs } from "./scenarios/syncs.ts"
 import { atOnce, elect, oneOf, prompt, rejoin, type Scenario } from "./script.ts"
 
-export type Bound = { readonly scenarios: readonly Scenario[]; readonly isQuick: boolean }
+/** `actions` are those that the bound exists for. */
+export type Bound = { readonly scenarios: readonly Scenario[]; readonly actions: readonly string[]; readonly isQuick: boolean }
 
-const quick = (scenarios: readonly Scenario[]): Bound => ({ scenarios, isQuick: true })
+const quick = (scenarios: readonly Scenario[], ...actions: readonly string[]): Bound => ({ scenarios, actions, isQuick: true })
 
 /** The links are prompt afterwards, or the probes of the new roles would multiply the orders. */
 const failover = atOnce(oneOf(rejoin(2), atOnce(elect(2, 3), rejoin(1))), prompt("1>2", "2>1", "1>3", "3>1", "3>2"))
 
 /** Adds the end of a role at any moment. It can cost a connection, and begins the timeouts again, so only safety is left. */
-const withFailover = (scenarios: readonly Scenario[]): Bound => ({
+const withFailover = ({ scenarios, actions }: Bound): Bound => ({
   scenarios: scenarios.map((scenario) => ({
     ...scenario,
     scripts: [...scenario.scripts, [failover]],
@@ -22,21 +23,38 @@ const withFailover = (scenarios: readonly Scenario[]): Bound => ({
     sentAway: [],
     expired: [],
   })),
+  actions: [...actions, "Elect"],
   isQuick: false,
 })
 
+const quickBounds = {
+  reads: quick(reads, "DelayRead"),
+  syncs: quick(syncs, "ConfirmLead"),
+  leases: quick(leases, "ExtendLease", "WithholdOutput"),
+  holds: quick(holds, "BeginHold", "EndHold"),
+  moves: quick(moves, "RecordMove"),
+}
+
 export const bounds = {
-  reads: quick(reads),
-  syncs: quick(syncs),
-  leases: quick(leases),
-  holds: quick(holds),
-  moves: quick(moves),
-  "reads-failover": withFailover(reads),
-  "syncs-failover": withFailover(syncs),
-  "leases-failover": withFailover(leases),
-  "holds-failover": withFailover(holds),
-  "moves-failover": withFailover(moves),
+  ...quickBounds,
+  "reads-failover": withFailover(quickBounds.reads),
+  "syncs-failover": withFailover(quickBounds.syncs),
+  "leases-failover": withFailover(quickBounds.leases),
+  "holds-failover": withFailover(quickBounds.holds),
+  "moves-failover": withFailover(quickBounds.moves),
 } as const satisfies Readonly<Record<string, Bound>>
+
+/** These properties are about the connections that a scenario lists. */
+const lists: Readonly<Record<string, "kept" | "sentAway" | "expired">> = {
+  HoldKeepsClient: "kept",
+  ClientsMoveInTime: "sentAway",
+  DeadSessionsEnd: "expired",
+}
+
+export const appliesTo = ({ scenarios }: Bound, property: string): boolean => {
+  const list = lists[property]
+  return list === undefined || scenarios.some((scenario) => (scenario[list] ?? []).length > 0)
+}
 
 export type BoundName = keyof typeof bounds
 

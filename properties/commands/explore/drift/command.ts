@@ -78,7 +78,7 @@ both results. The usual bounds are:
 
 ${partNames.map((name) => `  ${name.padEnd(11)}${parts[name].usual.join(", ")}`).join("\n")}`,
   options,
-  notes: "Exit codes: 0 the state graphs are equal; 1 a step differs; 2 not decided, or invalid usage.",
+  notes: "Exit codes: 0 the state graphs are equal; 1 a step differs; 2 undecided, or invalid usage.",
 })
 
 const run = async (args: readonly string[]): Promise<number> => {
@@ -97,19 +97,19 @@ const run = async (args: readonly string[]): Promise<number> => {
   )
   for (const { part, bound, search } of searches) {
     const { states, steps, drift, isDecided } = await search(values["max-states"])
-    const verdict = drift !== undefined ? "different" : isDecided ? "equal" : "not decided"
+    const verdict = drift !== undefined ? "different" : isDecided ? "equal" : "undecided"
     const again = `npm run explore -- drift ${part} --bound ${bound}${mutant === undefined ? "" : ` --mutant ${mutant}`}`
     const texts = {
       equal: `equal in ${count(states)} states and ${count(steps)} steps`,
       different: `code and specification differ\n\n${driftText(drift, { command: again, mutant }, styleOf(values))}`,
-      "not decided": `not decided: there are more than ${count(states)} states (--max-states)`,
+      undecided: `undecided: there are more than ${count(states)} states (--max-states)`,
     }
     if (json) say(JSON.stringify({ part, bound, verdict, states, steps, drift: drift ?? null }))
     else print(`${part} ${bound}: ${texts[verdict]}`, drift && { violated: "Next" })
-    if (verdict !== "equal") return end(isDecided ? 1 : 2)
+    if (verdict !== "equal") return end(verdict === "different" ? "violated" : "undecided")
   }
   if (!json) print("Code and specification take the same steps in these bounds.")
-  return end(0)
+  return end("holds")
 }
 
 /** Runs the command, and returns its exit code. */

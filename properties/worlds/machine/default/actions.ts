@@ -114,7 +114,11 @@ export type Feature = keyof typeof actions | "timing commands"
 
 const all = Object.values(actions).flatMap((own) => Object.entries<Shows>(own))
 
+const commands = ["endRole", "newRound", "nominate", "appoint", "nameSuccessor"]
+
 /** The actions above, and the commands of the timing extensions. */
-export const actionNames = [...all.map(([name]) => name), "endRole", "newRound", "nominate", "appoint", "nameSuccessor"]
+export const actionNames = [...all.map(([name]) => name), ...commands]
+
+export const actionsOf = (feature: Feature): readonly string[] => (feature === "timing commands" ? commands : Object.keys(actions[feature]))
 
 export const actionsIn = (step: Step): readonly string[] => all.flatMap(([name, shows]) => (shows(step) ? [name] : []))

@@ -74,8 +74,23 @@ export const quickBounds = {
     victims: [2],
     fastDisks: all,
   },
-  "notices-four": { ...serving, features: ["early commit"], voters: 4, budget: faults({ txns: 2 }), fastDisks: [1, 2] },
-  "notices-observer": { ...serving, features: ["early commit"], observers: 1, budget: faults({ txns: 2 }), fastDisks: all },
+  // These two show that nothing is committed early.
+  "notices-four": {
+    ...serving,
+    features: ["early commit"],
+    actions: ["HearCommit"],
+    voters: 4,
+    budget: faults({ txns: 2 }),
+    fastDisks: [1, 2],
+  },
+  "notices-observer": {
+    ...serving,
+    features: ["early commit"],
+    actions: ["HearCommit"],
+    observers: 1,
+    budget: faults({ txns: 2 }),
+    fastDisks: all,
+  },
   loss: { ...serving, ...replacesOne, features: ["repair", "identity", "early commit"], files: ["gone", "noEpochs", "noLogs"] },
   "loss-writes": {
     ...serving,
@@ -157,7 +172,13 @@ export const quickBounds = {
   "start-anew": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign"], history: [] },
   standalone: { ...growing, features: ["bootstrap", "identity", "early commit"], budget: faults({ txns: 2 }), fastDisks: all },
   "standalone-votes": { ...growing, ...byVotes, features: ["ZooKeeper's election", "bootstrap"], fastDisks: all },
-  "standalone-apache": { ...growing, features: ["ZooKeeper's election", "bootstrap", "late learners"], late: 2, properties: outcomes },
+  "standalone-apache": {
+    ...growing,
+    features: ["ZooKeeper's election", "bootstrap", "late learners"],
+    actions: ["AskStandalone", "HearSnap"],
+    late: 2,
+    properties: outcomes,
+  },
   "late-pair": {
     ...stopped,
     features: ["ZooKeeper's election", "late learners"],
@@ -246,6 +267,8 @@ export const quickBounds = {
   "member-copy": {
     ...serving,
     features: ["election", "membership change", "identity"],
+    // The changes are part of the opening.
+    actions: ["Heartbeat"],
     voters: 4,
     changes: {
       spares: 1,

@@ -9,7 +9,7 @@ import { crashes, cuts, type DefaultBound, first1, heals, loses, reconfigures, r
 import type { Constants, files } from "./world.ts"
 
 /** `free` is the server whose steps interleave. `txns` is the number of writes at any moment before the fault. */
-type Way = Partial<Constants> & Required<Pick<Constants, "opening">> & { readonly free: number; readonly txns?: number }
+type Way = Partial<DefaultBound> & Required<Pick<Constants, "opening">> & { readonly free: number; readonly txns?: number }
 
 /** Server 2 leads, and commits these writes while server 1 is down. */
 const missing = (count: number) => [rest(), crashes(1), rest(1), ...Array.from({ length: count }, () => [writes(2), rest(1)]).flat()]
@@ -27,6 +27,8 @@ const deposed = (count: number) => [
 /** Server 1 starts late, with a write that the others lack. */
 const ahead = { free: 1, logs: { 1: [first1, second1] }, opening: [rest(1)] }
 
+const truncates = { actions: ["HearTrunc"] }
+
 /** Server 1 lacks a write, and is needed for the quorum of a new epoch. */
 const founding = { free: 1, voters: 2, logs: { 2: [first1, second1] }, opening: [] }
 
@@ -35,13 +37,13 @@ const synchronizations = {
   diff: { free: 1, opening: missing(1), txns: 1 },
   "diff-founding": founding,
   "diff-log": { free: 1, opening: missing(2), windowSize: 1, readsLogs: true },
-  trunc: ahead,
-  "trunc-deposed": { free: 2, opening: [rest(), ...deposed(0)] },
-  "trunc-epochs": { free: 2, opening: [rest(), ...deposed(1)] },
+  trunc: { ...ahead, ...truncates },
+  "trunc-deposed": { ...truncates, free: 2, opening: [rest(), ...deposed(0)] },
+  "trunc-epochs": { ...truncates, free: 2, opening: [rest(), ...deposed(1)] },
   "trunc-refused": { ...ahead, snapshots: [1] },
-  "trunc-left-out": { ...ahead, promised: { 2: 1001, 3: 1001 }, maxEpoch: 1010 },
+  "trunc-left-out": { ...ahead, ...truncates, promised: { 2: 1001, 3: 1001 }, maxEpoch: 1010 },
   snap: { free: 1, opening: missing(2), windowSize: 1, txns: 1 },
-  "snap-founding": { ...founding, history: [], logs: { 2: [first1, second1] }, windowSize: 1 },
+  "snap-founding": { ...founding, actions: ["HearSnap"], history: [], logs: { 2: [first1, second1] }, windowSize: 1 },
   observer: { free: 3, voters: 2, observers: 1, opening: [rest(3), writes(2), rest(3)], txns: 1 },
   "observer-alone": { free: 2, voters: 1, observers: 1, opening: [], txns: 1 },
   late: { free: 1, voters: 2, late: 1, logs: { 2: [first1, second1] }, opening: [] },
@@ -58,10 +60,10 @@ const starts = {
   "no-epochs": startsWith("noEpochs"),
   damaged: startsWith("damaged"),
   "no-logs": startsWith("noLogs"),
-  foreign: startsWith("foreign"),
+  foreign: { ...startsWith("foreign"), actions: ["RefuseForeign"] },
   copy: startsWith("copy"),
   "same-zxids": startsWith("sameZxids"),
-  "without-ids": { free: 1, withId: [], opening: [rest(1)], allowance: {} },
+  "without-ids": { free: 1, withId: [], actions: ["Draw"], opening: [rest(1)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 
 /** Server 2 leads three voters, and server 3 four. */
@@ -94,23 +96,25 @@ const changes = {
   observer: { free: 4, observers: 1, changes: { spares: 0, voters: [[1, 2, 4]] }, opening: [rest(), reconfigures(2, 0)] },
   "missed-diff": missesChange(1, [reconfigures(2, 1), rest(), writes(2)]),
   "missed-snap": { ...missesChange(1, [reconfigures(2, 1), rest(), writes(2)]), windowSize: 1 },
-  truncated: missesChange(2, [reconfigures(2, 1)]),
+  truncated: { ...missesChange(2, [reconfigures(2, 1)]), ...truncates },
   // Server 4 waits to be added, and logs the leader's removal. Servers 1 and 3 miss it, cannot reach each other, and do not know server 4.
   "missed-removal": {
     ...changeTo(1, 1, [1, 3]),
     victims: [1],
     opening: [rest(), reconfigures(2, 0), rest(1, 3), ...cuts([1], [2, 3]), ...cuts([2], [3]), heals(1, 2), heals(2, 3)],
   },
-  restarts: { free: 3, recordedVoters: [1, 2], opening: [rest(3)], allowance: {} },
+  restarts: { free: 3, recordedVoters: [1, 2], actions: ["HearUptodate"], opening: [rest(3)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>
 
-const withFault = ({ free, txns = 0, ...way }: Way, features: DefaultBound["features"]): DefaultBound => {
+type Purpose = Pick<DefaultBound, "features" | "actions">
+
+const withFault = ({ free, txns = 0, ...way }: Way, purpose: Purpose): DefaultBound => {
   const { voters, observers } = { ...stopped, ...way }
   const spent = (tag: Tag): number => way.opening.filter(({ _tag }) => _tag === tag).length
   const budget: Faults = { crash: spent("Crash") + 1, power: 1, cut: spent("Cut") + 1, leave: 1, txns: spent("Propose") + txns }
   return {
     ...stopped,
-    features,
+    ...purpose,
     budget,
     // The servers give up data if the intact ones are no quorum, and the invariants do not hold then.
     allowance: { Replace: voters - (way.changes === undefined ? 0 : 1) > 2 ? 1 : 0 },
@@ -123,18 +127,14 @@ const withFault = ({ free, txns = 0, ...way }: Way, features: DefaultBound["feat
   }
 }
 
-const named = <Prefix extends string, Name extends string>(
-  prefix: Prefix,
-  ways: Readonly<Record<Name, Way>>,
-  ...features: DefaultBound["features"]
-) =>
-  Object.fromEntries(Object.entries<Way>(ways).map(([name, way]) => [`${prefix}-${name}`, withFault(way, features)])) as Record<
+const named = <Prefix extends string, Name extends string>(prefix: Prefix, ways: Readonly<Record<Name, Way>>, purpose: Purpose) =>
+  Object.fromEntries(Object.entries<Way>(ways).map(([name, way]) => [`${prefix}-${name}`, withFault(way, purpose)])) as Record<
     `${Prefix}-${Name}`,
     DefaultBound
   >
 
 export const combinedBounds = {
-  ...named("join", synchronizations, "election", "holds", "early commit"),
-  ...named("files", starts, "repair", "identity"),
-  ...named("change", changes, "membership change"),
+  ...named("join", synchronizations, { features: ["election", "holds", "early commit"], actions: ["HearUptodate"] }),
+  ...named("files", starts, { features: ["repair", "identity"] }),
+  ...named("change", changes, { features: ["membership change"] }),
 }

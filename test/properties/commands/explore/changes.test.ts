@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { effectLines, effectOf, linesIn, type Passed, touches } from "../../../../properties/commands/explore/changes.ts"
+import { editedLines, effectLines, effectOf, type Passed, touches } from "../../../../properties/commands/explore/changes.ts"
 import { sourceOf } from "../../../../properties/commands/explore/coverage.ts"
 import { withMore } from "../../../../properties/engine/explorer/budgets.ts"
 
@@ -21,9 +21,13 @@ const bound = (name: string, states: number, fingerprint = "same"): Passed => ({
 })
 const before = [bound("large", 9), bound("small", 1)]
 
-it("reads the changed lines of a diff", () => {
-  expect(linesIn("@@ -1 +1 @@ a\n-x\n+@@ -7 +7 @@\n@@ -5,0 +6,2 @@\n@@ -9,2 +10,0 @@\n")).toEqual([1, 6, 7, 11])
-})
+it.each([
+  ["code", "f(1)\n\nf(2)\n", "f(1)\n\nf(3)\n", [3]],
+  ["a removed line", "f(1)\nf(2)\nf(3)\n", "f(1)\nf(3)\n", [2]],
+  ["a string that looks like a comment", 'f("a // b")\n', 'f("a // c")\n', [1]],
+  ["code that has become a comment", "f(1)\nf(2)\n", "/*\nf(1)\n*/\nf(2)\n", [4]],
+  ["comments and types", "f(1)\n", "/** New. */\ntype A = number\nf(1) // Why.\n", []],
+])("finds the lines of an edit of %s", (_, former, now, lines) => expect(editedLines(former, now)).toEqual(lines))
 
 it("only code that has run touches an edit, and no comment does", () => {
   expect(["export const slowBeats", skipped, "The time between two beats"].map((text) => touches(editOf(text), executed))).toEqual([

@@ -57,7 +57,7 @@ describe("npm run explore", () => {
 
   it("reports a limit with exit code 2", () => {
     const { code, out } = explore("election", "--max-states", "1000", "--property", "TypeOK")
-    expect(out).toMatch(/^Not decided: there are more than 1,000 states \(--max-states\)\./)
+    expect(out).toMatch(/^Undecided: there are more than 1,000 states \(--max-states\)\./)
     expect(code).toBe(2)
   })
 

@@ -22,7 +22,7 @@ it("tells which code of the storage a bound has run", async () => {
     for (const { functionName, ranges } of counts.flatMap(({ url, functions }) => (url.includes("/src/") ? functions : [])))
       calls.set(functionName, ranges[0]!.count)
   }
-  expect(await exploreDisk({ names: ["new-server"], ran }, () => undefined)).toBe(0)
+  expect(await exploreDisk({ names: ["new-server"], ran }, () => undefined)).toBe("holds")
   expect(calls.get("openDatabase")).toBeGreaterThan(0)
   expect([...calls.values()]).toContain(0)
 })

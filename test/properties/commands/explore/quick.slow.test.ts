@@ -40,13 +40,13 @@ it("gives equal fingerprints to a bound and a mutant that it does not reach, and
   expect([unreached === usual, other === usual]).toEqual([true, false])
 })
 
-it("fails if no bound takes an action", async () => {
+it("is undecided if no bound takes an action", async () => {
   const { code, lines } = await explored("late-pair", ["SendTree", "Return"])
-  expect([code, lines]).toEqual([1, ["NOT COVERED: no bound of machine takes the actions Return"]])
+  expect([code, lines]).toEqual(["undecided", ["Undecided: no bound of machine takes the actions Return"]])
 })
 
 it("reports a violation with the command that repeats it", async () => {
-  const text = await written(async () => expect((await explored("standalone", [], withMutant("StandaloneIgnored"))).code).toBe(1))
+  const text = await written(async () => expect((await explored("standalone", [], withMutant("StandaloneIgnored"))).code).toBe("violated"))
   expect(text).toMatch(/^VIOLATED: StandaloneWritesStay[^]*Repeat with: npm run explore -- machine --bound standalone\n/)
 })
 
@@ -54,4 +54,10 @@ it("--more lets a bound take a step that its budget excludes", async () => {
   const actionsWith = async (...args: readonly string[]) =>
     JSON.parse(await written(() => explorationCommand(machine, ["--bound", "upgrade", "--json", ...args]))).actions
   expect([(await actionsWith()).Propose, (await actionsWith("--more", "txns")).Propose]).toEqual([undefined, expect.any(Number)])
+})
+
+it("a selected property that the bound cannot check makes the result undecided", async () => {
+  const args = ["--bound", "write", "--property", "OneLeaderPerEpoch,ConfirmsOnlyLatest", "--json"]
+  const result: unknown = JSON.parse(await written(async () => expect(await explorationCommand(machine, args)).toBe(2)))
+  expect(result).toMatchObject({ verdict: "undecided", gaps: ["ConfirmsOnlyLatest cannot be checked with these options"] })
 })

@@ -81,7 +81,7 @@ export const ${part} = { start: (settings) => ({ state: ${state}, outputs: [] })
 `,
     )
     const { code, out } = await zoocheck("explore", "--subject", file)
-    expect([code, out]).toEqual([2, expect.stringContaining(`Not decided: ${message}`)])
+    expect([code, out]).toEqual([2, expect.stringContaining(`Undecided: ${message}`)])
   })
 
   it("that does not return ends a campaign", async () => {

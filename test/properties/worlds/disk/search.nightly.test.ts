@@ -6,7 +6,7 @@ import { violatedBy } from "./search-checks.ts"
 
 it.each(Object.keys(nightlyBounds))("all properties hold in the bound %s", { timeout: 1_800_000 }, async (name) => {
   const lines: string[] = []
-  expect(await exploreDisk({ names: [name] }, (line) => lines.push(line)), lines.join("\n")).toBe(0)
+  expect(await exploreDisk({ names: [name] }, (line) => lines.push(line)), lines.join("\n")).toBe("holds")
 })
 
 // Only the campaign lets system calls fail.

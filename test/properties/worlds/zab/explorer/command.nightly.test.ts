@@ -39,7 +39,7 @@ describe("npm run explore -- zab", () => {
 
   it("reports a limit with exit code 2", () => {
     const { code, out } = explore("--max-states", "1000", "--property", "TypeOK")
-    expect(out).toMatch(/^Not decided: there are more than 1,000 states \(--max-states\)\./)
+    expect(out).toMatch(/^Undecided: there are more than 1,000 states \(--max-states\)\./)
     expect(code).toBe(2)
   })
 
