@@ -66,7 +66,7 @@ describe("check:trace", () => {
 
   it("is undecided for a trace without events, unless another one is rejected", async () => {
     const empty = file("empty.ndjson", textOf(newcomer().slice(0, 1)))
-    expect(await run(empty)).toEqual({ code: 2, out: [], errors: [expect.stringContaining("the trace has no events")] })
+    expect(await run(empty)).toEqual({ code: 2, out: [], errors: [expect.stringContaining("the trace ends with its header")] })
     expect((await run(empty, file("rejected.ndjson", rejectedText()))).code).toBe(1)
   })
 

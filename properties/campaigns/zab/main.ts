@@ -27,7 +27,7 @@ const options = {
 }
 
 /** The coverage points that another implementation must reach. */
-const ofEveryDesign: readonly string[] = ["Propose", "Apply", "failover"]
+const ofEveryDesign: readonly string[] = ["Propose", "HearCommit", "failover"]
 
 /** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
 export const readOptions = (about: Options["about"], args: readonly string[]) => {

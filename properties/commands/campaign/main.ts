@@ -63,7 +63,11 @@ const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
 
 // The process can also end without a result, for example if a subject calls process.exit(0).
 let result: number | undefined
-process.once("exit", (code) => (process.exitCode = code === exitCodes.holds ? (result ?? exitCodes.undecided) : code))
+process.once("exit", (code) => {
+  if (code !== exitCodes.holds || result !== undefined) return
+  console.error("undecided: the campaign has ended without a result")
+  process.exitCode = exitCodes.undecided
+})
 
 void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
   const given = await withWorld("campaign", withStoredCampaign(args))

@@ -118,8 +118,7 @@ const check = async (file: string, engine: EngineName, missing: number): Promise
     throw new TraceError(file, 1, `--missing only works for traces of elections, but this is a trace of ${titles[trace.protocol]}`)
   if (missing > 0 && trace.observed !== null)
     throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
-  const result = engine === "tlc" ? await withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
-  return result.verdict === "allowed" && result.events === 0 ? refused("the trace has no events") : result
+  return engine === "tlc" ? withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
 }
 
 /** Checks a file with all engines. An unreadable file is reported once. */
