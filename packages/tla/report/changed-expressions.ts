@@ -13,7 +13,7 @@ export type ChangedLines = Readonly<Record<string, readonly { readonly first: nu
 
 export type ChangedExpression = { readonly at: SourceLocation; readonly text: string; readonly isEvaluated: boolean }
 
-/** A part of an action that refers to the next state. `isTaken` is true if it occurs in a step. */
+/** A part of an action that refers to the next state. `isTaken` is true if it occurs in a step. The effect of an assignment is a part of its own. */
 export type ActionPart = {
   readonly at: SourceLocation
   readonly definition: string
@@ -83,7 +83,12 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
     const inner = [...(expr.kind === "let" ? expr.units.flatMap(expressionsIn) : []), ...children(expr)]
     const own =
       isTaken === undefined ? [] : [{ at: expr.at, definition, text: sourceText(expr, source), isChanged: isChanged(expr), isTaken }]
-    return [...own, ...inner.flatMap((child) => partsIn(child, source, definition))]
+    const hasEffect = probes.hasEffect(expr) ?? (expr.kind === "apply" && expr.name === "=" ? false : undefined)
+    const effects =
+      hasEffect === undefined
+        ? []
+        : own.map((part) => ({ ...part, text: `the effect of ${part.text}`, isChanged: false, isTaken: hasEffect }))
+    return [...own, ...effects, ...inner.flatMap((child) => partsIn(child, source, definition))]
   }
   const bodies = modules.flatMap(({ name, units, source }) =>
     units.flatMap((unit) =>

@@ -27,9 +27,9 @@ const startsAfter = (at: SourceLocation, line: number, column: number): boolean 
 const isIn = (inner: SourceLocation, outer: SourceLocation): boolean =>
   inner.file === outer.file && startsAfter(inner, outer.line, outer.column) && !startsAfter(inner, outer.endLine, outer.endColumn)
 
-type Placed = { readonly at: SourceLocation }
+type Placed = { readonly at: SourceLocation; readonly text: string }
 
-const placeOf = ({ at }: Placed): string => [at.file, at.line, at.column, at.endLine, at.endColumn].join()
+const placeOf = ({ at, text }: Placed): string => [at.file, at.line, at.column, at.endLine, at.endColumn, text].join()
 
 /** The expressions that no model has reached, each of them once. */
 const missedByAll = <T extends Placed>(all: readonly T[], isReached: (one: T) => boolean): readonly T[] => {

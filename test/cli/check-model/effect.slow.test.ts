@@ -100,6 +100,17 @@ describe("check:model --changed", () => {
     expect([code, stdout]).toEqual([2, expect.stringMatching(/No count was renewed.\nNever enabled: .*\n.*Counter\.tla:8:3 {2}Write: /)])
   })
 
+  it("names an assignment that a stray UNCHANGED has left without an effect", () => {
+    const { path, json, edit } = repository()
+    edit("Write \\/ Crash", "Write \\/ Crash \\/ (x' = 0 /\\ UNCHANGED crashes)")
+    commitAll(path("."))
+    edit("x' = 0 /\\ UNCHANGED crashes", "x' = 0 /\\ UNCHANGED vars")
+    expect(json("--changed")).toMatchObject({
+      run: { verdict: "undecided" },
+      edit: { neverEnabled: [{ text: "Spec: the effect of x' = 0" }] },
+    })
+  })
+
   it("ignores edits of comments, but not code that has become a comment", () => {
     const { path, check, edit } = repository()
     edit("x' = x\n", "x' = x \\* No model reaches this line.\n")

@@ -294,7 +294,15 @@ const assignmentCode = (
   const after = new Set([...assignedOf(env), index])
   if (expr.name === "=") {
     block.push(`${slot} = ${g.value(right, env.withEager(true), block)};`)
-    return next.run(after, block)
+    if (g.probes === undefined || env.mode.enabledIn !== undefined || env.mode.building !== "n" || env.mode.current !== "v")
+      return next.run(after, block)
+    // A later UNCHANGED leaves only the steps in which the assignment has no effect.
+    const [before, part] = [g.fresh("created"), g.constant(g.probes.ofAssignment(expr))]
+    block.push(
+      `const ${before} = !${part}.hasEffect && valueTable.encode(${slot}) !== valueTable.encode(${variableName("v", index)}) ? nextState : -1;`,
+    )
+    next.run(after, block.nested())
+    return block.push(`if (${before} >= 0 && nextState !== ${before}) ${part}.hasEffect = true;`)
   }
   const [elements, i] = [g.fresh("E"), g.fresh("i")]
   const set = expr.name === "\\in" ? g.value(right, env, block) : `rt.powerSet(${g.value(right, env, block)})`

@@ -5,7 +5,7 @@ import type { Expr } from "../syntax/ast.ts"
 export class Probes {
   readonly #isObserved: (expr: Expr) => boolean
   readonly #probes = new Map<Expr, { hasRun: boolean }>()
-  readonly #parts = new Map<Expr, { isTaken: boolean }>()
+  readonly #parts = new Map<Expr, { isTaken: boolean; hasEffect?: boolean }>()
 
   constructor(isObserved: (expr: Expr) => boolean) {
     this.#isObserved = isObserved
@@ -26,6 +26,16 @@ export class Probes {
   ofPart(expr: Expr): object {
     if (!this.#parts.has(expr)) this.#parts.set(expr, { isTaken: false })
     return this.#parts.get(expr)!
+  }
+
+  /** The same object for an assignment, whose code also sets `hasEffect`. */
+  ofAssignment(expr: Expr): object {
+    return Object.assign(this.ofPart(expr), { hasEffect: this.hasEffect(expr) ?? false })
+  }
+
+  /** True if the assignment has changed its variable in a step. Undefined for other expressions. */
+  hasEffect(expr: Expr): boolean | undefined {
+    return this.#parts.get(expr)?.hasEffect
   }
 
   /** True if the expression has helped to create a state. Undefined if it is no part of an action. */
