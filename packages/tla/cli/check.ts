@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto"
 import { availableParallelism } from "node:os"
 import type { Cause } from "../src/explanation/cause.ts"
-import { actionUses } from "../src/explore/action-counts.ts"
+import { actionUses } from "../report/action-uses.ts"
 import type { CheckResult } from "../src/explore/result.ts"
 import { formatLocation } from "../src/error.ts"
 import { counted } from "../src/plural.ts"

@@ -1,6 +1,6 @@
 /** The progress and the result of a model check, in the same form for this checker and for TLC. */
 import type { Cause } from "../src/explanation/cause.ts"
-import type { ActionUse } from "../src/explore/action-counts.ts"
+import type { ActionUse } from "./action-uses.ts"
 import type { Step } from "./steps.ts"
 import type { EditFacts } from "./edit-check.ts"
 import type { Evidence } from "./evidence.ts"

@@ -1,6 +1,7 @@
 /** The table of all campaigns. The code of a campaign is loaded when it starts. */
 import { isZabMutantName } from "../../worlds/zab/mutants/zab.ts"
-import { known, UsageError } from "../../engine/options.ts"
+import { exitCodes } from "../../../src/base/verdict.ts"
+import { known } from "../../engine/options.ts"
 import type { AnyCampaign } from "../../engine/scenarios/definition.ts"
 import type { CampaignName } from "../../worlds/server/campaign-name.ts"
 
@@ -11,9 +12,11 @@ type Run = (args: readonly string[]) => number | Promise<number>
 const withCores =
   (run: Run): Run =>
   async (args) => {
-    const [gap] = args.includes("--help") ? [] : (await import("../../worlds/zab/checks/compared.ts")).uncomparedCores()
-    if (gap !== undefined) throw new UsageError(`undecided: ${gap}`)
-    return run(args)
+    const gaps = args.includes("--help") ? [] : (await import("../../worlds/zab/checks/compared.ts")).uncomparedCores()
+    if (gaps.length === 0) return run(args)
+    console.error(`undecided: ${gaps.join()}`)
+    if (args.includes("--json")) console.log(JSON.stringify({ verdict: "undecided", gaps, exitCode: exitCodes.undecided }))
+    return exitCodes.undecided
   }
 
 /** The campaign `zab`, or one of its variants. */

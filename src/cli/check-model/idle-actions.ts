@@ -3,8 +3,7 @@ import { existsSync } from "node:fs"
 import { basename, join } from "node:path"
 import * as Effect from "effect/Effect"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
-import { formatLocation } from "../../../packages/tla/src/error.ts"
-import { type ActionUse, mergedUses } from "../../../packages/tla/src/explore/action-counts.ts"
+import { type ActionUse, mergedUses } from "../../../packages/tla/report/action-uses.ts"
 import type { Job } from "../engines/engine.ts"
 import { modulesOf } from "../spec/dependencies.ts"
 import type { Outcome } from "./judge.ts"
@@ -41,7 +40,7 @@ export const idleActions = Effect.fnUntraced(function* (
     missed = missed.filter(({ name, at }) => !taken.some((part) => part.definition === name && part.at.file === at.file))
   }
   return {
-    gaps: missed.map(({ name, at }) => `Never enabled: no model takes the action ${name}, ${formatLocation(at)}.`),
+    gaps: missed.map(({ name, at }) => `Never enabled: no model takes the action ${name}, ${at.file}:${at.line}.`),
     notes: open.length === 0 ? [] : [`Never enabled within the checked bounds: ${[...new Set(open.map(({ name }) => name))].join(", ")}.`],
   }
 })

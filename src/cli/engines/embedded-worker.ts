@@ -5,7 +5,7 @@
 import { parentPort } from "node:worker_threads"
 import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
-import { actionUses } from "../../../packages/tla/src/explore/action-counts.ts"
+import { actionUses } from "../../../packages/tla/report/action-uses.ts"
 import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
 /** A message to the thread: one model to check. */

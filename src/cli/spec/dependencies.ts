@@ -1,14 +1,6 @@
 /** Finds the modules that a module needs. It does not parse them, so it is quick, and also works while a module has an error. */
 import { existsSync, readFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
-import { tokenize } from "../../../packages/tla/src/syntax/tokens.ts"
-
-/** The text of a module or a configuration, with spaces in place of its comments. */
-export const moduleCode = (text: string): string =>
-  tokenize(text, 0).comments.reduce(
-    (code, { start, end }) => code.slice(0, start) + code.slice(start, end).replaceAll(/[^\n]/g, " ") + code.slice(end),
-    text,
-  )
 
 /** The names after EXTENDS and INSTANCE. */
 export const modulesUsedIn = (text: string): readonly string[] =>
