@@ -172,3 +172,20 @@ it("replaces a node by a container, also if the first transaction fails", () => 
   restore(tree, backup, restored)
   expect(differences(tree, backup)).toEqual([])
 })
+
+it("restores the version of a node whose data is the same in the backup", () => {
+  const treeWithWrites = (count: number): Tree => {
+    const { tree, connect } = alone()
+    const client = connect()
+    client.say(connecting())
+    begun(client)
+    const [path, data] = ["/a", new Uint8Array([1])]
+    client.say(asking(0, { _tag: "create", path, data, acl: openAcl, flags: 0, ttl: -1n }))
+    for (let xid = 1; xid <= count; xid += 1) client.say(asking(xid, { _tag: "setData", path, data, version: -1 }))
+    expect(answered(client).every(({ err }) => err === 0)).toBe(true)
+    return tree
+  }
+  const tree = treeWithWrites(1)
+  restore(tree, treeWithWrites(3))
+  expect(tree.table.rows[findText(tree, "/a") + Row.version]).toBe(3)
+})
