@@ -8,13 +8,14 @@ export type Check = {
   readonly seconds: number
 } & (
   | { readonly kind: "tests"; readonly files: readonly string[] }
-  | { readonly kind: "campaign" | "cases" | "exploration" | "models" | "proof" | "types"; readonly args: readonly string[] }
+  | { readonly kind: "campaign" | "cases" | "cores" | "exploration" | "models" | "proof" | "types"; readonly args: readonly string[] }
 )
 
 const programs = {
   tests: ["npx vitest run", "node_modules/vitest/vitest.mjs", "run"],
   campaign: ["npm run campaign --", "properties/commands/campaign/main.ts"],
   cases: ["node tools/check-changed/regression-cases.ts", "tools/check-changed/regression-cases.ts"],
+  cores: ["npm run compare:cores", "tools/compare-cores/main.ts"],
   exploration: ["npm run explore --", "properties/commands/explore/main.ts"],
   models: ["npm run check:model --", "src/cli/check-model/main.ts"],
   proof: ["npx zoocheck tla", "packages/tla/cli/main.ts"],

@@ -42,6 +42,9 @@ export const isOutdatedRecord = ({ file, name, message }: Failure, edits: readon
   )
 }
 
+/** True if the repository records that the check passed before the edit. */
+const isRecorded = ({ kind }: Check): boolean => kind === "models" || kind === "proof" || kind === "cores"
+
 const firstLines = (text: string, count: number): string => text.split("\n").slice(0, count).join("\n")
 
 export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: string) => string) => {
@@ -104,8 +107,7 @@ export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: str
     if (outcome.verdict === "holds") return { ...judged, verdict: "holds", reached: outcome.reached }
     // A type error is no fault in behaviour, but the edit is not finished.
     if (outcome.verdict === "undecided" || check.kind === "types") return { ...judged, verdict: "undecided" }
-    // The manifest and the proofs record that these checks passed before.
-    if (check.kind === "models" || check.kind === "proof") return { ...judged, verdict: "violated" }
+    if (isRecorded(check)) return { ...judged, verdict: "violated" }
 
     const [again, former] = await Promise.all([outcome.replay && run(outcome.replay, "edited"), run(outcome.replay ?? check, "former")])
     const report = again?.verdict === "violated" ? again.output : outcome.output

@@ -46,7 +46,7 @@ const checkChanged = (args: readonly string[]): Promise<number> =>
     const isInvalid = edits.some(({ file, kind }) => file.endsWith(".ts") && kind === "unmeasured")
     const plan = await planFor(isInvalid ? [] : edits, sources, concernedBy(isInvalid ? [] : specification, commit), 60 * minutes)
     if (list) {
-      const commands = plan.required.map(commandOf)
+      const commands = [plan.opening ?? [], plan.required].flat().map(commandOf)
       say(json ? JSON.stringify({ verdict: "undecided", notRun: commands }, undefined, 2) : commands.join("\n"))
       return exitCodes.undecided
     }

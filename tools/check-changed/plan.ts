@@ -1,5 +1,6 @@
 /** Selects the checks for some edits, and orders them. */
 import { posix } from "node:path"
+import { uncomparedCores } from "../../properties/worlds/zab/checks/compared.ts"
 import { long } from "../../vitest.config.ts"
 import nightlySeconds from "../nightly/seconds.json" with { type: "json" }
 import { type Check, fullServers, simulations, variantsIn } from "./checks.ts"
@@ -9,6 +10,8 @@ import { importDistances, sharedFolders, similarities, type Sources, weighingAmo
 import type { Concerned } from "./specification.ts"
 
 export type Plan = {
+  /** The check that must end before the others begin. */
+  readonly opening?: Check
   /** The checks that run in any case, in this order. */
   readonly required: readonly Check[]
   /** The checks that only run while a part of the edit has not been reached. */
@@ -182,6 +185,8 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
   const second = first + fitting(later.slice(first), seconds)
   const needsTypes = edits.some(({ file, kind }) => file.endsWith(".ts") && kind !== "prose")
   return {
+    // Without this comparison, every simulation that uses the copies of the proofs' rules would be undecided.
+    ...(behavioural.length > 0 && uncomparedCores().length > 0 && { opening: { kind: "cores", args: [], seconds: 90 } as const }),
     required: [
       ...grouped(inTier(own, "quick")),
       ...merged([

@@ -23,6 +23,7 @@ const tally = (checks: readonly Check[]): string => {
     campaign: "short campaign",
     models: "model check",
     proof: "proof",
+    cores: "comparison of the proofs' rules",
     types: "type check",
   }
   const partsOf = (check: Check): readonly string[] =>

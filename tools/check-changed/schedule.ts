@@ -55,8 +55,8 @@ export const runPlan = async (
   const next = (): Check | undefined =>
     stop.signal.aborted ? undefined : (required.shift() ?? (needsMore() ? reserve.shift() : undefined))
 
-  const work = async (): Promise<void> => {
-    for (let check = next(); check !== undefined; check = next()) {
+  const work = async (take: () => Check | undefined): Promise<void> => {
+    for (let check = take(); check !== undefined; check = take()) {
       const began = performance.now()
       running.set(check, began)
       const judged = await judge(check)
@@ -78,7 +78,10 @@ export const runPlan = async (
     return Math.max((sum(begun) + pace * secondsOf(waiting)) / threads, ...begun)
   }
   const ticker = setInterval(() => onProgress([...running.keys()], secondsLeft()), 1000)
-  await Promise.all(Array.from({ length: threads }, work)).finally(() => clearInterval(ticker))
+  const opening = plan.opening === undefined ? [] : [plan.opening]
+  await work(() => opening.shift())
+  await Promise.all(Array.from({ length: threads }, () => work(next)))
+  clearInterval(ticker)
 
   const violations = done.filter(({ judged }) => judged.verdict === "violated").length
   const gaps = [

@@ -5,24 +5,7 @@ import { isOrdinary, type Model } from "../../src/cli/check-model/manifest.ts"
 import { modulesOf } from "../../src/cli/spec/dependencies.ts"
 import { moduleFiles, specFolder, specManifest, specSearchPath } from "../../src/cli/spec/files.ts"
 import type { Check } from "./checks.ts"
-import { type Edit, withoutTlaComments } from "./edits.ts"
-
-const definitionsIn = (text: string): ReadonlyMap<string, string> =>
-  new Map(
-    withoutTlaComments(text)
-      .split(/^(?=\w+(?:\(.*\))? *==)/m)
-      .map((definition) => [/^\w*/.exec(definition)![0], definition]),
-  )
-
-/** The edited definitions of a module, and those in it that use them. */
-export const changedDefinitions = ({ before, after }: Pick<Edit, "before" | "after">): readonly string[] => {
-  const former = definitionsIn(before)
-  const changed: string[] = []
-  // A definition can only use earlier ones.
-  for (const [name, text] of definitionsIn(after))
-    if (name !== "" && (former.get(name) !== text || text.split(/\W+/).some((word) => changed.includes(word)))) changed.push(name)
-  return changed
-}
+import type { Edit } from "./edits.ts"
 
 /** One core needs this share of the time in the manifest, which is that of TLC. */
 const secondsOf = (models: readonly Model[]): number => Math.round(models.reduce((sum, { seconds }) => sum + seconds / 2, 5))
@@ -38,23 +21,12 @@ export const concernedBy = (edits: readonly Edit[], commit: string): Concerned =
   const { models, library } = specManifest()
   const { concerned, proofs } = changesSince(commit, models, specFolder, library)
   const quick = concerned.filter(({ profile }) => profile === "quick")
-  const engine = ["--engine", "embedded"]
-  const checks: Check[] = []
-  if (quick.some(isOrdinary))
-    checks.push({
-      kind: "models",
-      args: ["--changed", "--since", commit.slice(0, 12), ...engine],
-      seconds: secondsOf(quick.filter(isOrdinary)),
-    })
-
-  // A weakened property holds in every ordinary model, so only the mutants that violated it can show the fault.
-  const definitions = edits.flatMap(changedDefinitions)
-  const mutants = quick.filter(
-    (model) => !isOrdinary(model) && (!quick.some(isOrdinary) || definitions.includes(model.expected.property ?? "")),
-  )
-  if (mutants.length > 0)
-    checks.push({ kind: "models", args: ["--model", mutants.map(({ model }) => model).join(), ...engine], seconds: secondsOf(mutants) })
-
+  const ordinary = quick.filter(isOrdinary)
+  // `--changed` leaves out the mutants, unless their property has changed. So an edit of the mutants alone needs their names.
+  const selection =
+    ordinary.length > 0 ? ["--changed", "--since", commit.slice(0, 12)] : ["--model", quick.map(({ model }) => model).join()]
+  const seconds = secondsOf(ordinary.length > 0 ? ordinary : quick)
+  const checks: Check[] = quick.length === 0 ? [] : [{ kind: "models", args: [...selection, "--engine", "embedded"], seconds }]
   for (const proof of proofs) checks.push({ kind: "proof", args: ["-DTLA-Library=spec/proofs", "-prove", `spec/${proof}`], seconds: 60 })
 
   const edited = edits.map(({ file }) => basename(file, ".tla"))

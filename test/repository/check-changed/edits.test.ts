@@ -3,7 +3,6 @@ import * as nodeModule from "node:module"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import { editOf } from "../../../tools/check-changed/edits.ts"
-import { changedDefinitions } from "../../../tools/check-changed/specification.ts"
 
 const stripTypes = Reflect.get(nodeModule, "stripTypeScriptTypes") as (source: string) => string
 
@@ -72,9 +71,4 @@ describe("the kind of an edit", () => {
   ])("%s from %j to %j is %s", (file, before, after, kind) => {
     expect(editOf(file, before, after).kind).toBe(kind)
   })
-})
-
-it("an edited definition also changes the properties that use it", () => {
-  const before = "Known(s) == log[s]\nOther == TRUE\nAgreement == \\A s \\in S : Known(s) = c\n"
-  expect(changedDefinitions({ before, after: before.replace("log[s]", "c") })).toEqual(["Known", "Agreement"])
 })

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { zero } from "../../../src/base/zxid.ts"
 import type { FileStep } from "../../../src/store/storage/file-step.ts"
-import { beginSnapshot, continueSnapshot, install } from "../../../src/store/storage/snapshot-writing.ts"
+import { beginSnapshot, continueSnapshot, install, saveAs } from "../../../src/store/storage/snapshot-writing.ts"
 
 const label = { epoch: 1, counter: 2 }
 const mebibyte = new Uint8Array(1024 * 1024)
@@ -38,4 +38,9 @@ describe("a large snapshot", () => {
     expect(longestUnsynced(all)).toBeLessThanOrEqual(5 * mebibyte.length)
     expect(all.filter(({ _tag }) => _tag === "Datasync").length).toBeLessThanOrEqual(5)
   })
+})
+
+it("a saved snapshot is durable with its name, because the caller then removes the data that it contains", () => {
+  const steps = [...saveAs("saved", body(1), { zxid: label, version: 2, value: 0n })]
+  expect(steps.slice(-3).map(({ _tag }) => _tag)).toEqual(["Datasync", "Rename", "SyncDirectory"])
 })
