@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { textAt } from "../../src/cli/check-model/git.ts"
+import { moduleCode } from "../../src/cli/spec/dependencies.ts"
 import { filesChangedSince } from "./git.ts"
 import { differOnlyInComments, probed, type Target } from "./probes.ts"
 
@@ -24,24 +25,8 @@ export type Edit = {
   readonly problem?: string
 }
 
-/** The text of a module or a model's configuration without comments. Columns stay, because they group the items of a list. */
-export const withoutTlaComments = (text: string): string => {
-  let depth = 0
-  const blank = (piece: string): string => {
-    if (piece === "(*") depth += 1
-    const isComment = depth > 0 || piece.startsWith("\\*")
-    if (piece === "*)" && depth > 0) depth -= 1
-    return isComment && piece !== "\n" ? " ".repeat(piece.length) : piece
-  }
-  let code = ""
-  for (let at = 0; at < text.length;) {
-    const pattern = depth > 0 ? /\(\*|\*\)|[^]/y : /"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*|[^]/y
-    pattern.lastIndex = at
-    code += blank(pattern.exec(text)![0])
-    at = pattern.lastIndex
-  }
-  return code.replaceAll(/\s*(?:\n|$)/g, "\n").trim()
-}
+/** Columns stay, because they group the items of a list. */
+const withoutComments = (text: string): string => moduleCode(text).replaceAll(/\s*\n/g, "\n").trim()
 
 const isProgram = (file: string): boolean =>
   /^(?:bin\/|\.|[^/]+$)|\.(?:sh|java|go|py|rs|c|[mc]?js|ya?ml|toml|mod|sum|service)$|(?:Dockerfile|package\.json|tsconfig.*\.json)$/.test(
@@ -54,7 +39,7 @@ export const editOf = (file: string, before: string, after: string | undefined):
   const read = after === undefined ? [] : [{ line: 0, text: "no passing check has read this file", probes: [file] }]
   if (file.endsWith(".md") || file === "LICENSE" || /^docs\/.*\.(?:svg|png)$/.test(file)) return { ...edit, kind: "prose" }
   if (/^spec\/.*\.(?:tla|cfg)$/.test(file))
-    return withoutTlaComments(before) === withoutTlaComments(edit.after)
+    return withoutComments(before) === withoutComments(edit.after)
       ? { ...edit, kind: "prose" }
       : { ...edit, kind: "specification", targets: read }
   if (!file.endsWith(".ts"))
