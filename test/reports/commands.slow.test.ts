@@ -128,6 +128,6 @@ it("shows the definitions of a LET whose body is false", () => {
 it("prints one violation for several threads, and the statistics only with --verbose", () => {
   const command = "campaign zab --mutant LeaderEpochLate --threads 2 --seed 1 --no-keep"
   const output = outputOf(command)
-  expect(output.match(/VIOLATED|is violated in a run|steps were validated|CPU time/g)).toEqual(["is violated in a run", "VIOLATED"])
+  expect(output.match(/VIOLATED|is violated; shrinking|steps were validated|CPU time/g)).toEqual(["is violated; shrinking", "VIOLATED"])
   expect(outputOf(`${command} --verbose`)).toMatch(/CPU time[^]*VIOLATED[^⋮]*\nRepeat with: .*\n$/)
 })
