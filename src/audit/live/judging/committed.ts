@@ -211,7 +211,7 @@ export const lastTreeProblem = (
   const paths = [...tree.paths()].filter((path) => path !== "/" && view(path) !== undefined)
   for (const path of new Set([...paths, ...nodes.keys()])) {
     const [node, found] = [view(path), nodes.get(path)]
-    if (node !== undefined && mustGo(node, time)) return `${path} must have been removed by the servers`
+    if (node !== undefined && mustGo(node, time)) return `${path} is an unused container or TTL node, which the servers must have removed`
     if (node === undefined || found === undefined) return `${path} ${node === undefined ? "must not exist" : "is missing"}`
     const { version, czxid, mzxid } = node.stat
     if (found.data !== node.data || found.version !== version || found.mzxid !== numberOf(mzxid) || found.czxid !== numberOf(czxid))
