@@ -1,8 +1,8 @@
 /** The edits since a commit, and the parts of each that a check must reach. */
 import { existsSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
+import { moduleCode } from "../../packages/tla/report/module-code.ts"
 import { textAt } from "../../src/cli/check-model/git.ts"
-import { moduleCode } from "../../src/cli/spec/dependencies.ts"
 import { filesChangedSince } from "./git.ts"
 import { differOnlyInComments, probed, type Target } from "./probes.ts"
 
