@@ -12,10 +12,13 @@ const tests = [
   "test/traces/repair.test",
 ]
 
+/** The command check-trace is itself undecided until the comparison has passed. */
+const names = ["--testNamePattern", "^(?!.*check-trace)"]
+
 // An edit during the tests must not count as compared.
 const before = checksums()
 const verdict = verdictOfExitCode(
-  spawnSync(process.execPath, ["node_modules/vitest/vitest.mjs", "run", ...tests], { stdio: "inherit" }).status,
+  spawnSync(process.execPath, ["node_modules/vitest/vitest.mjs", "run", ...tests, ...names], { stdio: "inherit" }).status,
 )
 if (verdict === "holds") writeFileSync(comparedFile, `${JSON.stringify(before, null, 2)}\n`)
 console.log(verdict === "holds" ? "The copies agree with the modules. Commit spec/proofs/compared.json." : "The copies are not confirmed.")
