@@ -3,42 +3,24 @@
  * real processes also run. fast-check draws the ensemble (one to seven servers, observers, weights, servers that behave as Apache's) and the
  * schedule (writes, crashes, power losses, pauses, one-way cuts, stops, handovers, lost files, restores, changes of members).
  *
- * A wrong decision rarely gets as far as two leaders. So `ensemble.run` also judges each step by the specification's supporting invariants, and
- * by the conditions of its actions. These fail at the cause.
+ * `ensemble.run` judges each step by the TLA+ text of all invariants that the models list. A wrong decision rarely gets as far as two leaders, so the
+ * supporting ones usually fail first, at the cause. test/guarantees.test.ts shows the same idea without this machinery.
  *
  * `npm test` runs the properties briefly, and one with a mutant. `npm run campaign -- invariants --seconds 600` runs them for longer.
  */
 import * as fc from "fast-check"
 import { Violated } from "./engine/falsify.ts"
-import { countJudged } from "./engine/exemptions.ts"
-import { type AnyScenario, type Ensemble, type EnsembleRun, formulaIn, scenarios, violatedAt } from "./campaigns/invariants/ensemble.ts"
+import { type AnyScenario, type Ensemble, scenarios } from "./campaigns/invariants/ensemble.ts"
 import { diskPlans, operationsOf, type Storage } from "./campaigns/invariants/storage.ts"
 
-/**
- * Formulas of spec/zab/SyncProperties.tla hold after every step of every run, apart from exemptions.ts. packages/tla evaluates them. A run costs
- * more than its checks, so all guarantees of the ensemble judge it, unless `--property` names one.
- */
-const judgedRun = async (ensemble: Ensemble, scenario: AnyScenario, formulas: readonly string[] = []): Promise<EnsembleRun> => {
-  const run = await ensemble.run(scenario)
-  for (const name of new Set([...formulas, ...ensemble.sharedFormulas])) {
-    const holds = await formulaIn(run.first, name)
-    const broken = run.steps.find(({ after }) => !holds(after))
-    if (broken !== undefined) throw violatedAt(name, run, broken)
-    countJudged(name, run.steps.length)
-  }
-  return run
-}
-
-const inAllRuns = (drawn: fc.Arbitrary<AnyScenario>, formulas: readonly string[]) => (ensemble: Ensemble) =>
-  fc.asyncProperty(drawn, async (scenario) => void (await judgedRun(ensemble, scenario, formulas)))
-
-const always = (name: string) => inAllRuns(scenarios.any, [name])
+const inAllRuns = (drawn: fc.Arbitrary<AnyScenario>) => (ensemble: Ensemble) =>
+  fc.asyncProperty(drawn, async (scenario) => void (await ensemble.run(scenario)))
 
 /** One leader: no epoch is established twice, neither by two leaders nor by the same one. */
-const oneLeaderPerEpoch = always("OneLeaderPerEpoch")
+const oneLeaderPerEpoch = inAllRuns(scenarios.any)
 
 /** Prefix agreement: the committed transactions of every server are the beginning of one common history. */
-const prefixAgreement = always("PrefixAgreement")
+const prefixAgreement = inAllRuns(scenarios.any)
 
 /**
  * Recovery: snapshot and log restore exactly the tree after a prefix of the history (spec/recovery/RecoveryProperties.tla).
@@ -49,7 +31,7 @@ const prefixAgreement = always("PrefixAgreement")
  */
 const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
   fc.asyncProperty(scenarios.intact, diskPlans, async (scenario, plan) => {
-    const run = await judgedRun(ensemble, scenario)
+    const run = await ensemble.run(scenario)
     const operations = operationsOf(run, plan)
     const failure = await storage.crashEverywhere(operations, plan.seed)
     if (failure !== undefined) throw new Violated(failure.property, { ...run, plan }, run.events.length)
@@ -60,7 +42,7 @@ const recoveryIsPrefix = (ensemble: Ensemble, storage: Storage) =>
  *
  * These runs have a clock, so *eventually* is a time limit. `Progress` in worlds/timed/checks/failover.ts judges each moment at which the clock advances.
  */
-const progress = inAllRuns(scenarios.timedWithReturns, [])
+const progress = inAllRuns(scenarios.timedWithReturns)
 
 export const invariants = {
   OneLeaderPerEpoch: oneLeaderPerEpoch,

@@ -23,7 +23,7 @@ export type CampaignRate = {
 export const campaignRates = async (runs: number): Promise<readonly CampaignRate[]> => {
   const rates: CampaignRate[] = []
   for (const about of ["zab", "failover", "catch-up", "recovery", "soak"] as const) {
-    const campaign: Options = { about, mutant: undefined, only: undefined, validate: 500, formulas: 1000 }
+    const campaign: Options = { about, mutant: undefined, only: undefined, validate: 500 }
     // Warm-up, in which the code is compiled.
     await play(campaign, 20, 1)
     const begun = process.cpuUsage()

@@ -7,7 +7,38 @@
 (***************************************************************************)
 EXTENDS Synchronization
 
+(***************************************************************************)
+(* These formulas also judge the runs of the code, in which servers lose   *)
+(* files and the members change. The models have neither, so they define   *)
+(* these facts trivially, and the checks of the code replace them.         *)
+(***************************************************************************)
+\* TRUE from the loss of a server's files until the end of its repair.
+IsLost(s) == FALSE
+
+\* The highest epoch that a server had promised before it lost its files.
+Forgotten(s) == 0
+
+\* TRUE while a lost server has the history of another ensemble, and serves nobody with it.
+IsForeign(s) == FALSE
+
+\* The quorums of the members that a history ends with.
+QuorumsAfter(history) == Quorums
+
+\* The voters in the configuration by which a leader treats its learners.
+VotersOf(l) == Voter
+
+\* The lost learners that a leader has admitted to fill its quorum.
+FillersOf(l) == {}
+
+\* TRUE while a server has closed the connections of its role, but still waits for its disk or pauses.
+IsLeaving(s) == FALSE
+
+\* A lost file does not take back a promise.
+Promised(s) == Max({accepted[s], Forgotten(s)})
+
 Serving(s) == phase[s] = "BROADCAST" /\ role[s] \in {"LEADING", "FOLLOWING"}
+
+Leaders == {l \in Server : role[l] = "LEADING"}
 
 \* The transactions that a server in BROADCAST knows to be committed.
 Known(s) == tree[s] \o commitQueue[s]
@@ -36,25 +67,29 @@ OneLeaderPerEpoch == \A i, j \in 1..Len(initial) : initial[i].epoch = initial[j]
 EpochFilesSane ==
     /\ \A s \in Server : accepted[s] >= current[s]
     /\ \A s \in Server : epoch[s] # 0 => epoch[s] >= accepted[s]
-    /\ \A l, s \in Server : (role[l] = "LEADING" /\ at[l][s] \in Told \ {"INFO"}) => accepted[s] >= epoch[l]
-    /\ \A l, s \in Server : \A packet \in InFlight(l, s) : packet.type = "LEADERINFO" => accepted[l] >= packet.epoch
-    /\ \A l, s \in Server : \A packet \in InFlight(s, l) : packet.type = "ACKEPOCH" /\ ~packet.rejoins /\ Open(l, s) => accepted[s] >= epoch[l]
+    /\ \A l \in Leaders, s \in Server : at[l][s] \in Told \ {"INFO"} => Promised(s) >= epoch[l]
+    /\ \A l, s \in Server : \A i \in 1..Len(channel[l][s]) :
+          channel[l][s][i].type = "LEADERINFO" => Promised(l) >= channel[l][s][i].epoch
+    /\ \A l \in Leaders, s \in Server : \A packet \in InFlight(s, l) :
+          packet.type = "ACKEPOCH" /\ ~packet.rejoins /\ Open(l, s) => Promised(s) >= epoch[l]
 
+\* A lost server completes no quorum of another epoch, so it counts as if it still had its files.
 EstablishedIsAdopted ==
     \A i \in 1..Len(initial) :
-        /\ IsQuorum({s \in Server : accepted[s] >= initial[i].epoch})
-        /\ IsQuorum({s \in Server : current[s] >= initial[i].epoch})
+        LET Reached(file) == \E quorum \in QuorumsAfter(initial[i].history) :
+                                 \A s \in quorum : IsLost(s) \/ file[s] >= initial[i].epoch
+        IN  Reached(accepted) /\ Reached(current)
 
 (***************************************************************************)
 (* I3. Every transaction on a server comes from the established leader of  *)
 (* its epoch.                                                              *)
 (***************************************************************************)
 WasProposed(txn) ==
-    \/ \E s \in Server : \E i \in 1..Len(InitialLog(s)) : InitialLog(s)[i] = txn
     \/ \E i \in 1..Len(initial) : initial[i].epoch = EpochOf(txn.zxid) /\ initial[i].leader = txn.by
+    \/ \E s \in Server : \E i \in 1..Len(InitialLog(s)) : InitialLog(s)[i] = txn
 
 Integrity ==
-    \A s \in Server :
+    \A s \in Server : ~IsForeign(s) =>
         /\ \A i \in 1..Len(tree[s]) : WasProposed(tree[s][i])
         /\ \A i \in 1..Len(History(s)) : WasProposed(History(s)[i])
 
@@ -69,15 +104,14 @@ PrefixAgreement ==
 LocalPrimaryOrder ==
     \A s \in Server : Serving(s) =>
         LET known == Known(s)
-        IN  \A b \in 1..Len(known) : \A counter \in 1..(CounterOf(known[b].zxid) - 1) :
-                LET earlier == Txn(Marker(EpochOf(known[b].zxid)) + counter, known[b].by)
-                IN  \E a \in 1..(b - 1) : known[a] = earlier
+        IN  \A b \in 1..Len(known) : CounterOf(known[b].zxid) > 1 =>
+                \E a \in 1..(b - 1) : known[b - a].zxid = known[b].zxid - 1 /\ known[b - a].by = known[b].by
 
 \* I6, first half.
 GlobalPrimaryOrder ==
     \A s \in Server :
         LET delivered == IF Serving(s) THEN Known(s) ELSE tree[s]
-        IN  \A i, j \in 1..Len(delivered) : i < j => delivered[i].zxid < delivered[j].zxid
+        IN  \A i \in 2..Len(delivered) : delivered[i - 1].zxid < delivered[i].zxid
 
 (***************************************************************************)
 (* I6, second half. A primary starts with all transactions of earlier      *)
@@ -94,15 +128,16 @@ InitialHistoriesAgree ==
     /\ \A i \in 1..Len(initial) : IsPrefix(InitialHistory, initial[i].history)
     /\ \A i, j \in 1..Len(initial) : initial[i].epoch < initial[j].epoch => IsPrefix(initial[i].history, initial[j].history)
 
-\* I8.
+\* I8. No quorum lacks a committed transaction. A lost server is in no quorum before its repair.
 CommittedIsDurable ==
-    \A i \in 1..Len(committed) :
-        LET holders == {s \in Voter : i <= Len(Durable(s)) /\ Durable(s)[i] = committed[i]}
-        IN  \A quorum \in Quorums : quorum \cap holders # {}
+    LET durable == [s \in Server |-> Durable(s)]
+        Lacking(i) == {s \in Server : ~IsLost(s) /\ (i > Len(durable[s]) \/ durable[s][i] # committed[i])}
+    IN  \A lacking \in {Lacking(i) : i \in 1..Len(committed)} :
+            \A quorum \in QuorumsAfter(committed) : ~(quorum \subseteq lacking)
 
 \* I9.
 LeaderIsComplete ==
-    \A l \in Server : (role[l] = "LEADING" /\ Serving(l)) =>
+    \A l \in Leaders : Serving(l) =>
         \A i \in 1..Len(committed) : EpochOf(committed[i].zxid) < epoch[l] =>
             i <= Len(tree[l]) /\ tree[l][i] = committed[i]
 
@@ -118,7 +153,7 @@ Acknowledges(l, s) ==
        \/ at[l][s] = "SYNCING" /\ Ack(Marker(epoch[l])) \in InFlight(s, l)
 
 SynchronizedHoldsInitial ==
-    \A l, s \in Server : Acknowledges(l, s) =>
+    \A l \in Leaders, s \in Server : Acknowledges(l, s) =>
         /\ IsPrefix(Beginning(l), Durable(s))
         /\ IsPrefix(Beginning(l), tree[s])
         /\ Comparable(Durable(s), Durable(l) \o Above(CommittedHistory(l) \o pending[l], LastZxid(Durable(l))))
@@ -135,7 +170,7 @@ AdvertisedIsDurable ==
         /\ LastZxid(Durable(s)) = processed[s]
         /\ LastZxid(History(s)) = processed[s]
         /\ LastZxid(tree[s]) = processed[s]
-    /\ \A s, l \in Server : \A packet \in InFlight(s, l) :
+    /\ \A l \in Leaders, s \in Server : \A packet \in InFlight(s, l) :
           packet.type = "ACKEPOCH" /\ Open(l, s) =>
               LastZxid(Durable(s)) = packet.zxid \/ (packet.rejoins /\ packet.zxid = 0 /\ barred[s] = epoch[s])
 
@@ -163,7 +198,7 @@ Restartable ==
 
 \* I15.
 EqualZxidEqualTree ==
-    \A s, t \in Server :
+    \A s, t \in Server : (~IsForeign(s) /\ ~IsForeign(t)) =>
         /\ processed[s] = processed[t] => tree[s] = tree[t]
         /\ LastZxid(History(s)) = LastZxid(History(t)) => History(s) = History(t)
 
@@ -171,18 +206,21 @@ EqualZxidEqualTree ==
 (* I17. Acknowledged transactions are on disk.                             *)
 (***************************************************************************)
 AckIsSound ==
-    \A l, s \in Server :
+    \A l \in Leaders, s \in Server :
         /\ Acknowledges(l, s) => current[s] >= epoch[l]
         /\ (Open(l, s) /\ at[l][s] \in NewLeaderAcked /\ told[l][s] > 0) => Contains(Durable(s), told[l][s])
         /\ \A packet \in InFlight(s, l) :
-              (Open(l, s) /\ packet.type = "ACK" /\ ~IsMarker(packet.zxid)) => s \in Voter /\ Contains(Durable(s), packet.zxid)
+              (Open(l, s) /\ packet.type = "ACK" /\ ~IsMarker(packet.zxid)) => s \in VotersOf(l) /\ Contains(Durable(s), packet.zxid)
 
 (***************************************************************************)
 (* Progress: the leader has received, or will receive, an ACK of every     *)
-(* outstanding proposal that a serving voter has on disk.                  *)
+(* outstanding proposal that a serving voter has on disk. A lost server    *)
+(* acknowledges nothing before the end of its repair.                      *)
 (***************************************************************************)
+Communicate(l, s) == Open(l, s) /\ ~IsLeaving(l) /\ ~IsLeaving(s)
+
 AcksAreSent ==
-    \A l, s \in Server : (Open(l, s) /\ Serving(s) /\ s \in Voter) =>
+    \A l \in Leaders, s \in Server : (Communicate(l, s) /\ Serving(s) /\ s \in VotersOf(l) /\ ~IsLost(s)) =>
         \A i \in 1..Len(pending[l]) :
             LET zxid == pending[l][i].zxid
             IN  Contains(Durable(s), zxid) => told[l][s] >= zxid \/ Ack(zxid) \in InFlight(s, l)
@@ -199,11 +237,12 @@ LastSent(l, s) ==
         last         == packets[Len(packets)]
     IN  IF packets = <<>> THEN Heard(s) ELSE IF last.type = "PROPOSAL" THEN last.txn.zxid ELSE last.zxid
 
-\* A learner that has refused a TRUNC leaves, and gets the history on its next connection.
+\* A learner that has refused a TRUNC leaves, and gets the history on its next connection. A filler
+\* waits until the intact learners have it.
 LearnersAreSynchronized ==
-    \A l, s \in Server : phase[l] # "DISCOVERY" =>
-        /\ at[l][s] \notin {"ACKEPOCH", "REJOINED"}
-        /\ (Open(l, s) /\ s \in Voter /\ at[l][s] \in Forwarded /\ ~(phase[s] = "DISCOVERY" /\ barred[s] = epoch[l])) =>
+    \A l \in Leaders, s \in Server : phase[l] # "DISCOVERY" =>
+        /\ at[l][s] \in {"ACKEPOCH", "REJOINED"} => phase[l] = "SYNCHRONIZATION" /\ s \in FillersOf(l)
+        /\ (Communicate(l, s) /\ s \in VotersOf(l) /\ at[l][s] \in Forwarded /\ ~(phase[s] = "DISCOVERY" /\ barred[s] = epoch[l])) =>
               LastSent(l, s) = LastZxid(CommittedHistory(l) \o pending[l])
 
 (***************************************************************************)
@@ -211,10 +250,10 @@ LearnersAreSynchronized ==
 (***************************************************************************)
 PacketsAreLegal ==
     /\ \A s \in Server : Next_(s, "COMMIT") => pending[s] # <<>> /\ pending[s][1].zxid = Packet(s).zxid
-    /\ \A s \in Server : Next_(s, "TRUNC") => Contains(History(s), Packet(s).zxid) \/ Packet(s).zxid = 0
-    /\ \A l, s \in Server : (role[l] = "LEADING" /\ at[l][s] = "SYNCING" /\ Incoming(s, l, "ACK"))
+    /\ \A s \in Server : Next_(s, "TRUNC") => Contains(History(s), Packet(s).zxid) \/ Packet(s).zxid = 0 \/ IsForeign(s)
+    /\ \A l \in Leaders, s \in Server : (at[l][s] = "SYNCING" /\ Incoming(s, l, "ACK"))
           => channel[s][l][1].zxid = Marker(epoch[l])
-    /\ \A l, s \in Server : (role[l] = "LEADING" /\ at[l][s] \in NewLeaderAcked /\ Incoming(s, l, "ACK")) =>
+    /\ \A l \in Leaders, s \in Server : (at[l][s] \in NewLeaderAcked /\ Incoming(s, l, "ACK")) =>
           LET zxid == channel[s][l][1].zxid
           IN  EpochOf(zxid) = epoch[l] /\ (IsMarker(zxid) \/ Contains(CommittedHistory(l) \o pending[l], zxid))
     /\ \A s \in Server : Next_(s, "PROPOSAL") => Follows(Heard(s), Packet(s).txn.zxid) \/ Duplicate(s)
@@ -234,8 +273,9 @@ TypeOK ==
     /\ at \in [Server -> [Server -> Told \cup {"NONE", "CONNECTED"}]]
     /\ \A s \in Server : Len(window[s]) <= WindowSize
 -----------------------------------------------------------------------------
-\* I2 as a step property: promised and adopted epochs never decrease.
-EpochsNeverRegress == [][\A s \in Server : accepted'[s] >= accepted[s] /\ current'[s] >= current[s]]_<<accepted, current>>
+\* I2 as a step property: promised and adopted epochs decrease only with a loss of files.
+EpochsNeverRegress ==
+    [][\A s \in Server : IsLost(s)' \/ (accepted'[s] >= accepted[s] /\ current'[s] >= current[s])]_<<accepted, current>>
 
 \* Former names, for configurations outside of this folder.
 CommittedAgree == PrefixAgreement

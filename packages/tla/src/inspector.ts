@@ -30,6 +30,8 @@ export class Inspector {
   readonly #program: Program
   readonly inspections: readonly Inspection[]
   readonly #decoded: Decoded = new WeakMap()
+  /** The last frozen data of each variable, because successive checks mostly read the same state. */
+  readonly #last: { readonly data: PlainData; readonly value: Value }[] = []
 
   constructor(model: Model) {
     this.#model = model
@@ -66,8 +68,12 @@ export class Inspector {
   }
 
   #value(variable: number, data: PlainData): Value {
+    const last = this.#last[variable]
+    if (last?.data === data) return last.value
     try {
-      return fromFrozen(data, this.#model.valueTable, this.#decoded)
+      const value = fromFrozen(data, this.#model.valueTable, this.#decoded)
+      if (Object.isFrozen(data)) this.#last[variable] = { data, value }
+      return value
     } catch (error) {
       if (!(error instanceof PlainDataError)) throw error
       throw new TlaError("evaluation", `${this.variables[variable] ?? ""}${error.path.slice(1)}: ${error.detail}`, null)

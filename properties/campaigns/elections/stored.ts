@@ -2,6 +2,7 @@
 import * as Schema from "effect/Schema"
 import { expecting, integer, integerIn, natural, schemaOf, tagged } from "../../engine/validation.ts"
 import { members, type RunFormat } from "../../engine/walk/stored.ts"
+import { namesOf } from "../../engine/listed-checks.ts"
 import { checks, historyChecks } from "../../worlds/elections/checks/specification.ts"
 import type { Event } from "../../worlds/elections/world/step.ts"
 import { mutantNames } from "../../worlds/elections/mutants/election.ts"
@@ -12,7 +13,7 @@ const disk = Schema.Struct({ currentEpoch: natural, acceptedEpoch: natural, last
 export const electionFormat: RunFormat<Event, Constants> = {
   kind: "an election",
   mark: "disks",
-  properties: [...checks.invariants, ...checks.properties, ...historyChecks.invariants, ...liveness],
+  properties: [...namesOf(checks), ...namesOf(historyChecks), ...liveness],
   mutants: mutantNames,
   constants: Schema.Struct({ members, disks: Schema.Array(disk), history: Schema.Boolean }).check(
     expecting("an object with as many disks as members", (given: Constants) => given.disks.length === given.members.length),

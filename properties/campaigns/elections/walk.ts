@@ -19,6 +19,7 @@ import { type RunOptions, type Walk, walkCounters } from "../../engine/walk/walk
 import { isExempt } from "../../engine/exemptions.ts"
 import { membersText } from "../../engine/report/members.ts"
 import { judgeOf } from "../../worlds/elections/checks/judge.ts"
+import { namesOf } from "../../engine/listed-checks.ts"
 import { causeOf, historyChecks } from "../../worlds/elections/checks/specification.ts"
 import { checkedText, electionIn, rulesOf, uncheckedIn } from "../../worlds/elections/implementation.ts"
 import { lines, placesOf } from "../../worlds/elections/report/lines.ts"
@@ -49,7 +50,7 @@ const ensemblesOf = ({ minServers, maxServers, subject, only }: Options): fc.Arb
     members: shapesOf(subject === undefined ? {} : electionIn(subject).declared)
       .map(membersOf)
       .filter(({ length }) => length >= minServers && length <= maxServers),
-    history: only === undefined ? fc.nat(7).map((drawn) => drawn === 7) : fc.constant(historyChecks.invariants.includes(only)),
+    history: only === undefined ? fc.nat(7).map((drawn) => drawn === 7) : fc.constant(namesOf(historyChecks).includes(only)),
   })
 
 /** The past of one server. Those with the lowest ranks have promised the last epoch. */

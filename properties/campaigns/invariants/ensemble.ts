@@ -1,18 +1,16 @@
-/** Runs the state machines of an ensemble for properties/invariants.ts, and evaluates formulas of the specification in their states. */
+/** Runs the state machines of an ensemble for properties/invariants.ts. */
 import * as fc from "fast-check"
 import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
-import { causeIn } from "../../../src/cli/spec/cause.ts"
 import { countComparison, isChosen, notNext } from "../../engine/conformance.ts"
+import { countJudged } from "../../engine/exemptions.ts"
 import { Violated } from "../../engine/falsify.ts"
 import { type Feature, RunFeatures } from "../../engine/features.ts"
-import { stateOf } from "../../engine/formulas.ts"
 import type { Scenario } from "../../engine/walk/scenarios.ts"
 import { type Run, type RunOptions, runScenario, type Step, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
 import { machineWalk, untimedScenarios } from "../machine/walk.ts"
 import type { Event as UntimedEvent } from "../../worlds/machine/events.ts"
 import type { World } from "../../worlds/machine/world.ts"
-import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
 import {
   allScenarios,
   briefScenarios,
@@ -27,8 +25,6 @@ import { isGivenUp } from "../../worlds/timed/predicates.ts"
 import { timedWalk, walkWithoutProbes } from "./timed/walk.ts"
 import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
 import { type Constants, type Moment, type World as TimedWorld } from "../../worlds/timed/world.ts"
-import { specificationFor } from "../../worlds/zab/checks/specification.ts"
-import { abstractionFor } from "../../worlds/zab/world/abstraction.ts"
 
 export type AnyScenario = Scenario<TimedWorld, TimedEvent, Constants> | Scenario<World, UntimedEvent, Bound>
 
@@ -71,8 +67,8 @@ export const scenarios = {
 
 export type RunOf<State, Event, Given> = Run<Event, Given> & {
   readonly first: State
-  /** The steps of the servers, except those between a loss of data and the next history. Each has the number of the events until then. */
-  readonly steps: readonly (Pick<Step<World, unknown>, "before" | "after"> & { readonly events: number })[]
+  /** The steps of the servers, except those between a loss of data and the next history. */
+  readonly steps: readonly Pick<Step<World, unknown>, "before" | "after">[]
   /** The number of steps in which a server takes an action of the specification. */
   readonly actions: number
   /** All steps of a run with a clock, for each of its events. */
@@ -86,10 +82,8 @@ export type EnsembleRun = RunOf<TimedWorld, TimedEvent, Constants> | RunOf<World
 export type AnyRun = RunOf<World, TimedEvent | UntimedEvent, Bound>
 
 export type Ensemble = {
-  /** The formulas that judge the runs of all properties. */
-  readonly sharedFormulas: readonly string[]
   /**
-   * Plays the schedule, and continues without faults until all servers serve. The supporting invariants, the rules of the proofs and the
+   * Plays the schedule, and continues without faults until all servers serve. The invariants, the rules of the proofs and the
    * properties in time judge each step, and the specification's Next those of some runs.
    * @throws Violated for the first one that fails
    */
@@ -118,21 +112,8 @@ const actionsIn = (taken: readonly Step<World, unknown>[]): number => {
   return count
 }
 
-const judgedSteps = (taken: readonly Step<World, unknown>[]): EnsembleRun["steps"] => {
-  const steps: EnsembleRun["steps"][number][] = []
-  for (const [at, step] of taken.entries()) {
-    const through = momentsTo(step.after)
-    for (const one of through ?? [step]) {
-      if (through !== undefined && isGivenUp((one as Moment).after)) continue
-      steps.push({ before: one.before, after: one.after, events: at + 1 })
-    }
-  }
-  return steps
-}
-
-/** The error for a property that is false after a step. */
-export const violatedAt = <Played extends AnyRun>(property: string, run: Played, { events }: AnyRun["steps"][number]): Violated<Played> =>
-  new Violated(property, { ...run, events: run.events.slice(0, events) }, events)
+const judgedSteps = (taken: readonly Step<World, unknown>[]): EnsembleRun["steps"] =>
+  taken.flatMap<EnsembleRun["steps"][number]>((step) => momentsTo(step.after)?.filter(({ after }) => !isGivenUp(after)) ?? step)
 
 /**
  * Servers with the correct state machine, or with a mutant of it. With `only`, no other property judges the runs. `onRun` gets each run, and the
@@ -161,31 +142,11 @@ export const ensembleWith = (
     onRun(run, comparison?.steps ?? 0)
     const violated = played.violated ?? (comparison?.rejected && notNext)
     if (violated !== undefined) throw new Violated(violated, run, walk.liveness.includes(violated) ? run.faulty : run.events.length)
+    for (const name of machineWalk.guarantees!) if ((only ?? name) === name) countJudged(name, run.steps.length)
     return run
   }
   return {
-    sharedFormulas: only === undefined ? ["OneLeaderPerEpoch", "PrefixAgreement"] : [],
     run: (scenario) =>
       hasClock(scenario) ? play(scenario.seed % probeShare === 0 ? timedWalk : walkWithoutProbes, scenario) : play(machineWalk, scenario),
   }
 }
-
-/** An invariant of module SyncProperties, as a function of the states of the runs that begin with `first`. */
-export const formulaIn = async (first: World, name: string): Promise<(world: World) => boolean> => {
-  let [before, zab, holds] = [first, asZabWorld(first), true]
-  const { inspector } = await specificationFor(zab.stage, name)
-  const { variables } = abstractionFor(zab.stage)
-  return (world) => {
-    const next = zabWorldAfter(before, zab, world)
-    before = world
-    // Most steps of elections change no variable of the module.
-    if (next === zab) return holds
-    zab = next
-    const { value } = stateOf(inspector.variables, (variable) => variables[variable]?.(next))
-    return (holds = inspector.inspections.every((part) => inspector.inspect(part, value).holds))
-  }
-}
-
-/** The part of such an invariant that is false after a step. */
-export const causeOfFormula = async (name: string, _before: World, after: World) =>
-  causeIn(await specificationFor(after.stage.zab, name), name, [abstractionFor(after.stage.zab).abstraction(asZabWorld(after))])

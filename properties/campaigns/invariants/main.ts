@@ -6,11 +6,10 @@ import { violationIn } from "../../engine/walk/command.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
 import type { RunOptions, Walk, WalkTally } from "../../engine/walk/walk.ts"
 import { count } from "../../engine/report/table.ts"
-import { propertyNames } from "./timed/judge.ts"
 import { timedWalk } from "./timed/walk.ts"
 import type { World } from "../../worlds/machine/world.ts"
 import { machineWalk } from "../machine/walk.ts"
-import { causeOfFormula, hasClock } from "./ensemble.ts"
+import { hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
 import { commandOf, counters, type Finding, hasSiblings, openInvariants, pointsOf, type Tally, withPresentReason } from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
@@ -18,14 +17,11 @@ import { withShortZxids } from "../../../src/cli/report/words.ts"
 
 const violationWith = async <State extends World, Event, Constants, Counts extends WalkTally>(
   walk: Walk<State, Event, Constants, RunOptions, Counts>,
-  finding: WalkFinding<Event, Constants> & Pick<Finding, "invariant" | "disk">,
+  finding: WalkFinding<Event, Constants> & Pick<Finding, "disk">,
   again: string,
 ): Promise<RunReport> => {
-  const { invariant, disk } = finding
-  if (disk === undefined) {
-    const isOwn = finding.property === invariant && !propertyNames.includes(invariant)
-    return violationIn(isOwn ? { ...walk, report: { ...walk.report, causeOf: causeOfFormula } } : walk, finding, again)
-  }
+  const { disk } = finding
+  if (disk === undefined) return violationIn(walk, finding, again)
   // The ensemble is correct, and only shows the way to the operations of the storage.
   const ofEnsemble = { ...walk, report: { ...walk.report, causeOf: async () => null } }
   const violation = await violationIn(ofEnsemble, { ...finding, mutant: undefined }, again)
@@ -62,7 +58,7 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
 export const invariantsCampaign = campaignCommand<Options, Tally, Finding | SiblingFinding>({
   name: "invariants",
   about: `Tests the four guarantees on ensembles of server state machines: one leader for each epoch, agreement on the committed log prefix,
-recovery from snapshot and log, and progress. Unless --property names one guarantee, the supporting invariants are checked too, and the
+recovery from snapshot and log, and progress. Unless --property names one, all invariants that the models list are checked, and the
 search includes the short runs of the campaigns elections, zab and machine. Some runs of each kind are compared with the specification
 step by step.`,
   options,

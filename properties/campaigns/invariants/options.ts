@@ -3,6 +3,7 @@ import { type CampaignOptions, campaignOptionsIn, commonOptions } from "../../en
 import { isRunFile, storedIn } from "../../engine/corpus.ts"
 import type { InvariantName } from "../../invariants.ts"
 import { machineMutantNames } from "../../worlds/machine/mutants/all.ts"
+import { formulaNames } from "../../worlds/machine/specification.ts"
 import { mutantOption, oneOf, option, readOptions, seedOption, UsageError } from "../../engine/options.ts"
 import { diskMutantNames } from "../disk/mutants.ts"
 import { type Finding, invariantNames } from "./search.ts"
@@ -20,7 +21,7 @@ export type Options = CampaignOptions & {
 }
 
 export const options = {
-  ...commonOptions(2, invariantNames),
+  ...commonOptions(2, [...new Set([...invariantNames, ...formulaNames])]),
   mutant: mutantOption("injects a bug into the state machine, or for recovery into the storage", [
     ...new Set([...machineMutantNames, ...diskMutantNames]),
   ]),
@@ -46,7 +47,9 @@ export const optionsIn = (args: readonly string[]): Options => {
     throw new UsageError("--replay needs the property of the run: add --property NAME")
   requireSeedWithPath(replay, path)
   const affected = invariantNames.filter((name) => mutant === undefined || mutantsOf(name).includes(mutant))
-  const names = affected.filter((name) => property === undefined || name === property)
+  // The runs of one guarantee serve for all formulas of the ensemble.
+  const drawn = invariantNames.find((name) => name === property) ?? "PrefixAgreement"
+  const names = affected.filter((name) => property === undefined || name === drawn)
   if (names.length === 0)
     throw new UsageError(`the mutant ${mutant} changes no code that ${property} tests; use --property ${affected.join(" or ")}`)
   return { ...campaignOptionsIn(values), mutant, replay, path, names, of: values.of }

@@ -9,7 +9,7 @@ import { runSeedOf } from "../../engine/run-seed.ts"
 import type { Share } from "../../engine/search.ts"
 import { played, shorten } from "../../engine/shrinking.ts"
 import { type Finding as WalkFinding, findingsOf } from "../../engine/walk/finding.ts"
-import { type Judge, type RunOptions, type Step, stepsFrom, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
+import { type RunOptions, type Step, stepsFrom, type Walk, type WalkTally } from "../../engine/walk/walk.ts"
 import { countJudged } from "../../engine/exemptions.ts"
 import { type InvariantName, invariants } from "../../invariants.ts"
 import { operationText } from "../../worlds/disk/script.ts"
@@ -19,11 +19,10 @@ import { machineWalk } from "../machine/walk.ts"
 import type { World } from "../../worlds/machine/world.ts"
 import { loadContract } from "../../worlds/timed/contract.ts"
 import { momentJudge, propertyNames } from "./timed/judge.ts"
-import { isGivenUp } from "../../worlds/timed/predicates.ts"
-import { endingAtViolation, type MomentJudge, throughEvents, timedWalk } from "./timed/walk.ts"
+import { endingAtViolation, timedWalk } from "./timed/walk.ts"
 import type { Event as TimedEvent } from "../../worlds/timed/events.ts"
 import type { Constants } from "../../worlds/timed/world.ts"
-import { type AnyRun, type AnyScenario, type EnsembleRun, ensembleWith, formulaIn, hasClock, momentsTo, type RunOf } from "./ensemble.ts"
+import { type AnyRun, type AnyScenario, type EnsembleRun, ensembleWith, hasClock, momentsTo, type RunOf } from "./ensemble.ts"
 import { riskNames, risksIn } from "./risks.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { ofEnsembles, ofLongRuns, ofStorage } from "./coverage-points.ts"
@@ -74,22 +73,11 @@ export const withPresentReason = async (finding: TimedFinding): Promise<TimedFin
   return course.remark === undefined ? ended : { ...ended, difference: course.remark.split("\n") }
 }
 
-/** Omits events as long as the property is violated. A formula without a twin in TypeScript is evaluated itself. */
-const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<RunFinding> => {
-  const { property } = found
-  const hasOwnJudge = property === notNext || (hasClock(run) ? timedWalk : machineWalk).liveness.includes(property)
-  const holds = hasOwnJudge || propertyNames.includes(property) ? undefined : await formulaIn(run.first, property)
-  const ofState: Judge<World> = (world) => (holds!(world) ? undefined : property)
-  if (!hasClock(run))
-    return findingsOf(holds ? { ...machineWalk, judges: () => () => ofState } : machineWalk).findingOf({ ...found, run }, { mutant })
-  if (hasOwnJudge) return findingsOf(timedWalk).findingOf({ ...found, run }, { mutant })
-  const contract = await loadContract()
-  const judgeOf = (): MomentJudge =>
-    holds ? ({ after }) => (isGivenUp(after) ? undefined : ofState(after)) : momentJudge(contract, run.first, property).judge
-  const judges = () => () => throughEvents(judgeOf())
-  const finding = await findingsOf({ ...timedWalk, judges }).findingOf({ ...found, run }, { mutant })
-  return holds ? endingAtViolation(finding, judgeOf()) : withPresentReason(finding)
-}
+/** Omits events as long as the property is violated. */
+const shortenedByEnsemble = async ({ run, ...found }: Counterexample<EnsembleRun>, mutant: string | undefined): Promise<RunFinding> =>
+  hasClock(run)
+    ? withPresentReason(await findingsOf(timedWalk).findingOf({ ...found, run }, { mutant }))
+    : findingsOf(machineWalk).findingOf({ ...found, run }, { mutant })
 
 /** The tested code: the correct one, or a mutant. With `only`, the supporting invariants are not judged, so that a run gets as far as this guarantee. */
 export type Tested = { readonly mutant: string | undefined; readonly only: string | undefined }
@@ -165,8 +153,8 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
         given.onViolation?.(property, origin)
       }
       const isRecovery = invariant === recovery
-      // A guarantee with a formula is judged by the formula alone.
-      const judged = (isRecovery && mutant !== undefined) || (only !== undefined && invariant !== "Progress") ? "none" : only
+      // A mutant of the storage leaves nothing to check in the ensemble.
+      const judged = isRecovery && (mutant ?? only) !== undefined ? "none" : only
       const ensemble = ensembleWith({ mutant: isRecovery ? undefined : mutant, only: judged }, countRun)
       const property = invariants[invariant](ensemble, storage) as fc.IAsyncProperty<[AnyScenario]>
       const effortFor = (name: string) => (isRecovery ? storageEffort : name === notNext ? { others: 0, attempts: 0 } : ensembleEffort)
@@ -189,7 +177,7 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
   }
 }
 
-/** The runs that a property takes from a seed. Those of recovery take longest. A formula that a user adds gets the usual number. */
+/** The runs that a property takes from a seed. Those of recovery take longest. */
 const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 94 }
 const usualRuns = 16
 

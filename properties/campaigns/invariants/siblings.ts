@@ -50,7 +50,7 @@ export const siblings = {
     { ...correct, validate: 4, minServers: 1, maxServers: serversMax, courses: 24 },
     { seeds: 3, runs: 24 },
   ),
-  zab: siblingOf(zabWalk, { ...correct, validate: 20, about: "zab", formulas: 0 }, { seeds: 1, runs: 120 }),
+  zab: siblingOf(zabWalk, { ...correct, validate: 20, about: "zab" }, { seeds: 1, runs: 120 }),
   machine: siblingOf(machineWalk, { ...correct, validate: 30 }, { seeds: 4, runs: 30 }),
 }
 

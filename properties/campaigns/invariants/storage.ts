@@ -90,7 +90,7 @@ export type DiskFailure = { readonly property: string; readonly lines: readonly 
 /** The first recovery that violates a formula. */
 const judged = async ({ recoveries }: Recoveries): Promise<DiskFailure | undefined> => {
   for (const { candidates, causes } of recoveries) {
-    const violated = await violatedFormula(candidates, ["Restartable", "RecoveryIsPrefix", "AckedIsDurable"])
+    const violated = await violatedFormula(candidates)
     if (violated !== undefined) return { ...violated, lines: [...causes, ...violated.lines] }
   }
   return undefined

@@ -6,12 +6,10 @@ import { ofServers, servesAtRest } from "../../worlds/machine/invariants.ts"
 import { readerOf } from "../../worlds/machine/running.ts"
 import { timersOf } from "../../worlds/machine/view.ts"
 import { serverText } from "../../worlds/machine/words.ts"
-import { partOf, type Server, type World } from "../../worlds/machine/world.ts"
-import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
+import { serversOf } from "../../worlds/machine/abstraction.ts"
+import { type Server, type World } from "../../worlds/machine/world.ts"
+import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-state.ts"
 import { CoreRun, isRule } from "../../worlds/zab/checks/core.ts"
-
-const serversOf = (world: World): readonly Server[] =>
-  world.stage.ensemble.members.map((_, at) => partOf(world, world.stage.layout.server(at)))
 
 const idOf = ({ stage }: World, at: number): number | undefined => stage.ensemble.members[at]?.id
 

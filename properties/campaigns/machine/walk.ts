@@ -11,11 +11,9 @@ import { isExempt } from "../../engine/exemptions.ts"
 import { earlyCommitMutants } from "../../worlds/machine/mutants/early-commit.ts"
 import { isRepairMutant } from "../../worlds/machine/mutants/all.ts"
 import { membersText } from "../../engine/report/members.ts"
-import { changeOf } from "../../worlds/zab/checks/change.ts"
 import { repairRules } from "../../traces/zab/changes.ts"
 import { coreRules, CoreRun, isRule } from "../../worlds/zab/checks/core.ts"
-import { invariantNames, twins, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
-import { causeOf } from "../../worlds/zab/checks/specification.ts"
+import { causeOf, formulaNames, type JudgesFrom, loadFormulas } from "../../worlds/machine/specification.ts"
 import { unbounded, type World as ZabWorld } from "../../worlds/zab/world/world.ts"
 import type { Bound } from "../../worlds/machine/bounds.ts"
 import { runOf } from "../../worlds/machine/words.ts"
@@ -27,7 +25,7 @@ import { canContinue, isIntact, isLost, limitOfRepair } from "../../worlds/machi
 import { after, readerOf, take } from "../../worlds/machine/running.ts"
 import { view } from "../../worlds/machine/view.ts"
 import { otherTimers, partOf, type World } from "../../worlds/machine/world.ts"
-import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-checks.ts"
+import { asZabWorld, zabWorldAfter } from "../../worlds/machine/zab-state.ts"
 import { Choice } from "./choice.ts"
 import { compare } from "./traces.ts"
 import { violatorsIn } from "./violators.ts"
@@ -35,7 +33,7 @@ import { violatorsIn } from "./violators.ts"
 /** The property that a run violates if its ensemble does not serve again after all faults. */
 const liveness = "ServesAtRest"
 
-export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...invariantNames, ...coreRules, ...repairRules])]
+export const propertyNames: readonly string[] = [...new Set([...serverProperties, ...formulaNames, ...coreRules, ...repairRules])]
 
 /** The log of one server at the start can lack the last committed transaction, or end with one that no other server has. */
 const otherLogs = fc.record({ kind: among("same", "same", "same", "behind", "ahead"), isLast: fc.boolean() })
@@ -214,12 +212,12 @@ const scenariosFor = ({ mutant, subject }: RunOptions, seed: number): fc.Arbitra
 const serverNames = Object.keys(ofServers) as readonly (keyof typeof ofServers)[]
 
 /** Checks these properties of states and steps. Each state must follow the one before. */
-export const judgeFrom = (first: World, chosen: readonly string[]): ((world: World) => string | undefined) => {
+export const judgeFrom = (formulas: JudgesFrom, first: World, chosen: readonly string[]): ((world: World) => string | undefined) => {
   const { layout, count } = first.stage
   let before = first
   let zab: ZabWorld = asZabWorld(first)
   const names = serverNames.filter((name) => chosen.includes(name))
-  const invariants = invariantNames.filter((name) => chosen.includes(name))
+  const judges = formulas(first, chosen)
   const core = chosen.some(isRule) ? new CoreRun(zab) : undefined
   return (world) => {
     const zabBefore = zab
@@ -232,10 +230,10 @@ export const judgeFrom = (first: World, chosen: readonly string[]): ((world: Wor
       const violated = names.find((name) => !ofServers[name](server))
       if (violated !== undefined) return violated
     }
-    if (zab === zabBefore) return undefined
+    const [ofWholeServers] = judges.ofServers.after(old, world)
+    if (ofWholeServers !== undefined || zab === zabBefore) return ofWholeServers
     const broken = core?.broken(zab)
-    const change = changeOf(zabBefore, zab)
-    return invariants.find((name) => !twins[name](change)) ?? (broken !== undefined && chosen.includes(broken) ? broken : undefined)
+    return judges.ofZab.after(zabBefore, zab)[0] ?? (broken !== undefined && chosen.includes(broken) ? broken : undefined)
   }
 }
 
@@ -309,9 +307,10 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
     return (choice, world) => events.draw(choice, world)
   },
   step: after,
-  judges: (first, only, accepted = []) => {
+  judges: async (first, only, accepted = []) => {
     const chosen = (only === undefined ? propertyNames : [only]).filter((name) => !accepted.includes(name))
-    return () => judgeFrom(first, chosen)
+    const formulas = await loadFormulas()
+    return () => judgeFrom(formulas, first, chosen)
   },
   settle: (phase) => {
     const settlingMax = settlingMaxOf(phase.world)
@@ -345,12 +344,12 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
   report: {
     about: (constants) => membersText(membersOf({ weighting: "even", ...constants })),
     view,
-    causeOf: (property, ...worlds) => causeOf(property, asZabWorld(worlds[0]), asZabWorld(worlds[1])),
+    causeOf,
     violators: async (property, first, steps) => violatorsIn(property, [first, ...steps.map((step) => step.after)]),
     isCommand: isFault,
     picture: (_, steps) => shown(steps).picture(),
     summary: ({ events, actions: counted }, options) => ({
-      lines: options.subject === undefined ? [twinsCaveat] : checkedText(options.subject, options),
+      lines: options.subject === undefined ? [] : checkedText(options.subject, options),
       tables: {
         events: Object.entries(events),
         "actions of the servers": Object.entries(counted).filter(([, times]) => times > 0),

@@ -2,7 +2,7 @@
 import { exitCodeNotes } from "../../engine/judgement.ts"
 import { walkCommand, walkOptions, walkOptionsIn } from "../../engine/walk/command.ts"
 import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
-import { flag, integer, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
+import { flag, known, oneOf, option, readOptions as read, text, UsageError } from "../../engine/options.ts"
 import type { Event } from "../../worlds/zab/world/step.ts"
 import type { World } from "../../worlds/zab/world/world.ts"
 import { pairs as runPairs } from "./pairs.ts"
@@ -18,11 +18,6 @@ const options = {
     return given
   }),
   trace: text("DIR", "writes traces of all validated runs and of the violation to DIR, as NDJSON"),
-  formulas: integer(
-    "also checks one of N runs, and each violation, by the specification's own formulas, which is slower than the equivalent code; 0 for none",
-    0,
-    1000,
-  ),
   pairs: flag("runs all pairs of mutants, for --seconds in total, and lists the pairs in which one mutant hides the other"),
 }
 
@@ -31,11 +26,11 @@ const ofEveryDesign: readonly string[] = ["Propose", "HearCommit", "failover"]
 
 /** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
 export const readOptions = (about: Options["about"], args: readonly string[]) => {
-  const { with: variant = about, formulas, pairs, ...values } = read(args, options)
+  const { with: variant = about, pairs, ...values } = read(args, options)
   const given = walkOptionsIn(values)
   if (pairs && (given.mutant ?? given.subject) !== undefined)
     throw new UsageError(`--pairs runs all mutants, so it excludes ${given.mutant === undefined ? "--subject" : "--mutant"}`)
-  return { ...given, about: variant, formulas, pairs }
+  return { ...given, about: variant, pairs }
 }
 
 export const zabCampaign = (about: Options["about"], args: readonly string[]): Promise<number> =>

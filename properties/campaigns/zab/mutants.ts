@@ -22,7 +22,7 @@ export const zabMutantsCommand = walkMutants(zabWalk, {
   },
   names: zabMutantNames,
   limit: ["runs", 20_000],
-  options: { about: "zab", formulas: 0, mutant: undefined, only: undefined, validate: 0 },
+  options: { about: "zab", mutant: undefined, only: undefined, validate: 0 },
   breaksOf: (name) => (isControl(name) ? undefined : anySafety),
   runsIn: (runs, name) => (isControl(name) ? Math.min(runs, controlRuns) : runs),
   results,

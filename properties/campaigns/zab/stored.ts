@@ -4,12 +4,12 @@ import { integerIn, natural, schemaOf, tagged } from "../../engine/validation.ts
 import { members, type RunFormat } from "../../engine/walk/stored.ts"
 import { zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import type { Event } from "../../worlds/zab/world/step.ts"
-import { type Constants, disagreement, propertyNames, type TopicName, topics } from "./walk.ts"
+import { type Constants, propertyNames, type TopicName, topics } from "./walk.ts"
 
 export const zabFormat: RunFormat<Event, Constants> = {
   kind: "Zab",
   mark: "commitThread",
-  properties: [...propertyNames, disagreement],
+  properties: propertyNames,
   mutants: zabMutantNames,
   joinsMutants: true,
   constants: Schema.Struct({

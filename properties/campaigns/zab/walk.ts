@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import { ensembleOf, type Member } from "../../../src/base/ensemble.ts"
 import type { Txn } from "../../../src/protocol/zookeeper/zab/packet.ts"
-import { isChosen, notNext } from "../../engine/conformance.ts"
+import { notNext } from "../../engine/conformance.ts"
 import { membersOf } from "../../engine/ensembles.ts"
 import {
   among,
@@ -19,13 +19,10 @@ import { type RunOptions, type Walk, walkCounters } from "../../engine/walk/walk
 import { membersText } from "../../engine/report/members.ts"
 import { validateTrace } from "../../traces/embedded.ts"
 import { openRun, traceOfRun } from "../../worlds/zab/checks/recording.ts"
-import { changeOf } from "../../worlds/zab/checks/change.ts"
 import { coreRules, coreRunFor } from "../../worlds/zab/checks/core.ts"
-import { equal } from "../../worlds/zab/checks/histories.ts"
-import { allViolated, firstViolated, invariantNames, type InvariantName, twins, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
-import { causeOf, judgeOf } from "../../worlds/zab/checks/specification.ts"
-import { hidden, mutantsIn, rulesFor } from "../../worlds/zab/hosting/hosting.ts"
-import { lines, stepsOf } from "../../worlds/zab/report/lines.ts"
+import { causeOf, invariantNames, loadInvariants } from "../../worlds/zab/checks/invariants.ts"
+import { hidden, rulesFor } from "../../worlds/zab/hosting/hosting.ts"
+import { lines } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
 import { view } from "../../worlds/zab/report/view.ts"
 import { placesOf } from "../../worlds/zab/report/words.ts"
@@ -99,8 +96,6 @@ export type Constants = {
 
 export type Options = RunOptions & {
   readonly about: "zab" | TopicName
-  /** With N, about one of N runs is also checked by the specification's formulas; with 0, none. */
-  readonly formulas: number
 }
 
 /** The factor for events of slow servers. */
@@ -212,7 +207,8 @@ const isSettled = (world: World): boolean => {
         peer?.phase === "BROADCAST" &&
         peer.commitQueue.length === 0 &&
         (at === leader || (peer.leader === idOf(world, leader) && isOpen(world, leader, at))) &&
-        equal(tree, one!.tree),
+        tree.length === one!.tree.length &&
+        isPrefix(tree, one!.tree),
     )
   )
 }
@@ -236,12 +232,6 @@ export const liveness = ["Converges", "CommittedStays", "StillCommits"] as const
 const counters = walkCounters(tables)
 
 export type Tally = ReturnType<typeof counters.empty>
-
-/** The name of the violation if an invariant in TypeScript and its formula in the specification disagree. */
-export const disagreement = "CodeAgreesWithFormulas"
-
-/** In the specification, a zxid is a single number, so some formulas accept a counter that overflows into the epoch. */
-export const unlikeFormulas: ReadonlySet<string> = new Set(["PackedIncrement"])
 
 export const propertyNames: readonly string[] = [...invariantNames, ...coreRules, ...liveness]
 
@@ -270,21 +260,21 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     ),
   faultFree: () => withoutFaults,
   step: applyEvent,
-  judges: (initial, only, accepted) => () => {
-    let before: World = initial
-    const twin = only !== undefined && Object.hasOwn(twins, only) ? twins[only as InvariantName] : undefined
-    const core = coreRunFor(initial, only)
-    return (world) => {
-      const was = before
-      before = world
-      const broken = core?.broken(world)
-      if (accepted !== undefined && accepted.length > 0)
-        return [...allViolated(was, world), broken].find(
-          (name) => name !== undefined && name === (only ?? name) && !accepted.includes(name),
+  judges: async (initial, only, accepted = []) => {
+    const chosen = (only === undefined ? propertyNames : [only]).filter((name) => !accepted.includes(name))
+    const judgeFrom = await loadInvariants()
+    return () => {
+      let before: World = initial
+      const [formulas, core] = [judgeFrom(initial, chosen), coreRunFor(initial, only)]
+      return (world) => {
+        const was = before
+        before = world
+        const broken = core?.broken(world)
+        return (
+          formulas.after(was, world)[0] ??
+          (broken !== undefined && (only ?? broken) === broken && !accepted.includes(broken) ? broken : undefined)
         )
-      if (only === undefined) return firstViolated(was, world) ?? broken
-      if (broken === only) return only
-      return twin === undefined || twin(changeOf(was, world)) ? undefined : only
+      }
     }
   },
   settle: (phase) => {
@@ -313,18 +303,6 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     const { action } = JSON.parse(rejected) as { readonly action: string }
     return { steps, rejected: { events: events.slice(0, steps + 1), action, explain: () => explainRejection(trace) } }
   },
-  review: async ({ constants, events, violated }, options, seed) => {
-    const isConfirmed = violated === undefined ? isChosen(seed, options.formulas) : Object.hasOwn(twins, violated)
-    if (options.formulas === 0 || !isConfirmed || mutantsIn(options.mutant).some((name) => unlikeFormulas.has(name))) return violated
-    const initial = zabWalk.beginning(constants, options)
-    const judge = await judgeOf(initial.stage)
-    const steps = stepsOf(initial, events)
-    if (violated === undefined)
-      return steps.every(({ before, after }) => judge.violated(before, after).every((name) => options.acceptedNames?.includes(name)))
-        ? undefined
-        : disagreement
-    return steps.slice(-1).some(({ before, after }) => judge.violated(before, after).includes(violated)) ? violated : disagreement
-  },
   observe: (features, { event, action, after }) => {
     const at = placesOf(event)[0]!
     const { peer } = after.servers[at]!
@@ -347,11 +325,11 @@ export const zabWalk: Walk<World, Event, Constants, Options, Tally> = {
     view,
     picture: (initial, steps) => zabRun(initial, steps, true),
     trace: ({ stage }, events, about) => traceOfRun(stage, events, about),
-    summary: (tally, { subject, only, validate, formulas }) => ({
+    summary: (tally, { subject, only, validate }) => ({
       // All properties of another implementation follow from its packets, its disk and its tree, except for its recent commits.
       lines:
         subject === undefined
-          ? [twinsCaveat, ...(formulas === 0 ? [] : [`About one of ${formulas} runs was also checked with the formulas (--formulas).`])]
+          ? []
           : [
               `checked properties: ${only ?? [...propertyNames, ...(validate > 0 ? [notNext] : [])].join(", ")}`,
               `not checked: ${[...(validate === 0 ? ["the steps, because of --validate 0"] : []), hidden].join("; ")}`,

@@ -8,11 +8,10 @@ import { exclude, mutantOption, oneOf, optionLines, readOptions, runWithHelp, sh
 import { count } from "../../engine/report/table.ts"
 import { bounds, quickBounds } from "../../worlds/failover/bounds.ts"
 import { situationsOf } from "../../worlds/failover/enumeration.ts"
-import { loadOracle } from "../../worlds/failover/oracle.ts"
 import { type Outage, outages } from "../../worlds/failover/outages.ts"
 import type { Recovery } from "../../worlds/failover/recovery.ts"
 import { disturbances, type Situation, situationOf, starts, states, textOf } from "../../worlds/failover/situation.ts"
-import { disturbedVerdicts, type Judge, type Verdict, verdictOf } from "../../worlds/failover/verdict.ts"
+import { loadJudge, disturbedVerdicts, type Judge, type Verdict, verdictOf } from "../../worlds/failover/verdict.ts"
 import { machineExploration } from "./machine.ts"
 import { formatOptions, outputOf, type Print } from "./output.ts"
 
@@ -27,6 +26,7 @@ const help = `npm run explore -- failover [options]
 
 Goes through the combinations of disks, running servers and broken links, and runs the state machines with their clocks from each.
 The ensemble must serve whenever the specification allows it, and whenever ZooKeeper's peer without extensions does so at no risk.
+The invariants of the specification judge each step of a recovery.
 
 ${optionLines(options)}
 Exit code 0: all properties hold; 1: a property is violated; 2: the ensemble serves from no situation, or the usage is invalid.
@@ -98,7 +98,7 @@ export const exploreFailover = async (
       passed: { bound, situations: all, seconds },
     }),
 ): Promise<Check.Verdict> => {
-  const judge = { oracle: await loadOracle(), mutant }
+  const judge = await loadJudge(mutant)
   const waits = new Map<Outage, number>()
   let served = 0
   for (const name of names ?? Object.keys(quickBounds)) {
@@ -131,6 +131,6 @@ export const failoverCommand = (args: readonly string[]): Promise<number> =>
     const { bound, situation, mutant } = values
     const { print, end } = outputOf(["failover", ...args], values)
     if (situation === undefined) return end(await exploreFailover(bound === undefined ? undefined : [bound], mutant, print))
-    const judge = { oracle: await loadOracle(), mutant }
+    const judge = await loadJudge(mutant)
     return end(printVerdict(verdictOf(judge, situationOf(situation)), judge, print))
   })

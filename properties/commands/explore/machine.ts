@@ -3,7 +3,7 @@ import type { Exploration } from "../../engine/explorer/command.ts"
 import { serverMutantNamed, type ServerMutantName, serverMutantNames } from "../../worlds/machine/mutants/server.ts"
 import { repairRules } from "../../traces/zab/changes.ts"
 import { coreRules } from "../../worlds/zab/checks/core.ts"
-import { stateNames as invariants, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
+import { causeOf, formulaNames } from "../../worlds/machine/specification.ts"
 import { boundNames } from "../../worlds/machine/bounds.ts"
 import { boundsOfMutants, defaultBoundNames, defaultBounds } from "../../worlds/machine/default/bounds.ts"
 import type { DefaultBound } from "../../worlds/machine/default/openings.ts"
@@ -26,7 +26,6 @@ const featureLines = [...new Set(Object.values<DefaultBound>(defaultBounds).flat
 export const machineExploration: Exploration<Task["bound"], string> = {
   name: "machine",
   section: "Server state machines",
-  caveat: twinsCaveat,
   about: `Runs the server state machine (elections, Zab, disks) in every state within a bound, also after crashes and
 power losses. Checks the invariants of module SyncProperties, and properties that connect the parts of a server. Compares each
 step with the proved cores. The bounds from join-diff-empty on have all safety extensions. Their subjects are:
@@ -37,7 +36,7 @@ ${featureLines.join("\n")}`,
   defaultBound: "write-crash",
   mutants: [...serverMutantNames, ...Object.keys(boundsOfMutants)],
   boundOf: (mutant) => boundsOfMutants[mutant] ?? serverMutantNamed(mutant as ServerMutantName).bound,
-  properties: [...serverProperties, ...decisionProperties, ...invariants, ...coreRules, ...repairRules],
+  properties: [...serverProperties, ...decisionProperties, ...formulaNames, ...coreRules, ...repairRules],
   threadsMax: 16,
   hasHosts: true,
   gaps: gapsOf,
@@ -48,6 +47,7 @@ ${featureLines.join("\n")}`,
     const last = steps.at(-1)
     return {
       ...runOf(steps),
+      causeOf: async (property) => last && causeOf(property, last.before, last.world),
       objection: () => objectionAfter(task, path),
       compare: async () =>
         stateDeviationOf(

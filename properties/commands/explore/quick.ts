@@ -105,7 +105,7 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near, isOnDisk)
   const verdict = verdictOf({ violations: 0, gaps: effect === undefined ? [] : gapsOf(effect) })
   const scope = `the ${count(states)} states of ${counted(bounds.length, "bound")}`
-  print(`\n${machineExploration.caveat}\n`)
+  print("")
   for (const line of effect === undefined ? [] : effectLines(effect)) print(line)
   print(
     verdict === "holds"

@@ -6,8 +6,7 @@ import { type BoundName, boundNamed, boundNames } from "../../worlds/zab/explore
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
 import { uncomparedCores } from "../../worlds/zab/checks/compared.ts"
 import { coreRules, isRule } from "../../worlds/zab/checks/core.ts"
-import { stateNames, twinsCaveat } from "../../worlds/zab/checks/invariants.ts"
-import { causeOf } from "../../worlds/zab/checks/specification.ts"
+import { causeOf, invariantNames } from "../../worlds/zab/checks/invariants.ts"
 import { hidden } from "../../worlds/zab/hosting/hosting.ts"
 import { lines } from "../../worlds/zab/report/lines.ts"
 import { zabRun } from "../../worlds/zab/report/picture.ts"
@@ -19,7 +18,6 @@ import { stateDeviationOf } from "../../engine/report/state-deviation.ts"
 export const zabExploration: Exploration<BoundName, ZabMutantName> = {
   name: "zab",
   section: "Synchronization",
-  caveat: twinsCaveat,
   about: `Runs the code of Zab in every state that simulated servers can reach within a bound, and checks the invariants of module
 SyncProperties in each state. Compares each step with the proved module ZabCore.`,
   aboutBounds: "spec/models.md describes the bounds that begin with sync",
@@ -27,7 +25,7 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
   defaultBound: "sync-crash",
   mutants: zabMutantNames,
   boundOf: (mutant) => zabMutantNamed(mutant).bound,
-  properties: [...stateNames, ...coreRules],
+  properties: [...invariantNames, ...coreRules],
   hasHosts: true,
   gaps: ({ bound, subject, properties }, actions) => [
     ...unlessTaken(actions, ["HearNewLeaderAck", "HearUptodate"], "no server has completed its synchronization"),

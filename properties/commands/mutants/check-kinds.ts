@@ -4,12 +4,13 @@ import { ofBeginnings } from "../../worlds/timed/checks/beginnings.ts"
 import { ofDecisions } from "../../worlds/timed/checks/decisions.ts"
 import { probes, propertyNames } from "../../campaigns/invariants/timed/judge.ts"
 import { isRule } from "../../worlds/zab/checks/core.ts"
-import { twins } from "../../worlds/zab/checks/invariants.ts"
+import { formulaNames } from "../../worlds/machine/specification.ts"
 
 type Kind = "specification" | "outcome" | "reaction" | "exception"
 
 const kindOf = (found: string): Kind => {
-  if (found === notNext || found in ofDecisions || found in ofBeginnings || found in twins || isRule(found)) return "specification"
+  if (found === notNext || found in ofDecisions || found in ofBeginnings || formulaNames.includes(found) || isRule(found))
+    return "specification"
   if (found in probes) return "reaction"
   return found !== "AssertionsHold" && propertyNames.includes(found) ? "outcome" : "exception"
 }

@@ -58,14 +58,12 @@ export type Exploration<B extends string, M extends string> = ExplorationNames<B
   readonly gaps: (task: ExplorationTask<B, M>, actions: ReadonlySet<string>) => readonly string[]
   /** The checked and unchecked properties of another implementation, for the report. `only` are those that the user has selected. */
   readonly notes?: (file: string, only: readonly string[] | undefined) => readonly string[]
-  /** A limit of the check, for a report without a violation. */
-  readonly caveat?: string
   /** The trace of a path, as text. */
   readonly traceOf?: (task: ExplorationTask<B, M>, path: readonly number[]) => string
 }
 
 /** The part of an exploration that its report needs. */
-type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "notes" | "caveat">
+type Reported = ExplorationNames<string, string> & Pick<Exploration<string, string>, "section" | "notes">
 
 /** The largest amount of memory that this process has used, in bytes. */
 const memory = (): number => process.resourceUsage().maxRSS * 1024
@@ -144,12 +142,7 @@ const asPage = ({ name, section, notes }: Reported, options: Options, found: Jud
   )
 }
 
-const asText = (
-  { name, section, threadsMax, notes, caveat }: Reported,
-  options: Options,
-  found: Judged,
-  run: Explained | undefined,
-): string => {
+const asText = ({ name, section, threadsMax, notes }: Reported, options: Options, found: Judged, run: Explained | undefined): string => {
   const { distinct, generated, diameter, seconds, actions } = found
   const taken = [...actions].sort(([a], [b]) => (a < b ? -1 : 1)).map(([action, times]) => `${action} ${count(times)}`)
   const threads = threadsMax === undefined ? "" : ` with ${counted(options.threads, "thread")}`
@@ -159,7 +152,6 @@ const asText = (
     `${count(distinct)} distinct states, ${count(generated)} generated, diameter ${diameter}, ${seconds.toFixed(1)} s, ${perSecond(distinct, seconds)} states/s${threads}, ${count(memory() / 1e6)} MB of memory.`,
     `Steps: ${taken.join(", ")}.`,
     `Two different states had the same fingerprint with a probability of at most ${collisionProbability(distinct).toExponential(1)}.`,
-    ...(caveat === undefined || found.outcome._tag !== "Holds" || options.task.subject !== undefined ? [] : [caveat]),
   ]
   const [result, command] = [conclusionOf(found), commandOf(name, options)]
   if (found.outcome._tag !== "Violated" || run === undefined) return [result, ...statistics, `Repeat with: ${command}`, ""].join("\n")

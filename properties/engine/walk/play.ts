@@ -101,12 +101,10 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
         for (const name of walk.guarantees ?? [])
           if ([undefined, anySafety, name].includes(options.only)) countJudged(name, run.events.length)
         tally.slowest = Math.max(tally.slowest, run.slowest)
-        const isReviewed = walk.review !== undefined && !isShrinking
-        const reviewed = isReviewed ? await walk.review?.(run, options, scenario.seed) : run.violated
-        const isValidated = reviewed === undefined && !isShrinking && isCompared(options, scenario.seed)
+        const isValidated = run.violated === undefined && !isShrinking && isCompared(options, scenario.seed)
         if (!isValidated && !isShrinking && options.validate > 0) countComparison(run.events.length, undefined)
         const rejected = isValidated ? await againstNext(run, tally) : undefined
-        const violated = rejected === undefined ? reviewed : notNext
+        const violated = rejected === undefined ? run.violated : notNext
         if (violated === undefined) return
         const events = rejected ?? (walk.liveness.includes(violated) ? run.events.slice(0, run.faulty) : run.events)
         if (!isShrinking) batch.onFound?.(unshortened(violated, run.constants, events))

@@ -132,8 +132,6 @@ export type Walk<World, Event, Constants, Options extends RunOptions, Tally exte
 
   /** Compares a run with the specification's Next. With `server`, only the steps of this server. */
   readonly compare: (first: World, events: readonly Event[], tested: Tested, server?: number) => Promise<Comparison<Event>>
-  /** A further check of a finished run. Returns the violated property, which replaces that of the run. */
-  readonly review?: (run: Run<Event, Constants>, options: Options, seed: number) => Promise<string | undefined>
 
   readonly counters: Counters<Tally>
   readonly count: (tally: Tally, step: Step<World, Event>) => void

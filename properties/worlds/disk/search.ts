@@ -3,7 +3,7 @@ import type { Threads } from "../../engine/threads.ts"
 import { type Bound, type Choice, choicesOf, sequenceOf } from "./bounds.ts"
 import type { Tests } from "./damage.ts"
 import type { Explored } from "./exploration.ts"
-import { formulas, violatedFormula } from "./formulas.ts"
+import { sentenceOf, violatedFormula } from "./formulas.ts"
 import { properties } from "./judging.ts"
 
 export type Thread = Pick<Threads<Tests>, "call">
@@ -21,7 +21,7 @@ export type Finding = {
 const findingIn = async ({ cases }: Explored, choice: Choice): Promise<Finding | undefined> => {
   for (const [index, { candidates, violation }] of cases.entries()) {
     const formula = candidates && (await violatedFormula(candidates))
-    if (formula !== undefined) return { choice, index, ...formula, sentence: formulas[formula.property] }
+    if (formula !== undefined) return { choice, index, ...formula, sentence: sentenceOf(formula.property) }
     if (violation !== undefined)
       return { choice, index, property: violation.property, sentence: properties[violation.property], lines: [violation.what] }
   }

@@ -31,6 +31,7 @@ const constantsOf = (situation: Situation, isPlain: boolean): Constants => {
     ...(situation.servers.some(({ state }) => state === "relisted") && { byRestarts: true }),
     isNew: situation.start === "first",
     isPlain,
+    losses: "any",
     tickMs: 2000,
     notices: 255,
     history: [17],
@@ -112,8 +113,9 @@ const withDisks = (first: World, situation: Situation): World => {
   const hasId = stage.constants.apache.length === 0
   const filesOf = (state: State, id: number): Files => {
     if (state === "standalone") return replacements[standalone]!.of(serverAt(first, id - 1))
-    if (state === "damaged") return { disk: diskWith([]), loss: { verdict: "certain" } }
-    if (state === "emptied" || situation.start === "first") return { disk: diskWith([]), loss: withoutEpochs }
+    if (state === "damaged") return { disk: diskWith([]), loss: { verdict: "certain" }, isLost: true }
+    if (situation.start === "first") return { disk: diskWith([]), loss: withoutEpochs }
+    if (state === "emptied") return { disk: diskWith([]), loss: withoutEpochs, isLost: true }
     const identity = { id: hasId ? ensembleId : 0, voters: state === "applied" ? voters : before }
     return { disk: diskOf(state, change), ...(!stage.constants.apache.includes(id) && { identity }) }
   }
@@ -126,7 +128,7 @@ const withDisks = (first: World, situation: Situation): World => {
     if (state === "relisted" && voters.includes(at + 1))
       parts[processPlace(stage, at)] = { ...processAt(first, at), inFiles: stage.configurations.inTxn(write(0, 0, change))! }
   }
-  return { stage, parts }
+  return { stage: stage.constants.byRestarts === true ? { ...stage, zab: { ...stage.zab, relisted: ensembleOf(members) } } : stage, parts }
 }
 
 /** An ensemble at rest with this leader. */

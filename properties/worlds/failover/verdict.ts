@@ -1,12 +1,14 @@
 /** Judges a situation by the specification, and by the peer without extensions. */
+import { type JudgesFrom, loadFormulas } from "../machine/specification.ts"
 import { aimNames, aims } from "../timed/aims.ts"
 import type { Event } from "../timed/events.ts"
 import { learnersOf } from "../timed/predicates.ts"
 import { type Moment, serverAt, type World } from "../timed/world.ts"
 import { opening, pausing, play } from "./opening.ts"
-import type { Oracle } from "./oracle.ts"
+import { loadOracle, type Oracle } from "./oracle.ts"
 import type { Outage } from "./outages.ts"
 import { recover, type Recovery } from "./recovery.ts"
+import { withSafety } from "./safety.ts"
 import { type Disturbance, idsWith, isLinked, type Server, type Situation, type State } from "./situation.ts"
 
 /** The time after which an ensemble counts as stalled: three times `initLimit`. */
@@ -21,7 +23,13 @@ export type Verdict = { readonly situation: Situation; readonly recovery: Recove
   | { readonly _tag: "Violated"; readonly property: string; readonly why: string }
 )
 
-export type Judge = { readonly oracle: Oracle; readonly mutant: string | undefined }
+export type Judge = { readonly oracle: Oracle; readonly formulas: JudgesFrom; readonly mutant: string | undefined }
+
+export const loadJudge = async (mutant: string | undefined): Promise<Judge> => ({
+  oracle: await loadOracle(),
+  formulas: await loadFormulas(),
+  mutant,
+})
 
 /** True if module Partitions covers the servers, so that they deal with broken links without a timeout. */
 const haveHeartbeatRules = ({ start, servers }: Situation): boolean =>
@@ -51,13 +59,13 @@ const expectedIn =
 const secondsOf = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
 /** `plainMs` returns the time after which the peer without extensions serves; undefined if it does not. */
-const judged = ({ oracle }: Judge, situation: Situation, world: World, plainMs: () => number | undefined): Verdict => {
+const judged = ({ oracle, formulas }: Judge, situation: Situation, world: World, plainMs: () => number | undefined): Verdict => {
   const prospect = oracle(situation, world)
   const known = { situation, recovery: undefined }
   // Without a quorum of intact servers, the peer without extensions would risk committed writes.
   if (prospect === "NoQuorum" || prospect === "TooFewIntact") return { ...known, _tag: "Waits", outage: prospect }
   if (prospect !== "due" && plainMs() === undefined) return { ...known, _tag: "Waits", outage: prospect }
-  const recovery = recover(world, limitMs, expectedIn(situation, world), situation.order)
+  const recovery = withSafety(formulas, recover(world, limitMs, expectedIn(situation, world), situation.order))
   const { servedMs, failure, last } = recovery
   const violated = (property: string, why: string): Verdict => ({ situation, recovery, _tag: "Violated", property, why })
   if (failure !== undefined) return violated(failure.property, failure.why)

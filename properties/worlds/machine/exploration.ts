@@ -3,15 +3,13 @@ import { assert } from "../../../src/base/assert.ts"
 import { withMore } from "../../engine/explorer/budgets.ts"
 import { Cached } from "../../engine/explorer/cached.ts"
 import { apply, type Draft, type Move, stepsIn } from "../../engine/explorer/drafts.ts"
-import { Counters, type Prepared, type RowChecks, type StateSpace } from "../../engine/explorer/state-space.ts"
+import { Counters, type Prepared, type StateSpace } from "../../engine/explorer/state-space.ts"
 import type { Found, Limits, SearchCallbacks } from "../../engine/explorer/search.ts"
 import { searchWith } from "../../engine/explorer/team.ts"
 import type { ExplorationTask } from "../../engine/explorer/options.ts"
 import { UsageError } from "../../engine/options.ts"
 import { openSubject } from "../../engine/subject/subject.ts"
 import { decorated } from "./mutants/all.ts"
-import { stateNames as invariants } from "../zab/checks/invariants.ts"
-import { specificationOf } from "../zab/checks/specification.ts"
 import { withCore, withDamage } from "../zab/explorer/core.ts"
 import { type Bound, type BoundName, boundNamed, settingOf } from "./bounds.ts"
 import { type DefaultBoundName, defaultBounds, isDefaultBoundName } from "./default/bounds.ts"
@@ -21,6 +19,8 @@ import * as Default from "./default/world.ts"
 import { codeOf, type Event, eventOf, isFault, type Listing } from "./events.ts"
 import { serverIn } from "./hosting.ts"
 import { serverChecks, serverProperties } from "./invariants.ts"
+import { formulaChecks, together } from "./judging.ts"
+import { formulaNames, loadFormulas } from "./specification.ts"
 import { Packing } from "./packing.ts"
 import {
   after,
@@ -34,7 +34,7 @@ import {
   type Step,
 } from "./running.ts"
 import { first, partOf, protocol, stageOf, type World } from "./world.ts"
-import { asZabServer, asZabWorld, zabChecks } from "./zab-checks.ts"
+import { asZabServer, asZabWorld } from "./zab-state.ts"
 
 /** The task of an exploration. */
 export type Task = ExplorationTask<BoundName | DefaultBoundName, string>
@@ -150,16 +150,6 @@ const spaceOf = (packing: Packing, delays: boolean): StateSpace<Move> => {
   }
 }
 
-/** Combines the checks of servers with those of Zab. Zab has no checks of steps or of states at rest. */
-const together = (ofServers: RowChecks, ofZab: RowChecks): RowChecks => ({
-  ...ofServers,
-  violated: (rows, offset) => [...ofServers.violated(rows, offset), ...ofZab.violated(rows, offset)],
-  violatedAfter: (...step) => {
-    const [some, others] = [ofServers.violatedAfter(...step), ofZab.violatedAfter(...step)]
-    return some.length === 0 ? others : [...new Set([...some, ...others])]
-  },
-})
-
 /** Prepares the exploration of a bound. Each thread opens the tested implementation. */
 export const prepare = async (task: Task): Promise<Prepared<Move>> => {
   if (task.subject !== undefined) await openSubject(task.subject)
@@ -175,12 +165,10 @@ const prepareFrom = async (opening: readonly World[], delays: boolean, propertie
   const { stage } = beginning
   const packing = new Packing(stage)
   const ofServers = serverChecks(packing, properties)
-  const checksZab = properties === undefined || properties.some((name) => invariants.includes(name))
+  const hasFormulas = properties === undefined || properties.some((name) => formulaNames.includes(name))
   const prepared = {
     space: spaceOf(packing, delays),
-    checks: checksZab
-      ? together(ofServers, zabChecks(packing, (await specificationOf(asZabWorld(first(stage)))).inspector, properties))
-      : ofServers,
+    checks: hasFormulas ? together(ofServers, formulaChecks(packing, (await loadFormulas())(opening[0]!, properties))) : ofServers,
     first: packing.pack(beginning),
     settings: stage.settings.flatMap(({ election, zab, role }) => [election, zab, role]),
   }
@@ -200,7 +188,7 @@ export const explore = async (task: Task, limits: Limits, callbacks: SearchCallb
     const own = properties === undefined ? task : { ...task, properties }
     return searchWith(threads, await prepare(own), { program: new URL("worker.ts", import.meta.url), task: own }, limits, callbacks)
   }
-  return withDamage(searchFor, task.properties, [...serverProperties, ...decisionProperties, ...invariants])
+  return withDamage(searchFor, task.properties, [...serverProperties, ...decisionProperties, ...formulaNames])
 }
 
 /** Replays a path without the caches of the search. The result also has the events that take no time, which the path does not contain. */

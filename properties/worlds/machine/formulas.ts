@@ -1,18 +1,7 @@
 /** Evaluates rules of the specification for single decisions of a server. */
 import type { PlainData, Spec } from "../../../packages/tla/src/index.ts"
-import { type Ensemble, isQuorumOf } from "../../../src/base/ensemble.ts"
 import { causeIn, causeText } from "../../../src/cli/spec/cause.ts"
-import { loadWith, setOf } from "../elections/checks/specification.ts"
-import { once } from "../../engine/plain.ts"
-
-const voterIds = ({ members }: Ensemble): readonly number[] => members.filter(({ role }) => role === "participant").map(({ id }) => id)
-
-export const votersOf = once((ensemble: Ensemble) => setOf(voterIds(ensemble)))
-
-export const quorumsOf = once((ensemble: Ensemble) => {
-  const subsets = voterIds(ensemble).reduce<readonly number[][]>((all, id) => all.flatMap((some) => [some, [...some, id]]), [[]])
-  return setOf(subsets.filter((some) => isQuorumOf(ensemble, (id) => some.includes(id))).map(setOf))
-})
+import { loadWith } from "../elections/checks/specification.ts"
 
 export type Rules<Name extends string> = {
   readonly module: string

@@ -4,7 +4,6 @@
 import { isVoter, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import { isUnderRepair } from "../../../src/protocol/extensions/repair/state.ts"
-import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
 import { Cached, type Reader, whole } from "../../engine/explorer/cached.ts"
 import type { RowChecks } from "../../engine/explorer/state-space.ts"
@@ -54,22 +53,12 @@ const answersWithItsEpoch = ({ peer }: Server): boolean => {
   return vote.peerEpoch === peer.zab.epoch && vote.leader === (peer.zab.role === "LEADING" ? settings.self : peer.zab.leader)
 }
 
-/**
- * A server without a role serves nobody, except in read-only mode. A role is over as soon as the server has decided to leave it, even if it
- * still pauses or waits for its disk. (Spec: ServesOnlyInRole in module CompositionRounds.)
- */
-const servesOnlyInRole = ({ peer, serving }: Server): boolean => {
-  if (peer === undefined || serving === undefined) return true
-  return serving === "read-only" ? peer.zab.role === "LOOKING" : peer.zab.phase === "BROADCAST" && !hasEnded(peer)
-}
-
 /** Properties of single servers, by name. */
 export const ofServers = {
   VotesWithItsDisk: votesWithItsDisk,
   HasElectedRole: hasElectedRole,
   KnowsItsDisk: knowsItsDisk,
   AnswersWithItsEpoch: answersWithItsEpoch,
-  ServesOnlyInRole: servesOnlyInRole,
   AssertionsHold: ({ failed }: Server): boolean => failed === undefined,
 } as const
 
@@ -127,12 +116,12 @@ const servesAsItShould = (reader: Reader, stage: Stage): boolean => {
 const objectionsOf = ({ objection }: DefaultServer): readonly string[] => (objection === undefined ? [] : [objection.property])
 
 /** The names of all properties in this file. */
-export const serverProperties: readonly string[] = [...Object.keys(ofServers), "EpochsNeverRegress", "ServesAtRest"]
+export const serverProperties: readonly string[] = [...Object.keys(ofServers), "ServesAtRest"]
 
 const none: readonly string[] = []
 
 /** Creates the checks of encoded states for the properties in this file, or for some of them. */
-export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly string[]): RowChecks => {
+export const serverChecks = ({ stage, store }: Packing, only?: readonly string[]): RowChecks => {
   const { layout, count } = stage
   const positions = Array.from({ length: count }, (_, at) => at)
   const chosen = Object.entries(ofServers).filter(([name]) => only?.includes(name) ?? true)
@@ -154,7 +143,6 @@ export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly
     const serves = (world: World): boolean => servesAsItShould(readerOf(world.parts), unlimited)
     return servesAsItShould(reader, stage) && reachesFairly({ stage: unlimited, parts }, serves) ? none : ["ServesAtRest"]
   })
-  const serverOf = (at: Position, rows: Int32Array, offset: number): Server => servers.part(rows[offset + layout.server(at)] as number)
   /** The properties that servers violate. `changed` has the places of the servers that are checked, as bits. */
   const violated = (changed: number, rows: Int32Array, offset: number): readonly string[] => {
     let names = none
@@ -165,19 +153,9 @@ export const serverChecks = ({ stage, store, servers }: Packing, only?: readonly
     }
     return names
   }
-  const checksEpochs = only?.includes("EpochsNeverRegress") ?? true
   return {
     violated: (rows, offset) => violated(-1, rows, offset),
     violatedAfter: violated,
-    violatedByStep: (changed, rows, offset, before, offsetBefore) => {
-      if (!checksEpochs) return none
-      for (let at = 0; at < count; at++) {
-        if ((changed & (1 << layout.server(at))) === 0) continue
-        const [{ disk: now, isLost: hasLost }, { disk: was }] = [serverOf(at, rows, offset), serverOf(at, before, offsetBefore)]
-        if (hasLost !== true && (now.accepted < was.accepted || now.current < was.current)) return ["EpochsNeverRegress"]
-      }
-      return none
-    },
     violatedAtRest: (rows, offset) => ((only?.includes("ServesAtRest") ?? true) ? rest.of(rows, offset) : none),
   }
 }

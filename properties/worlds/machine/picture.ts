@@ -9,7 +9,7 @@ import { diskValues, laneOf, lanesOf, memoryValues, signs } from "../zab/report/
 import { contentText, roleText, treeText } from "../zab/report/words.ts"
 import type { Event } from "./events.ts"
 import { partOf, type Position, type Server, type World } from "./world.ts"
-import { tasksOfZab } from "./zab-checks.ts"
+import { tasksOfZab } from "./zab-state.ts"
 
 const serverAt = (world: World, position: Position): Server => partOf(world, world.stage.layout.server(position))
 

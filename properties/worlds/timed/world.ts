@@ -40,8 +40,6 @@ export type Constants = Bound & {
 /** The highest counter of a zxid in the models of module SyncProperties. */
 export const specifiedCounterMax = 15
 
-export const fitsSpecification = ({ lastCounter }: Constants): boolean => lastCounter === specifiedCounterMax
-
 export type Stage = Machine.Stage & {
   readonly constants: Constants
   readonly role: Required<RoleSettings>

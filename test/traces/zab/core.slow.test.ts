@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
+import { loadFormulas } from "../../../properties/worlds/machine/specification.ts"
 import { judgeFrom } from "../../../properties/campaigns/machine/walk.ts"
 import { runCheckTrace } from "../../../properties/commands/check-trace/command.ts"
 import { wrongStepIn } from "../../../properties/worlds/zab/checks/recorded-core.ts"
@@ -48,13 +49,14 @@ it.each([
   expect((await firstWrong(100, mutant, rule))?.rule).toBe(rule)
 })
 
-it("finds a wrong step of one server in each stored run in which the ensemble leaves the proved modules", () => {
+it("finds a wrong step of one server in each stored run in which the ensemble leaves the proved modules", async () => {
+  const formulas = await loadFormulas()
   // These change the input or the state of Zab outside of its steps, where no recorder sees it.
   const unrecorded = ["EarlyInformDropped", "ImpossibleTruncationSkipped", "ResumesOffice"]
   const wrong = findings.readCorpus().filter(({ finding }) => {
     if (finding.constants.begun || finding.mutant === undefined || unrecorded.includes(finding.mutant)) return false
     const { first, steps } = findings.runOf(finding)
-    const judge = judgeFrom(first, [...coreRules, ...repairRules])
+    const judge = judgeFrom(formulas, first, [...coreRules, ...repairRules])
     return steps.some(({ after }) => judge(after) !== undefined)
   })
   expect(wrong.length).toBeGreaterThan(5)

@@ -68,14 +68,11 @@ export type Decoded = WeakMap<object, Value>
  * inside a frozen object or array must be frozen too.
  */
 export const fromFrozen = (data: unknown, valueTable: ValueTable, known: Decoded): Value => {
-  if (typeof data !== "object" || data === null || !Object.isFrozen(data)) {
-    if (!Array.isArray(data)) return fromPlain(data, valueTable)
-    return makeTuple(data.map((part) => fromFrozen(part, valueTable, known)))
-  }
+  if (typeof data !== "object" || data === null) return fromPlain(data, valueTable)
   const found = known.get(data)
   if (found !== undefined) return found
   const value = Array.isArray(data) ? makeTuple(data.map((part) => fromFrozen(part, valueTable, known))) : fromPlain(data, valueTable)
-  known.set(data, value)
+  if (Object.isFrozen(data)) known.set(data, value)
   return value
 }
 

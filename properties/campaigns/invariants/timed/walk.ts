@@ -10,7 +10,7 @@ import { allScenarios } from "./scenarios.ts"
 import { after } from "../../../worlds/timed/step.ts"
 import { compare } from "./traces.ts"
 import { violatorsOf } from "./violators.ts"
-import { beginning, type Constants, fitsSpecification, type Moment, serverAt, type World } from "../../../worlds/timed/world.ts"
+import { beginning, type Constants, type Moment, serverAt, type World } from "../../../worlds/timed/world.ts"
 import { aimNames, aims } from "../../../worlds/timed/aims.ts"
 
 export type MomentJudge = (moment: Moment) => string | undefined
@@ -74,10 +74,7 @@ export const timedWalk = defineWalk<World, Event, Constants, RunOptions, ReturnT
   report: {
     about: aboutText,
     view: report.view,
-    causeOf: async (property, before, last) =>
-      fitsSpecification(last.stage.constants) && last.stage.constants.spares === undefined
-        ? report.causeOf!(property, last.through?.at(-1)?.before ?? before, last)
-        : null,
+    causeOf: (property, before, last) => report.causeOf!(property, last.through?.at(-1)?.before ?? before, last),
     violators: violatorsOf,
     isCommand: (event) => isDisturbance(event) && event._tag !== "Start",
     moments: shownIn,

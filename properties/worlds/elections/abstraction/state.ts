@@ -32,9 +32,9 @@ export const zxidNumbers =
 
 export const zxidNumber = zxidNumbers(counterLimit)
 
-const voteFields = ({ leader, zxid, peerEpoch }: Vote) => ({
+export const voteFields = ({ leader, zxid, peerEpoch }: Vote, numberOf = zxidNumber) => ({
   leader: leader === nobody ? 0 : leader,
-  zxid: zxidNumber(zxid),
+  zxid: numberOf(zxid),
   epoch: Math.max(peerEpoch, 0),
 })
 

@@ -1,12 +1,11 @@
 /** Loads specifications, and sets their constants for simulated ensembles. */
 import { readFileSync } from "node:fs"
 import { relative } from "node:path"
-import type { Ensemble } from "../../../../src/base/ensemble.ts"
+import { type Ensemble, isQuorumOf } from "../../../../src/base/ensemble.ts"
 import {
   type ConstantValues,
   loadGrammar,
   loadSource,
-  parseConfig,
   type PlainData,
   type ReplacementChecks,
   type Spec,
@@ -14,21 +13,21 @@ import {
 import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { abstraction, zxidNumber } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
-import { findModule, modelNamed, specFolder } from "../../../../src/cli/spec/files.ts"
-import { inputOf } from "../../../../src/cli/spec/load.ts"
+import { findModule, specFolder } from "../../../../src/cli/spec/files.ts"
+import { listedChecks } from "../../../engine/listed-checks.ts"
+import { once } from "../../../engine/plain.ts"
 import { replacementsFor } from "../../../traces/controls.ts"
 
-const crash = modelNamed("crash")
-const crashConfig = parseConfig({ file: crash.config, text: inputOf(crash).configText })
+/** The invariants and step properties that the models of the election list. */
+export const checks = listedChecks("ElectionProperties", "MCElection")
 
-/** The checked invariants and step properties: those of the model `crash`. Its refinement does not concern single states or steps. */
-export const checks = {
-  invariants: crashConfig.invariants.map(({ name }) => name),
-  properties: crashConfig.properties.map(({ name }) => name).filter((name) => name !== "ContractHolds"),
+const withFinals = listedChecks("ElectionProperties", "MCElectionHistory")
+
+/** Further ones for runs that record final votes. (Spec: module ElectionHistory.) */
+export const historyChecks = {
+  invariants: withFinals.invariants.filter((name) => !checks.invariants.includes(name)),
+  properties: withFinals.properties.filter((name) => !checks.properties.includes(name)),
 }
-
-/** Further invariants for runs that record final votes. (Spec: module ElectionHistory.) */
-export const historyChecks = { invariants: ["FinalsTypeOK", "FinalVotesAgree"], properties: [] }
 
 type Source = { readonly file: string; readonly text: string }
 
@@ -68,6 +67,15 @@ export const setOf = (elements: readonly PlainData[]): PlainData => ({ "#set": e
 
 const functionOf = (pairs: readonly (readonly [argument: number, value: PlainData])[]): PlainData => ({ "#fn": pairs })
 
+const voterIds = ({ members }: Ensemble): readonly number[] => members.filter(({ role }) => role === "participant").map(({ id }) => id)
+
+export const votersOf = once((ensemble: Ensemble) => setOf(voterIds(ensemble)))
+
+export const quorumsOf = once((ensemble: Ensemble) => {
+  const subsets = voterIds(ensemble).reduce<readonly number[][]>((all, id) => all.flatMap((some) => [some, [...some, id]]), [[]])
+  return setOf(subsets.filter((some) => isQuorumOf(ensemble, (id) => some.includes(id))).map(setOf))
+})
+
 /** The constants of module Quorums. */
 export const membersAsConstants = ({ members }: Ensemble): ConstantValues => {
   const voters = members.filter(({ role }) => role === "participant")
@@ -83,17 +91,14 @@ export const membersAsConstants = ({ members }: Ensemble): ConstantValues => {
 const templateOf = (module: string, config: string, checked: ReplacementChecks): Template => ({
   root: {
     file: "Stage.tla",
-    text: `---- MODULE Stage ----\nEXTENDS ${module}, VotesMutants\nEverybodyPlaced == \\A s \\in Server : Placed(s)\n====\n`,
+    text: `---- MODULE Stage ----\nEXTENDS ${module}\nEverybodyPlaced == \\A s \\in Server : Placed(s)\n====\n`,
   },
   config,
   checks: checked,
 })
 
-const withoutHistory = templateOf("ElectionProperties", "SPECIFICATION Spec", checks)
-const withHistory = templateOf("ElectionHistory", "SPECIFICATION HistorySpec", {
-  invariants: [...checks.invariants, ...historyChecks.invariants],
-  properties: checks.properties,
-})
+const withoutHistory = templateOf("MCElection", "SPECIFICATION Spec", checks)
+const withHistory = templateOf("MCElectionHistory", "SPECIFICATION HistorySpec", withFinals)
 
 /** The allowed deviations of the tested implementation. They have names in module VotesMutants. */
 export const controlsOf = ({ rules }: Pick<Stage, "rules">): readonly "LowestIdWins"[] =>

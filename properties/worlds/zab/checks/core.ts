@@ -8,9 +8,12 @@ import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { lastZxidOf } from "../../../../src/protocol/zookeeper/zab/state.ts"
 import { type RepairRule, repairRules } from "../../../traces/zab/changes.ts"
-import { isQuorumAfter, type Position, sameTxn, type Server as Simulated, type Stage, type World } from "../world/world.ts"
-import { durableOn } from "./histories.ts"
+import { durableOf, isQuorumAfter, type Position, sameTxn, type Server as Simulated, type Stage, type World } from "../world/world.ts"
+import { once } from "../../../engine/plain.ts"
 import { areNear } from "./near.ts"
+
+/** Cached, because most steps leave a disk unchanged. */
+const durableOn = once(durableOf)
 
 /** The rules of ZabCore: each one is a condition of an action. spec/properties.md explains them. */
 export const coreRules = [

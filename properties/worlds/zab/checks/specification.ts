@@ -1,25 +1,15 @@
-/** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, and checks states and steps by its formulas. */
+/** Loads module SyncProperties with the constants and the initial state of a simulated ensemble, to compare their steps. */
 import type { ConstantValues, Spec } from "../../../../packages/tla/src/index.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
-import { causeIn } from "../../../../src/cli/spec/cause.ts"
 import { zxidNumber } from "../../elections/abstraction/state.ts"
 import { loadWith, membersAsConstants, setOf, specSource, type Template } from "../../elections/checks/specification.ts"
-import { stateNames, stepNames } from "./invariants.ts"
-import { Formulas, type State, stateOf } from "../../../engine/formulas.ts"
-import { abstraction, abstractionFor, variables } from "../world/abstraction.ts"
-import { first, noFaults, type Stage, type World } from "../world/world.ts"
+import { checks } from "./invariants.ts"
+import { type Stage, type World } from "../world/world.ts"
 import { specManifest } from "../../../../src/cli/spec/files.ts"
 import { inputOf } from "../../../../src/cli/spec/load.ts"
 
 /** The constants of module SyncState. The rules of the stage are ignored, because the specification must reveal mutants. */
-const constantsOf = ({
-  ensemble,
-  initialHistory,
-  ...stage
-}: Pick<
-  Stage,
-  "ensemble" | "initialHistory" | "initialEpoch" | "windowSize" | "maxEpoch" | "budget" | "splitFlush" | "commitThread"
->): ConstantValues => {
+const constantsOf = ({ ensemble, initialHistory, ...stage }: Stage): ConstantValues => {
   const { txns, ...budget } = stage.budget
   return {
     ...membersAsConstants(ensemble),
@@ -34,8 +24,6 @@ const constantsOf = ({
     Eager: setOf([]),
   }
 }
-
-const checks = { invariants: stateNames, properties: stepNames }
 
 const plain: Template = { root: specSource("SyncProperties")!, config: "SPECIFICATION Spec", checks }
 
@@ -75,65 +63,3 @@ export const specificationOf = (initial: World, mutants: readonly string[] = [])
   const template = isPlain ? plain : { root: { file: "Stage.tla", text: stageModule(initial) }, config: config.join("\n"), checks }
   return loadWith(template, constantsOf(initial.stage))
 }
-
-/** The module without its steps, whose compilation would take longer than most runs. */
-const withoutSteps = (counterLimit: number) => ({
-  root: {
-    file: "Stage.tla",
-    text: `---- MODULE Stage ----\nEXTENDS SyncProperties\nStopped == FALSE\nStageLimit == ${counterLimit}\n====\n`,
-  },
-  config: "INIT Stopped\nNEXT Stopped\nCONSTANT CounterLimit <- StageLimit",
-})
-
-const ofOneInvariant = new Map<string, Promise<Spec>>()
-
-/**
- * Loads the specification with one invariant, for ensembles with these members. The other constants are always the same, because other
- * numbers would need a new compilation. So the invariant must not depend on them.
- */
-export const specificationFor = async (stage: Stage, invariant: string): Promise<Spec> => {
-  const { ensemble } = stage
-  const { limit } = abstractionFor(stage)
-  const key = `${invariant} ${limit}`
-  const others = {
-    initialHistory: [],
-    initialEpoch: 0,
-    windowSize: 0,
-    maxEpoch: 0,
-    budget: noFaults,
-    splitFlush: false,
-    commitThread: false,
-  }
-  const constants = constantsOf({ ensemble, ...others })
-  const compiled =
-    ofOneInvariant.get(key) ?? loadWith({ ...withoutSteps(limit), checks: { invariants: [invariant], properties: [] } }, constants)
-  ofOneInvariant.set(key, compiled)
-  return (await compiled).withSimilarConstants(constants)
-}
-
-/** A state as these formulas read it. */
-export const seenBy = ({ names }: Formulas, world: World): State => stateOf(names, (name) => variables[name]?.(world))
-
-/** `violated` returns the names of the properties that a state and the step to it violate. */
-export type Judge = Pick<Formulas, "statistics"> & {
-  readonly violated: (before: World | undefined, world: World) => readonly string[]
-}
-
-/** Checks all invariants and step properties of the correct specification, even if the code of the run has a mutant. */
-export const judgeOf = async (stage: Stage): Promise<Judge> => {
-  const { inspector } = await specificationOf(first(stage))
-  const formulas = new Formulas(inspector, 200_000)
-  return {
-    statistics: formulas.statistics,
-    violated: (before, world) => {
-      const after = seenBy(formulas, world)
-      const names = formulas.violated(after)
-      // The initial state has no step.
-      return before === undefined ? names : [...new Set([...names, ...formulas.violated(after, seenBy(formulas, before))])]
-    },
-  }
-}
-
-/** The part of a property that is false after a step. */
-export const causeOf = async (property: string, before: World, after: World) =>
-  causeIn(await specificationOf(first(after.stage)), property, [before, after].map(abstraction))

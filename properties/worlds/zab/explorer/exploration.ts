@@ -6,8 +6,7 @@ import type { StateSpace } from "../../../engine/explorer/state-space.ts"
 import { alone } from "../../../engine/explorer/team.ts"
 import type { ZabMutantName } from "../mutants/zab.ts"
 import { UsageError } from "../../../engine/options.ts"
-import { stateNames } from "../checks/invariants.ts"
-import { specificationOf } from "../checks/specification.ts"
+import { invariantNames, loadInvariants } from "../checks/invariants.ts"
 import { rulesFor } from "../hosting/hosting.ts"
 import { type Step, stepsOf } from "../report/lines.ts"
 import { candidates } from "../world/enabled.ts"
@@ -56,7 +55,8 @@ export const explore = async (task: Task, limits: Limits, callbacks: SearchCallb
   const first = worldOf(task)
   const searchFor = async (only: readonly string[] | undefined): Promise<Found> => {
     const packing = new Packing(first.stage)
-    const judge = only?.length === 0 ? undefined : checksOf(packing, (await specificationOf(first)).inspector, only)
+    const judge =
+      only?.length === 0 ? undefined : checksOf((await loadInvariants())(first, only), (rows, offset) => packing.unpack(rows, offset))
     const places = first.servers.map((_, at) => {
       const place = packing.server(at)
       return { place, serverOf: (part: number) => packing.store.parts[place]!.part(part) as Server }
@@ -64,7 +64,7 @@ export const explore = async (task: Task, limits: Limits, callbacks: SearchCallb
     const prepared = withCore({ space: spaceOf(packing), checks: judge, first: packing.pack(first), settings: [] }, [first], places, only)
     return search(alone(prepared.space, prepared.checks, prepared.first), limits, callbacks)
   }
-  return withDamage(searchFor, task.properties, stateNames)
+  return withDamage(searchFor, task.properties, invariantNames)
 }
 
 /** Replays a path with the simulated ensemble, without the caches of the search. */

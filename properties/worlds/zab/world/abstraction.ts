@@ -12,10 +12,14 @@ import type { Task } from "./machine.ts"
 import type { Server, Stage, World } from "./world.ts"
 import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
-const abstractionWith = (limit: number) => {
+/** Most connections are empty, and need only one conversion together. */
+const silent: readonly Packet[] = []
+
+/** `limit` is the constant CounterLimit. `fieldsOf` returns the fields of a transaction beside its zxid. */
+export const abstractionWith = (limit: number, fieldsOf = ({ payload }: Txn): object => ({ by: payload })) => {
   const zxidNumber = zxidNumbers(limit)
 
-  const plainTxn = ({ zxid, payload }: Txn): PlainData => ({ zxid: zxidNumber(zxid), by: payload as number })
+  const plainTxn = once((txn: Txn): PlainData => ({ zxid: zxidNumber(txn.zxid), ...fieldsOf(txn) }))
 
   const plainHistory = once((history: readonly Txn[]) => history.map(plainTxn))
 
@@ -54,6 +58,8 @@ const abstractionWith = (limit: number) => {
   }
 
   const plainPacket = once(recordOf)
+
+  const plainChannel = once((packets: readonly Packet[]) => packets.map(plainPacket))
 
   const plainTask = (task: Task): PlainData => {
     switch (task._tag) {
@@ -110,7 +116,7 @@ const abstractionWith = (limit: number) => {
 
   const variables: Readonly<Record<string, (world: World) => PlainData>> = {
     ...ofEachServer(ofServer),
-    channel: ({ stage, channels }) => overPairs(stage, (pair) => (channels[pair] ?? []).map(plainPacket)),
+    channel: ({ stage, channels }) => overPairs(stage, (pair) => plainChannel(channels[pair]?.length ? channels[pair] : silent)),
     cut: cutPairs,
     faults: ({ faults }) => ({ ...faults }),
     initial: ({ initial }) => initial.map(({ epoch, leader, history }) => ({ epoch, leader, history: plainHistory(history) })),
@@ -120,15 +126,7 @@ const abstractionWith = (limit: number) => {
   const abstraction = (world: World): Readonly<Record<string, PlainData>> =>
     Object.fromEntries(Object.entries(variables).map(([name, read]) => [name, read(world)]))
 
-  return { limit, plainPacket, ofServer, variables, abstraction }
+  return { plainPacket, ofServer, variables, abstraction }
 }
 
-const usual = abstractionWith(counterLimit)
-
-export const { plainPacket, ofServer, variables, abstraction } = usual
-
-/** With a power of ten, a reader sees epoch and counter in the number. */
-const wide = abstractionWith(10_000)
-
-/** The abstraction whose zxids have room for the epochs of a run. Its `limit` must replace CounterLimit. */
-export const abstractionFor = ({ lastCounter = 0 }: Stage): typeof usual => (lastCounter < counterLimit ? usual : wide)
+export const { plainPacket, ofServer, variables, abstraction } = abstractionWith(counterLimit)

@@ -91,6 +91,8 @@ export type Setting = {
   readonly lastCounter?: number | undefined
   /** Only if transactions can change the members: those after a history. `ensemble` then has all servers of the run. */
   readonly membersAfter?: (history: readonly Txn[]) => Ensemble
+  /** Only if an operator changes the members by restarts: the list in the new files, whose quorums count too. */
+  readonly relisted?: Ensemble
   readonly rules: Rules
 }
 
@@ -119,6 +121,8 @@ export type Server = {
   readonly isLost?: boolean | undefined
   /** Only for server state machines: the highest epoch that the server had promised before a loss of files. */
   readonly forgotten?: number | undefined
+  /** Only for server state machines: true from the end of a role until the server leaves it. (Spec: IsLeaving in module SyncProperties.) */
+  readonly isLeaving?: true
 }
 
 /** An established epoch, with its leader and its initial history. Only properties read it. */

@@ -140,5 +140,15 @@ export const damages: readonly Damage[] = [
         withPeer(server, { window: Array.from({ length: world.stage.windowSize + 1 }, () => foreign) }),
       ),
   ],
+  [
+    "AcksAreSent",
+    (world, leader, learner) =>
+      withServer(
+        withAck(world, leader, learner, "SERVING", (epoch) => ({ epoch, counter: 0 })),
+        leader,
+        (server) => withPeer(server, { pending: world.servers[learner]!.disk.log.slice(0, 1) }),
+      ),
+  ],
+  ["LearnersAreSynchronized", (world, leader) => withServer(world, leader, (server) => withPeer(server, { pending: [foreign] }))],
   ["Restartable", (world, _, learner) => withServer(world, learner, (server) => ({ ...server, peer: undefined }))],
 ]

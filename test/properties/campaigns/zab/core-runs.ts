@@ -6,7 +6,7 @@ import { zabMutantNamed, zabMutantNames } from "../../../../properties/worlds/za
 import { type Options, zabWalk } from "../../../../properties/campaigns/zab/walk.ts"
 import { CoreRun } from "../../../../properties/worlds/zab/checks/core.ts"
 
-export const options = (mutant?: string): Options => ({ about: "zab", formulas: 0, mutant, only: "none", validate: 0 })
+export const options = (mutant?: string): Options => ({ about: "zab", mutant, only: "none", validate: 0 })
 
 /** The rule that a run breaks. */
 export const brokenBy = async (seed: number, mutant?: string): Promise<string | undefined> => {

@@ -5,7 +5,7 @@ import { type Constants, zabWalk } from "../../../../properties/campaigns/zab/wa
 import { CoreRun } from "../../../../properties/worlds/zab/checks/core.ts"
 import type { World } from "../../../../properties/worlds/zab/world/world.ts"
 import { machineWalk } from "../../../../properties/campaigns/machine/walk.ts"
-import { asZabWorld } from "../../../../properties/worlds/machine/zab-checks.ts"
+import { asZabWorld } from "../../../../properties/worlds/machine/zab-state.ts"
 import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import { isQuorum } from "../../../../src/base/ensemble.ts"
 import {

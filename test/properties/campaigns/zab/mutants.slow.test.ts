@@ -5,10 +5,10 @@ import { runSeedOf } from "../../../../properties/engine/run-seed.ts"
 import { validateTrace } from "../../../../properties/traces/embedded.ts"
 import { openRun } from "../../../../properties/worlds/zab/checks/recording.ts"
 import { played } from "../../../../properties/engine/shrinking.ts"
-import { firstViolated } from "../../../../properties/worlds/zab/checks/invariants.ts"
+import { loadInvariants } from "../../../../properties/worlds/zab/checks/invariants.ts"
 import { stepsOf } from "../../../../properties/worlds/zab/report/lines.ts"
 import { take } from "../../../../properties/worlds/zab/world/enabled.ts"
-import { findings, firstSeed, playZab, repeatZab, zabRun } from "../../worlds/zab/runs.ts"
+import { findings, firstSeed, playZab, zabRun } from "../../worlds/zab/runs.ts"
 import { found, records } from "./records.ts"
 
 const corpus = findings.readCorpus()
@@ -40,14 +40,6 @@ describe("the stored results of the mutants", () => {
 })
 
 describe("a campaign with a mutant", () => {
-  it("reports the violated property, also if the formula of the specification holds", async () => {
-    const record = records.PackedIncrement
-    if (record === undefined || "survives" in record) throw new Error("the mutant has no record")
-    expect(await repeatZab({ seed: record.replay, path: record.path }, { mutant: "PackedIncrement", formulas: 1 })).toMatchObject({
-      property: record.property,
-    })
-  })
-
   it.each([undefined, "Next"])("reports steps that only the specification's Next forbids if --property is %s", async (only) => {
     const mutant = "SnapWhenEqual"
     const isForbidden = async (one: number) => (await playZab(one, { about: "catch-up", mutant, only: "Next", validate: 1 })) !== undefined
@@ -62,7 +54,8 @@ describe("a run in the corpus", () => {
     async ({ finding }) => {
       const initial = findings.beginningOf(finding)
       const { events } = played(take, initial, finding.events)
-      for (const { before, after } of stepsOf(initial, events)) expect(firstViolated(before, after)).toBe(undefined)
+      const judge = (await loadInvariants())(initial)
+      for (const { before, after } of stepsOf(initial, events)) expect(judge.after(before, after)).toEqual([])
       expect(await validateTrace(openRun(initial.stage, events))).toEqual({ steps: events.length, rejected: undefined })
     },
   )

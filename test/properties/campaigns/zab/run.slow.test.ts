@@ -57,7 +57,7 @@ describe("a shortened run", () => {
 })
 
 const constantsOf = (seed: number): Constants =>
-  scenarioOf(zabWalk, { about: "failover", formulas: 0, mutant: undefined, only: undefined, validate: 0 }, seed).constants
+  scenarioOf(zabWalk, { about: "failover", mutant: undefined, only: undefined, validate: 0 }, seed).constants
 
 /** The state of an ensemble after a phase with faults. */
 const afterFaults = (seed: number, rules: Rules = protocol): World => {

@@ -1,13 +1,12 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { opening, play } from "../../../../properties/worlds/failover/opening.ts"
-import { loadOracle } from "../../../../properties/worlds/failover/oracle.ts"
 import { outages } from "../../../../properties/worlds/failover/outages.ts"
 import { situationOf } from "../../../../properties/worlds/failover/situation.ts"
-import { verdictOf } from "../../../../properties/worlds/failover/verdict.ts"
+import { loadJudge, verdictOf } from "../../../../properties/worlds/failover/verdict.ts"
 import { serverAt } from "../../../../properties/worlds/timed/world.ts"
 
-const verdictFor = async (text: string, mutant?: string) => verdictOf({ oracle: await loadOracle(), mutant }, situationOf(text))
+const verdictFor = async (text: string, mutant?: string) => verdictOf(await loadJudge(mutant), situationOf(text))
 
 it.each([
   ["a follower reconnects after its promise", "restart current,promised,current reconnect:1@19"],

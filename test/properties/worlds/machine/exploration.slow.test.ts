@@ -7,7 +7,9 @@ import { describe, expect, it } from "vitest"
 import type { BoundName } from "../../../../properties/worlds/machine/bounds.ts"
 import { codeOf, type Event, eventOf, tags } from "../../../../properties/worlds/machine/events.ts"
 import { beginningOf, explore } from "../../../../properties/worlds/machine/exploration.ts"
-import { serverChecks, serverProperties } from "../../../../properties/worlds/machine/invariants.ts"
+import { formulaChecks } from "../../../../properties/worlds/machine/judging.ts"
+import { loadFormulas } from "../../../../properties/worlds/machine/specification.ts"
+import { serverProperties } from "../../../../properties/worlds/machine/invariants.ts"
 import { Packing } from "../../../../properties/worlds/machine/packing.ts"
 import { after, possible, settled } from "../../../../properties/worlds/machine/running.ts"
 import { first as allDown } from "../../../../properties/worlds/machine/world.ts"
@@ -64,11 +66,11 @@ describe("the properties of server state machines", () => {
 })
 
 describe("EpochsNeverRegress", () => {
-  it("is a property of every step, also of those that lead to known states", () => {
+  it("is a property of every step, also of those that lead to known states", async () => {
     const serving = beginningOf({ bound: "crash", mutant: undefined, properties: undefined })
     const packing = new Packing(serving.stage)
     const [early, late] = [packing.pack(allDown(serving.stage)), packing.pack(serving)]
-    const { violatedByStep } = serverChecks(packing)
+    const { violatedByStep } = formulaChecks(packing, (await loadFormulas())(serving))
     const everything = -1
     expect(violatedByStep?.(everything, late, 0, early, 0)).toEqual([])
     expect(violatedByStep?.(everything, early, 0, late, 0)).toEqual(["EpochsNeverRegress"])

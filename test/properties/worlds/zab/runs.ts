@@ -7,7 +7,7 @@ import { type Constants, type Options, zabWalk } from "../../../../properties/ca
 import type { Event } from "../../../../properties/worlds/zab/world/step.ts"
 import type { World } from "../../../../properties/worlds/zab/world/world.ts"
 
-const usual: Options = { about: "zab", formulas: 0, mutant: undefined, only: undefined, validate: 0 }
+const usual: Options = { about: "zab", mutant: undefined, only: undefined, validate: 0 }
 
 /** The run of a seed, with its first state. */
 export const zabRun = async (

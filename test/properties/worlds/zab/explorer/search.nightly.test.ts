@@ -9,6 +9,7 @@ import { explore, replay, worldOf } from "../../../../../properties/worlds/zab/e
 import { graphOf } from "./graph.ts"
 import { Packing } from "../../../../../properties/worlds/zab/explorer/packing.ts"
 import { checksOf } from "../../../../../properties/worlds/zab/explorer/judging.ts"
+import { loadInvariants } from "../../../../../properties/worlds/zab/checks/invariants.ts"
 import { specificationOf } from "../../../../../properties/worlds/zab/checks/specification.ts"
 import { silence } from "../../../engine/explorer/quietly.ts"
 
@@ -54,7 +55,7 @@ describe("the search", () => {
     const task = { bound: "sync", mutant: undefined, properties: undefined } as const
     const first = worldOf(task)
     const packing = new Packing(first.stage)
-    const judge = checksOf(packing, (await specificationOf(first)).inspector)
+    const judge = checksOf((await loadInvariants())(first), (rows, offset) => packing.unpack(rows, offset))
     const [server] = first.servers
     if (server === undefined) throw new Error("there is a first server")
     const broken = { ...first, servers: first.servers.with(0, { ...server, disk: { ...server.disk, current: server.disk.accepted + 1 } }) }
@@ -77,9 +78,9 @@ describe("the checks of rows", () => {
 
   it.each(muddles)("agrees with the specification for the states of %s with %s", async (bound, mutant) => {
     const first = firstWorld(boundNamed(bound), mutant === undefined ? protocol : zabMutantNamed(mutant).decorate(protocol))
-    const { oracle, inspector } = await specificationOf(first)
+    const { oracle } = await specificationOf(first)
     const packing = new Packing(first.stage)
-    const judge = checksOf(packing, inspector)
+    const judge = checksOf((await loadInvariants())(first), (rows, offset) => packing.unpack(rows, offset))
     const graph = graphOf(first)
     const counts = { right: 0, broken: 0 }
     for (let state = 0; state < graph.size; state++) {

@@ -1,13 +1,8 @@
-/** Checks states of server state machines with the properties of Zab: each state corresponds to a state of the simulation of Zab. */
-import type { Inspector } from "../../../packages/tla/src/index.ts"
+/** Converts states of server state machines to states of the simulation of Zab, which the properties of Zab read. */
+import { hasEnded } from "../../../src/protocol/zookeeper/peer/roles.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { type State, upTo, withoutRole } from "../../../src/protocol/zookeeper/zab/state.ts"
-import type { RowChecks } from "../../engine/explorer/state-space.ts"
-import { Memo } from "../../engine/explorer/memo.ts"
-import { Packing as ZabPacking } from "../zab/explorer/packing.ts"
-import { checksOf } from "../zab/explorer/judging.ts"
 import * as Zab from "../zab/world/world.ts"
-import type { Packing } from "./packing.ts"
 import { isAheadOfZab, partOf, type Position, type Server, type Stage, type World } from "./world.ts"
 
 /** The tasks that the simulation of Zab also has. */
@@ -39,13 +34,14 @@ export const asZabServer = ({ zab }: Stage, position: Position, server: Server):
     peer: zab.membersAfter === undefined ? inZab : withAllLearners(zab, inZab),
     ...trees,
     ...notices,
+    ...(hasEnded(peer) && { isLeaving: true }),
     todo: tasksOfZab(todo),
     ...losses,
   }
 }
 
 /** The packets of a connection that the specification has. */
-const specified = (packets: readonly Packet[]): readonly Packet[] =>
+export const specified = (packets: readonly Packet[]): readonly Packet[] =>
   packets.some(isPing) ? packets.filter((one) => !isPing(one)) : packets
 
 const isPing = ({ _tag }: Packet): boolean => _tag === "PING"
@@ -74,6 +70,7 @@ const isSameInZab = (was: Server, is: Server): boolean =>
   was.isLost === is.isLost &&
   was.todo === is.todo &&
   was.peer?.zab === is.peer?.zab &&
+  was.peer?.rolePhase._tag === is.peer?.rolePhase._tag &&
   was.peer?.earlyCommit?.announced === is.peer?.earlyCommit?.announced &&
   (was.unsent === undefined) === (is.unsent === undefined)
 
@@ -107,52 +104,4 @@ export const zabWorldAfter = (before: World, zab: Zab.World, world: World): Zab.
     initial === zab.initial &&
     committed === zab.committed
   return isSame ? zab : { stage: zab.stage, servers, channels, cut, faults, initial, committed }
-}
-
-const none: readonly string[] = []
-
-/**
- * Creates the checks of rows, which are states encoded as numbers. The checks use all invariants of module SyncProperties, or only those in
- * `only`.
- */
-export const zabChecks = (packing: Packing, inspector: Inspector, only?: readonly string[]): RowChecks => {
-  const { stage } = packing
-  const { layout, count } = stage
-  const zab = new ZabPacking(stage.zab, packing.zab)
-  const judge = checksOf(zab, inspector, only)
-  const servers = Array.from({ length: count }, (_, at) => {
-    const ofServer = new Memo((part) => packing.zab.servers.numberOf(asZabServer(stage, at, packing.servers.part(part))))
-    return { from: layout.server(at), to: at, of: (part: number): number => ofServer.of(part) }
-  })
-  const same = (part: number): number => part
-  const withoutPings = new Memo((part) => packing.zab.channels.numberOf(specified(packing.zab.channels.part(part))))
-  const ofChannel = stage.notices === 0 && !stage.identities ? same : (part: number): number => withoutPings.of(part)
-  const channels = servers.flatMap(({ to: from }) =>
-    servers.flatMap(({ to }) => (from === to ? [] : [{ from: layout.channel(from, to), to: zab.channelAt(from, to), of: ofChannel }])),
-  )
-  const places = [...servers, ...channels, { from: layout.rest, to: zab.rest, of: same }, { from: layout.ghosts, to: zab.ghosts, of: same }]
-  const now = new Int32Array(zab.store.width)
-  const pack = (rows: Int32Array, offset: number): void => {
-    for (let i = 0; i < places.length; i++) {
-      const { from, to, of } = places[i] as (typeof places)[number]
-      now[to] = of(rows[offset + from] as number)
-    }
-  }
-  return {
-    violated: (rows, offset) => {
-      pack(rows, offset)
-      return judge.violated(now, 0)
-    },
-    violatedAfter: (changed, rows, offset, before, offsetBefore) => {
-      let changedInZab = 0
-      for (let i = 0; i < places.length; i++) {
-        const { from, to, of } = places[i] as (typeof places)[number]
-        if ((changed & (1 << from)) !== 0 && of(rows[offset + from] as number) !== of(before[offsetBefore + from] as number))
-          changedInZab |= 1 << to
-      }
-      if (changedInZab === 0) return none
-      pack(rows, offset)
-      return judge.violatedAfter(changedInZab, now, 0, now, 0)
-    },
-  }
 }
