@@ -3,7 +3,10 @@ import { parseArgs } from "node:util"
 import { suggestion } from "../../src/base/typos.ts"
 
 /** An invalid command line, or a missing program that the command needs. */
-export class UsageError extends Error {}
+export class UsageError extends Error {
+  /** An error from another thread keeps its name, but not its class. */
+  override readonly name = "UsageError"
+}
 
 /** An option. `read` gets all values that are given, in their order. A flag has no `value`, and its values are empty. */
 export type Option<T> = {
@@ -259,7 +262,7 @@ export const runWithHelp = async (
   try {
     return await run()
   } catch (error) {
-    if (error instanceof UsageError) complain(`${error.message}\n--help lists the options`)
+    if (error instanceof Error && error.name === "UsageError") complain(`${error.message}\n--help lists the options`)
     else if (isTlaError(error)) complain(error.format?.() ?? error.message)
     else throw error
     return 2

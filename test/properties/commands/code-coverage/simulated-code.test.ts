@@ -42,7 +42,8 @@ const server = loadedFrom(fromDisk, "src/cli/zk-server/fast-start.ts")
 const client = loadedFrom(fromDisk, "src/client/index.ts")
 
 /** These parts of src/ check or show results. They are not simulated. */
-const isCheck = (module: string): boolean => /^(?:packages|src\/(?:audit|page|cli\/(?:engines|report|spec)))\//.test(module)
+const isCheck = (module: string): boolean =>
+  /^(?:packages|src\/(?:audit|page|cli\/(?:engines|report|spec)))\//.test(module) || module === "src/base/verdict.ts"
 
 /** The frames of the raw clients, which play the part of other client libraries. */
 const rawFrames = "src/testing/frames.ts"
@@ -59,6 +60,7 @@ const instruments = new Set([
   // Only traces of simulated elections have these events.
   "src/protocol/trace/writing.ts: establishEvent",
   "src/protocol/trace/writing.ts: joinEvent",
+  "src/request/error-code.ts: errorName",
   "src/store/storage/directory.ts: directoryOf",
   "src/store/storage/directory.ts: oneDirectory",
   "src/store/storage/log-scan.ts: scanLog",
