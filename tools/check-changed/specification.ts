@@ -27,6 +27,10 @@ export const concernedBy = (edits: readonly Edit[], commit: string): Concerned =
     ordinary.length > 0 ? ["--changed", "--since", commit.slice(0, 12)] : ["--model", quick.map(({ model }) => model).join()]
   const seconds = secondsOf(ordinary.length > 0 ? ordinary : quick)
   const checks: Check[] = quick.length === 0 ? [] : [{ kind: "models", args: [...selection, "--engine", "embedded"], seconds }]
+  // No quick model stands for a deep one whose own configuration has changed.
+  for (const model of concerned)
+    if (model.profile === "deep" && edits.some(({ file }) => file === `spec/${model.config}`))
+      checks.push({ kind: "models", args: ["--model", model.model, "--engine", "embedded"], seconds: secondsOf([model]) })
   for (const proof of proofs) checks.push({ kind: "proof", args: ["-DTLA-Library=spec/proofs", "-prove", `spec/${proof}`], seconds: 60 })
 
   const edited = edits.map(({ file }) => basename(file, ".tla"))

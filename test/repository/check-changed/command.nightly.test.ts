@@ -65,6 +65,11 @@ it("selects the proofs that depend on an edit", () => {
   expect(checkChanged("--list")).toMatchObject({ notRun: expect.arrayContaining(proofs) })
 })
 
+it("selects a deep model whose configuration has changed", () => {
+  replace("spec/extensions/holds/models/hold-returns.cfg", "CONSTANTS\n", "CONSTANTS\n  AwaitsCheck <- KeepsUnconfirmed\n")
+  expect(checkChanged("--list")).toMatchObject({ notRun: expect.arrayContaining([expect.stringContaining("--model hold-returns ")]) })
+})
+
 it("runs only the tests of the manual for a page, and finds a broken link", () => {
   appendFileSync(join(folder, "docs/glossary.md"), "\nSee [the page](missing.md).\n")
   expect(checkChanged()).toMatchObject({ status: 1, violation: { command: expect.stringContaining("test/repository/tidy-text") } })
