@@ -85,9 +85,11 @@ const hostedFollower =
 /** The values that no check can see. */
 export const hidden = "the recent commits in NoGaps, because the implementation does not show them"
 
-/** The rules of servers that run a subject: its Zab, or only its learner. @throws UsageError if it provides neither */
+/** The rules of servers that run a subject: its Zab, or only its learner. @throws UsageError unless it provides exactly one of them */
 const rulesWith = ({ file, parts }: OpenSubject): Rules => {
   const { zab, follower } = parts
+  if (zab !== undefined && follower !== undefined)
+    throw new UsageError(`${file} provides both zab and follower, but a server runs only one of them; give each part a file of its own`)
   if (zab !== undefined)
     return { ...protocol, around: () => hostedZab(zab), subject: { file, declared: zab.declared, playsAllRoles: true } }
   if (follower !== undefined) {

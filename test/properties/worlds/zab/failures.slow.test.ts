@@ -24,6 +24,14 @@ const findingWith = async (step: string, only?: string, seeds = 3, validate = 1)
 
 const isNewLeader = `input._tag === "Received" && input.packet._tag === "NEWLEADER"`
 
+it("a follower beside a whole Zab is refused, because it would never run", async () => {
+  const modules = [moduleWith("follower", "followerPart()"), moduleWith("zab", "zabPart()")]
+  const file = join(dirname(modules[0]!), "both.mjs")
+  writeFileSync(file, modules.map((module) => `export * from ${JSON.stringify(module)}\n`).join(""))
+  await openSubject(file)
+  await expect(playZab(1, { subject: file })).rejects.toThrow("provides both zab and follower")
+})
+
 describe("a follower that fails", () => {
   it("is reported with the call, the steps before it, and the command that repeats the run", async () => {
     const failing = findingWith(`if (${isNewLeader}) throw new RangeError("no such epoch"); return correct.step(state, input)`)
