@@ -107,6 +107,12 @@ const none: readonly string[] = []
 const withoutVerdict = (name: string, error: unknown): unknown =>
   error instanceof TlaError ? new UsageError(`${name} cannot be evaluated in a state of the code: ${error.format()}`) : error
 
+/** @throws UsageError if the only selected property is a listed one that no state or step can violate, such as `P ~> Q` */
+export const requireFormula = ({ inspections }: Inspector, listed: readonly string[], [only = "", ...others]: readonly string[]): void => {
+  if (others.length === 0 && listed.includes(only) && !inspections.some(({ check }) => check === only))
+    throw new UsageError(`${only} has no part of the form []P or [][A]_v, so only npm run check:model can check it`)
+}
+
 export class FormulaJudge<World, Server> {
   readonly #inspector: Inspector
   readonly #formulas: Readonly<Record<Inspection["kind"], readonly Formula[]>>

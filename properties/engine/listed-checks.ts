@@ -14,8 +14,9 @@ const modulesBelow = (file: string): ReadonlyMap<string, string> =>
 const definitionIn = (modules: Iterable<string>, name: string): string | undefined =>
   new RegExp(String.raw`^\s*${name}\s*==([^]*?)^(?=\s*\w+(?:\(.*\))?\s*==|====)`, "m").exec([...modules].join("\n"))?.[1]
 
-/** True for `[]P` and `[][A]_v`. Liveness and refinement concern whole behaviours, so no single step can violate them. */
-const isSafety = (definition: string): boolean => /^[\s/\\]*\[\](?!\s*<>)/.test(definition.replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, ""))
+/** True for a liveness property or a refinement, which concern whole behaviours. Of any other property, the checker selects the parts that a step can violate. */
+const isOfBehaviours = (definition: string): boolean =>
+  /^\s*(?:<>|\[\]<>|\w+!\w+\s*$)/.test(definition.replaceAll(/\\\*.*|\(\*[^]*?\*\)/g, ""))
 
 /**
  * The checks that the module `root` defines, and that a model of the module `base`, or of an extension of it, lists. Models that must fail do not
@@ -34,7 +35,7 @@ export const listedChecks = (base: string, root: string): ReplacementChecks => {
     })
   return {
     invariants: defined("invariants").map(({ name }) => name),
-    properties: defined("properties").flatMap(({ name, definition }) => (isSafety(definition) ? [name] : [])),
+    properties: defined("properties").flatMap(({ name, definition }) => (isOfBehaviours(definition) ? [] : [name])),
   }
 }
 

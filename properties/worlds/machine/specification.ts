@@ -1,6 +1,6 @@
 /** Judges server state machines by the invariants and step properties that the models of Zab and of whole servers list. */
 import type { Explained } from "../../../src/cli/spec/cause.ts"
-import { FormulaJudge, type Variable, type Variables } from "../../engine/formula-judge.ts"
+import { FormulaJudge, requireFormula, type Variable, type Variables } from "../../engine/formula-judge.ts"
 import { listedChecks, namesOf } from "../../engine/listed-checks.ts"
 import { once } from "../../engine/plain.ts"
 import { setOf } from "../elections/checks/specification.ts"
@@ -57,6 +57,7 @@ export const loadFormulas = async (): Promise<JudgesFrom> => {
   const specFrom = await load()
   return (first, names = formulaNames) => {
     const { inspector } = specFrom(asZabWorld(first))
+    requireFormula(inspector, formulaNames, names)
     const among = (some: readonly string[]): readonly string[] => some.filter((name) => names.includes(name))
     return {
       ofZab: new FormulaJudge(inspector, zabVariablesOf(first.stage.zab), among(Zab.invariantNames)),

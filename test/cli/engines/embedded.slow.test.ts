@@ -29,6 +29,7 @@ describe("the embedded engine", () => {
         seconds: 0.25,
         warnings: ["unused"],
         trace: [],
+        actions: [],
         reported: [{ generated: 9, distinct: 5, queue: 2, depth: 2 }],
       })
     }),

@@ -37,6 +37,28 @@ it.each(falseFormulas)("the default campaign and an exploration name %s if it is
   expect(run("explore", "zab")).toMatchObject({ status: 1, violated: name })
 })
 
+describe("a new property", () => {
+  const add = (formula: string): void => {
+    edit("zab/SyncProperties.tla", /^====/m, `Added == ${formula}\n====`)
+    edit("zab/models/sync.cfg", /^PROPERTIES/m, "PROPERTIES Added")
+  }
+
+  it.each([
+    String.raw`([](\A s \in Server : accepted[s] < 2))`,
+    String.raw`\A s \in Server : [][accepted'[s] = accepted[s]]_accepted`,
+    String.raw`EpochsNeverRegress /\ [](initial = <<>>)`,
+  ])("judges the code in the form %s", (formula) => {
+    add(formula)
+    expect(run("explore", "zab", "--bound", "sync")).toMatchObject({ status: 1, violated: "Added" })
+  })
+
+  it("is left to the models if it is a liveness property", () => {
+    add("(initial = <<>>) ~> (initial # <<>>)")
+    const statusWith = (...args: readonly string[]) => run("explore", "zab", "--bound", "sync", ...args).status
+    expect([statusWith(), statusWith("--property", "Added")]).toEqual([0, 2])
+  })
+})
+
 describe("a new invariant in one model", () => {
   const add = (module: string, config: string, formula: string): void => {
     edit(module, /^====/m, `Added == ${formula}\n====`)

@@ -1,10 +1,12 @@
 /** Checks states and steps of simulated elections by the text of the specification. */
 import type { Inspector, Spec } from "../../../../packages/tla/src/index.ts"
 import { Formulas, type State } from "../../../engine/formulas.ts"
+import { requireFormula } from "../../../engine/formula-judge.ts"
+import { namesOf } from "../../../engine/listed-checks.ts"
 import { Fingerprints } from "../abstraction/fingerprint.ts"
 import { finals, partsOf, variables } from "../abstraction/state.ts"
 import type { Stage, World } from "../world/world.ts"
-import { specificationOf } from "./specification.ts"
+import { checks, specificationOf } from "./specification.ts"
 
 const resultsMax = 4_000_000
 
@@ -22,6 +24,7 @@ export class Judge {
 
   /** With `only`, no other property is evaluated. */
   constructor(inspector: Inspector, only?: string) {
+    if (only !== undefined) requireFormula(inspector, namesOf(checks), [only])
     const inspections = inspector.inspections.filter(({ check }) => only === undefined || check === only)
     this.#formulas = new Formulas(inspector, resultsMax, inspections)
     this.#fingerprints = new Fingerprints(inspector.variables)

@@ -1,7 +1,7 @@
 /** Judges runs of the code by the invariants and step properties that the models of Zab list. Their only definitions are those in `spec/`. */
 import type { ConstantValues, ReplacementChecks, Spec } from "../../../../packages/tla/src/index.ts"
 import { causeIn, type Explained } from "../../../../src/cli/spec/cause.ts"
-import { FormulaJudge, valueIn, type Variables } from "../../../engine/formula-judge.ts"
+import { FormulaJudge, requireFormula, valueIn, type Variables } from "../../../engine/formula-judge.ts"
 import { listedChecks, namesOf } from "../../../engine/listed-checks.ts"
 import { overServers } from "../../../engine/plain.ts"
 import { loadWith, membersAsConstants, quorumsOf, setOf } from "../../elections/checks/specification.ts"
@@ -135,7 +135,11 @@ export type JudgeFrom = (first: World, names?: readonly string[]) => Judge
 
 export const loadInvariants = async (): Promise<JudgeFrom> => {
   const specFrom = await load()
-  return (world, names = invariantNames) => new FormulaJudge(specFrom(world).inspector, variablesOf(world.stage), names)
+  return (world, names = invariantNames) => {
+    const { inspector } = specFrom(world)
+    requireFormula(inspector, invariantNames, names)
+    return new FormulaJudge(inspector, variablesOf(world.stage), names)
+  }
 }
 
 export const causeOf = async (property: string, before: World, after: World): Promise<Explained | null> =>

@@ -137,6 +137,6 @@ describe("the judge", () => {
     const promised = [...config.invariants, ...config.properties].map(({ name }) => name).filter((name) => name !== "ContractHolds")
     expect(promised.length).toBeGreaterThan(10)
     expect(await named(false)).toEqual([...promised].sort())
-    expect(await named(true)).toEqual([...promised, "FinalsTypeOK", "FinalVotesAgree"].sort())
+    expect(await named(true)).toEqual([...promised, "FinalsTypeOK", "FinalVotesAgree", "OneFinalVoteInARound"].sort())
   })
 })
