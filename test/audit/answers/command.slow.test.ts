@@ -34,11 +34,10 @@ it("finds only that TTL nodes are disabled, and leaves no nodes", async () => {
   expect((await client.getChildren("/zookeeper/quota")).children).toEqual([])
 })
 
-it("permits that with a profile", async () => {
-  expect(await runCommand({ target, profile: "3.9", case: "nodes/ttl" })).toEqual({
-    code: 0,
-    text: expect.stringContaining("createTTL is disabled"),
-  })
+it("permits that with a profile, unless the case is selected", async () => {
+  const [given, text] = [{ target, profile: "3.9" } as const, expect.stringContaining("skipped: nodes/ttl: createTTL is disabled")]
+  expect(await runCommand({ ...given, area: "nodes", conversations: 0 })).toEqual({ code: 0, text })
+  expect(await runCommand({ ...given, case: "nodes/ttl,nodes/sequential" })).toEqual({ code: 2, text })
 })
 
 it.each([errorCode.unimplemented, errorCode.badArguments, "close"] as const)("reports a request as missing after %s", async (error) => {
@@ -66,9 +65,12 @@ it("works below a root that needs a login", async () => {
   await using client = await connect(target)
   await client.addAuth("digest", "ann:secret")
   await client.create("/own", "", { acl: [{ perms: 31, scheme: "auth", id: "" }] })
-  const given = { target, root: "/own", case: "permissions/digest,permissions/auth,quotas/usage" }
+  const given = { target, root: "/own", area: "permissions,quotas", conversations: 0 }
   expect(await runCommand(given)).toEqual({ code: 2, text: expect.stringContaining("NoAuth. Use --auth") })
-  expect(await runCommand({ ...given, auth: ["ann:secret"] })).toEqual({ code: 0, text: expect.stringMatching(/1 supported.* 2 skipped/) })
+  expect(await runCommand({ ...given, auth: ["ann:secret"] })).toEqual({
+    code: 0,
+    text: expect.stringMatching(/skipped: permissions\/auth, [^]*skipped: quotas\/usage, /),
+  })
   await client.delete("/own")
 })
 
