@@ -1,7 +1,6 @@
 /** Counts the situations in a history that can violate each guarantee. A guarantee with too few of them is undecided. */
 import { errorCode } from "../../request/error-code.ts"
 import type { Answered, History } from "./clients/history.ts"
-import type { JepsenOperation } from "./jepsen-operations.ts"
 import type { Guarantee } from "./judging/violation.ts"
 
 /** The situations, with the number that a run needs. Sessions end far less often than clients send requests. */
@@ -19,7 +18,7 @@ const needed = {
   multis: 10,
   syncs: 10,
   "watch events": 20,
-  "completed operations": 100,
+  "checked operations": 100,
 } as const
 
 type Situation = keyof typeof needed
@@ -40,10 +39,10 @@ const situations: Readonly<Record<Guarantee, Situation>> = {
   ZxidsNeverDecrease: "replies",
   ReadsAfterSync: "syncs",
   WritesInOrder: "writes",
-  LinearizableWrites: "completed operations",
+  LinearizableWrites: "checked operations",
   EphemeralsEndWithSession: "ended sessions",
   SessionsEndInTime: "expired or abandoned sessions",
-  AcknowledgedIsKept: "completed operations",
+  AcknowledgedIsKept: "checked operations",
   ReadsInOrder: "reads",
   SameTree: "reads",
   StatsAreExact: "reads with a stat",
@@ -59,7 +58,7 @@ const situationsIn = ({ asked, err, sights }: Answered): Partial<Record<Situatio
   const isRead = "watch" in asked
   return {
     replies: true,
-    "completed operations": isRead || changes.length > 0,
+    "checked operations": isRead || changes.length > 0,
     reads: isRead,
     "reads with a stat": isRead && sights.some(({ node }) => node?.details !== undefined),
     writes: isDone && changes.length > 0,
@@ -91,11 +90,6 @@ export const exerciseOf = (histories: readonly History[]): Exercise => {
   return counts
 }
 
-/** A history of Jepsen has only operations with their results. */
-export const jepsenExercise = (operations: readonly JepsenOperation[]): Exercise => ({
-  "completed operations": operations.filter(({ to }) => Number.isFinite(to)).length,
-})
-
 /** The situations that exercise a guarantee: their name, their number in a run, and the number that the run needs. */
 export const extentOf = (guarantee: Guarantee, exercise: Exercise) => {
   const of = situations[guarantee]
@@ -105,7 +99,7 @@ export const extentOf = (guarantee: Guarantee, exercise: Exercise) => {
 const allGuarantees = Object.keys(situations) as readonly Guarantee[]
 
 /** A history of Jepsen has no sessions, zxids or watches, so only these guarantees apply to it. */
-export const notForJepsen = allGuarantees.filter((name) => situations[name] !== "completed operations")
+export const notForJepsen = allGuarantees.filter((name) => situations[name] !== "checked operations")
 
 /** The guarantees that do not apply to servers without these features. */
 export const inapplicableWithout = (features: readonly string[]): readonly Guarantee[] =>

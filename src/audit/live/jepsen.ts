@@ -1,11 +1,12 @@
 /** Judges histories of Jepsen with registers (`:read`, `:write`, `:cas`) or sets (`:add`, `:read`). */
 import { NotAudited } from "../not-audited.ts"
 import { type Edn, textOf } from "./edn.ts"
+import { type Exercise, notForJepsen } from "./exercise.ts"
 import type { JepsenOperation } from "./jepsen-operations.ts"
 import { shrink } from "./judging/contradiction.ts"
 import { defaultSteps, findOrder, type Operation } from "./judging/linearizability.ts"
 import { register, type RegisterAction } from "./judging/register.ts"
-import type { Judgement, Violation } from "./judging/violation.ts"
+import type { Guarantee, Judgement, Violation } from "./judging/violation.ts"
 
 const pair = (value: Edn): readonly [Edn, Edn] | undefined => {
   if (typeof value === "string" || value.kind !== "vector") return undefined
@@ -31,6 +32,29 @@ const byKey = (operations: readonly JepsenOperation[]): ReadonlyMap<string, read
 
 const evidenceOf = (operations: readonly JepsenOperation[]): Violation["evidence"] =>
   operations.map(({ process, line }) => ({ client: process, index: line }))
+
+const hasSucceeded = ({ to, hasFailed }: JepsenOperation): boolean => !hasFailed && Number.isFinite(to)
+
+/**
+ * Counts the operations on one object that can reveal a violation: reads (also by `:cas`) that begin after an acknowledged write, and the
+ * writes whose effect they must show. A register shows only its newest write.
+ */
+const checkedIn = (all: readonly JepsenOperation[]): number => {
+  const succeeded = all.filter(hasSucceeded)
+  const writtenAt = succeeded.reduce((first, { f, to }) => (f === "read" ? first : Math.min(first, to)), Number.POSITIVE_INFINITY)
+  const checked = new Set<JepsenOperation>()
+  let unread: JepsenOperation[] = []
+  for (const one of succeeded) {
+    if ((one.f === "read" || one.f === "cas") && one.from > writtenAt) {
+      checked.add(one)
+      for (const write of unread) if (write.to < one.from) checked.add(write)
+      unread = unread.filter((write) => !checked.has(write))
+    }
+    if (one.f === "add") unread.push(one)
+    else if (one.f !== "read") unread = [one]
+  }
+  return checked.size
+}
 
 const registerAction = (path: string, { f, value, line }: JepsenOperation): RegisterAction => {
   if (f === "read" || f === "write") return { _tag: f, value: textOf(value) }
@@ -63,7 +87,7 @@ const elementsOf = (path: string, { value, line }: JepsenOperation): readonly st
 /** Compares the last read with all additions, and looks in all reads for elements that were not added. */
 const judgeSet = (path: string, name: string, all: readonly JepsenOperation[]): Judgement => {
   const additions = new Map(all.filter(({ f }) => f === "add").map((one) => [textOf(one.value), one]))
-  const reads = all.filter(({ f, to, hasFailed }) => f === "read" && !hasFailed && to !== Number.POSITIVE_INFINITY)
+  const reads = all.filter((one) => one.f === "read" && hasSucceeded(one))
   const last = reads.at(-1)
   if (last === undefined) return { violations: [], undecided: [`${name} was never read successfully`] }
   const violations: Violation[] = []
@@ -95,11 +119,15 @@ const judgeSet = (path: string, name: string, all: readonly JepsenOperation[]): 
         addition,
         last,
       )
-  return { violations, undecided: [] }
+  const acknowledged = [...additions.values()].filter(hasSucceeded)
+  const isTooEarly = acknowledged.length > 0 && acknowledged.every(({ to }) => to > last.from)
+  return { violations, undecided: isTooEarly ? [`${name} was never read successfully after an acknowledged addition`] : [] }
 }
 
+type JepsenJudgement = Judgement & { readonly exercised: Exercise; readonly inapplicable: readonly Guarantee[] }
+
 /** Judges the operations of a history. @throws NotAudited for other kinds of operations */
-export const judgeJepsen = (path: string, operations: readonly JepsenOperation[], steps = defaultSteps): Judgement => {
+export const judgeJepsen = (path: string, operations: readonly JepsenOperation[], steps = defaultSteps): JepsenJudgement => {
   const functions = new Set(operations.map(({ f }) => f))
   const consistsOf = (...known: readonly string[]): boolean => [...functions].every((f) => known.includes(f))
   const isSet = consistsOf("add", "read") && functions.has("add")
@@ -109,9 +137,16 @@ export const judgeJepsen = (path: string, operations: readonly JepsenOperation[]
       `${path}:${other?.line}: :f :${other?.f} cannot be checked; a history can have :read, :write and :cas, or :add and :read`,
     )
   }
-  const results = Array.from(byKey(operations), ([key, some]) => {
+  const objects = byKey(operations)
+  const results = Array.from(objects, ([key, some]) => {
     const name = `the ${isSet ? "set" : "register"}${key === "" ? "" : ` ${key}`}`
     return isSet ? judgeSet(path, name, some) : judgeRegister(path, name, some, steps)
   })
-  return { violations: results.flatMap(({ violations }) => violations), undecided: results.flatMap(({ undecided }) => undecided) }
+  return {
+    violations: results.flatMap(({ violations }) => violations),
+    undecided: results.flatMap(({ undecided }) => undecided),
+    exercised: { "checked operations": [...objects.values()].reduce((sum, some) => sum + checkedIn(some), 0) },
+    // The check of a set searches for no order.
+    inapplicable: isSet ? [...notForJepsen, "LinearizableWrites"] : notForJepsen,
+  }
 }

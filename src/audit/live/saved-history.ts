@@ -2,7 +2,7 @@
 import { NotAudited } from "../not-audited.ts"
 import { diagram, type Shown } from "./diagram.ts"
 import { textOf } from "./edn.ts"
-import { type Exercise, exerciseOf, jepsenExercise, notForJepsen } from "./exercise.ts"
+import { type Exercise, exerciseOf } from "./exercise.ts"
 import { evidenceOf, explain } from "./explanation.ts"
 import { isHistory, linesOf, readHistory } from "./history-file.ts"
 import { type JepsenOperation, readOperations } from "./jepsen-operations.ts"
@@ -93,8 +93,6 @@ const judgeLines = async (path: string, lines: AsyncGenerator<string>, options: 
     format: "Jepsen",
     recorded: undefined,
     entries: operations.length,
-    exercised: jepsenExercise(operations),
-    inapplicable: notForJepsen,
     explain: (violation) => {
       const { guarantee, what } = violation
       return [`${guarantee}: ${guarantees[guarantee]}`, what, "", ...diagram(evidence(violation), () => "")]

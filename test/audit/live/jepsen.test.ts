@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { readEdn } from "../../../src/audit/live/edn.ts"
 import { runCheck } from "../../../src/cli/audit/live.ts"
+import { liveVerdict, summaryOf } from "../../../src/audit/live/report.ts"
 import { judgeFile, type JudgedFile } from "../../../src/audit/live/saved-history.ts"
 
 let folder = ""
@@ -147,6 +148,33 @@ describe("a history of a set", () => {
 
   it("is undecided without a read", async () => {
     expect((await judged(adds())).undecided).toEqual(["the set was never read successfully"])
+  })
+})
+
+describe("a history without violations", () => {
+  const done = (type: string, f: string, value: number | string) =>
+    lines([0, "invoke", f, f === "read" ? "nil" : `${value}`], [0, type, f, `${value}`])
+  const values = Array.from({ length: 120 }, (_, value) => value)
+  const each = (operations: (value: number) => readonly string[]) => values.flatMap(operations)
+  const [writes, additions] = [each((value) => done("ok", "write", value)), each((value) => done("ok", "add", value))]
+  const wholeSet = done("ok", "read", `#{${values.join(" ")}}`)
+
+  it.each([
+    ["only failed writes", "undecided", each((value) => done("fail", "write", value))],
+    ["only failed reads", "undecided", each((value) => [...done("ok", "write", value), ...done("fail", "read", "nil")])],
+    ["reads only before the writes", "undecided", [...each(() => done("ok", "read", "nil")), ...writes]],
+    ["writes that are overwritten unread", "undecided", [...writes, ...done("ok", "read", 119)]],
+    ["a read only before the additions", "undecided", [...done("ok", "read", "#{}"), ...additions, ...done("fail", "read", "nil")]],
+    ["a read after only one addition", "undecided", [...done("ok", "add", -1), ...done("ok", "read", "#{-1}"), ...additions]],
+    ["a read after each write", "holds", each((value) => [...done("ok", "write", value), ...done("ok", "read", value)]).slice(0, 200)],
+    ["a chain of :cas", "holds", [...done("ok", "write", 0), ...each((value) => done("ok", "cas", `[${value} ${value + 1}]`))]],
+    ["an addition after the last read", "holds", [...additions, ...wholeSet, ...done("ok", "add", 120)]],
+  ])("with %s has the verdict %s", async (_, verdict, history) => {
+    expect(liveVerdict(await judged(history.join("\n")))).toBe(verdict)
+  })
+
+  it("claims no order for a set", async () => {
+    expect(summaryOf(await judged([...additions, ...wholeSet].join("\n")))).toBe("No violations of the 1 guarantee that applies.")
   })
 })
 
