@@ -18,6 +18,8 @@ export type DisturbanceOptions = {
   readonly pauseMs: number
   /** The time between two attempts to end a fault. */
   readonly retryMs?: number
+  /** The maximum time between the end of a command that kills or suspends a server and its last reply. */
+  readonly stopsWithinMs?: number
   /** Ends the present fault, and starts no further one. */
   readonly signal: AbortSignal
   /** Reports the beginning of a fault, and its end. */
@@ -30,11 +32,10 @@ const attemptsMax = 5
 const defaultRetryMs = 2000
 /** Faults after which the server still replies to clients. */
 const replyingFaults: ReadonlySet<string> = new Set(["partition", "delay"])
-/** The maximum time between the end of a command that kills a server and the end of the server. */
-const stopsWithinMs = 10_000
+const defaultStopsWithinMs = 10_000
 const pollMs = 100
-/** The time after which a killed or suspended server must not reply. */
-const effectAfterMs = 1000
+/** The time without a reply after which a server counts as stopped. */
+const silentMs = 1000
 
 /** Waits, at most until the signal. */
 const waitFor = (ms: number, signal: AbortSignal): Promise<unknown> => sleep(ms, undefined, { signal }).catch(() => undefined)
@@ -52,21 +53,23 @@ const endFault = async ({ name, end }: Fault, target: Target, retryMs: number, s
   }
 }
 
-/** Waits until a killed server has stopped. Commands such as `kubectl delete --wait=false` end earlier. */
-const untilStopped = async (target: Target, { serves, signal, report }: DisturbanceOptions): Promise<void> => {
-  const until = performance.now() + stopsWithinMs
-  while (!signal.aborted && performance.now() < until && (await serves(target))) await waitFor(pollMs, signal)
-  if (performance.now() >= until)
-    report(`server ${target.id} still replies ${stopsWithinMs / 1000} s after the command: it has not stopped, or has returned at once`)
-}
-
-/** Reports a server that still replies although it was killed or suspended. The fault then tests nothing. */
-const checkEffect = async (target: Target, isOver: () => boolean, { serves, signal, report }: DisturbanceOptions): Promise<void> => {
-  await waitFor(effectAfterMs, signal)
-  if (isOver() || signal.aborted || !(await serves(target)) || isOver()) return
-  report(
-    `server ${target.id} still replies ${effectAfterMs / 1000} s after the command: it has no effect, or the server has returned at once`,
-  )
+/**
+ * Waits until a server stops replying. Returns false if it still replies some time after the end of the command, or at the signal. Commands
+ * such as `kubectl delete --wait=false` end before the server stops, and one that restarts the server can end after its return.
+ */
+const stopsReplying = async (
+  target: Target,
+  command: Promise<string | undefined>,
+  { serves, signal, stopsWithinMs = defaultStopsWithinMs }: DisturbanceOptions,
+): Promise<boolean> => {
+  let until = Number.POSITIVE_INFINITY
+  void command.then((failure) => (until = performance.now() + (failure === undefined ? stopsWithinMs : 0)))
+  for (;;) {
+    const isLast = performance.now() >= until || (signal.aborted && Number.isFinite(until))
+    if (!(await Promise.race([serves(target), sleep(silentMs, false, { ref: false })]))) return true
+    if (isLast) return false
+    await sleep(pollMs)
+  }
 }
 
 /**
@@ -79,7 +82,7 @@ const untilAllServe = async ({ targets, serves, signal }: DisturbanceOptions): P
 
 /** The faults of a run. */
 export type Disturbance = {
-  /** The number of faults by name. */
+  /** The number of faults by name, without those whose server has kept replying. */
   readonly counts: ReadonlyMap<string, number>
   /** The reason if the faults have stopped early, because one of them cannot be started at the first attempt, or cannot be ended. */
   readonly problem?: string
@@ -89,6 +92,8 @@ export type Disturbance = {
 export const disturb = async (options: DisturbanceOptions): Promise<Disturbance> => {
   const { faults, targets, random, leader, serves, longestMs, pauseMs, retryMs = defaultRetryMs, signal, report } = options
   const counts = new Map<string, number>()
+  /** The commands that have stopped their server before. */
+  const effective = new Set<string>()
   while (!signal.aborted) {
     await waitFor(random.between(0, pauseMs), signal)
     await untilAllServe(options)
@@ -99,23 +104,26 @@ export const disturb = async (options: DisturbanceOptions): Promise<Disturbance>
     const { name } = fault
     const command = commandFor(fault.begin, target)
     report(`${name} server ${target.id}`)
-    const failure = await runShell(command, commandMaxMs)
+    const running = runShell(command, commandMaxMs)
+    // A command that stops no server tests nothing. One proof is enough, so that later faults can be short. But without a command for its
+    // end, only the server shows that a fault is under way.
+    const mustStop = !replyingFaults.has(name) && (fault.end === undefined || !effective.has(command))
+    const hasBegun = !mustStop || (await stopsReplying(target, running, options))
+    const failure = (await running) ?? (hasBegun ? undefined : "the server still replies")
     if (failure === undefined) {
-      const stopped = name === "kill" && fault.end === undefined ? untilStopped(target, options) : undefined
-      let isOver = false
-      if (fault.end !== undefined && !replyingFaults.has(name)) void checkEffect(target, () => isOver, options)
+      effective.add(command)
       // Half of the faults are short, so that the servers do not notice them or have just noticed them.
       await waitFor(random.chance(0.5) ? random.between(0, longestMs / 5) : random.between(0, longestMs), signal)
-      isOver = true
       counts.set(name, (counts.get(name) ?? 0) + 1)
       const problem = await endFault(fault, target, retryMs)
       if (problem !== undefined) return { counts, problem }
-      await stopped
       continue
     }
     // A command that has failed may have started its fault.
     const problem = await endFault(fault, target, retryMs, `may have begun although \`${command}\` failed (${failure}), and has not ended`)
     if (problem !== undefined) return { counts, problem }
+    // The command had too little time to take effect.
+    if (signal.aborted && (await running) === undefined) break
     // A command can also fail because the server is just starting, for example because a process is not running.
     if (counts.has(name) || !(await serves(target))) report(`${name} server ${target.id} has failed: ${failure}`)
     else return { counts, problem: `the fault "${name}" cannot be started, because \`${command}\` fails: ${failure}` }

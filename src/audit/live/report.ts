@@ -18,7 +18,7 @@ export type Result = Judgement & {
   readonly accepted?: readonly Violation[]
   /** The guarantees about features that the servers, or the format of the history, do not have. */
   readonly inapplicable: readonly Guarantee[]
-}
+} & Partial<Pick<LiveReport, "servers" | "unnamed">>
 
 /** Separates the violations of accepted guarantees from the others. */
 export const withAccepted = <A extends Judgement>(found: A, names: ReadonlySet<string>) => ({
@@ -45,15 +45,16 @@ export const liveVerdict = (result: Result): Verdict =>
 
 /** The verdict in one sentence. */
 export const summaryOf = (result: Result): string => {
-  const { violations, undecided, inapplicable } = result
+  const { violations, undecided, inapplicable, servers = [], unnamed = 0 } = result
   const names = new Set(violations.map(({ guarantee }) => guarantee))
   if (names.size > 0) return `${counted(violations.length, "violation")} of ${[...names].join(", ")}.`
   if (undecided.length > 0) return "Undecided: not all checks were finished."
   const all = verdictsOf(result).filter(({ verdict }) => verdict !== "inapplicable")
   const [accepted = 0, thin = 0] = ["accepted", "undecided"].map((name) => all.filter(({ verdict }) => verdict === name).length)
-  const ofAll = `the ${all.length} guarantees${inapplicable.length === 0 ? "" : " that apply"}`
+  const ofAll = `the ${counted(all.length, "guarantee")}${inapplicable.length === 0 ? "" : all.length === 1 ? " that applies" : " that apply"}`
   if (thin > 0) return `Undecided: no violations, but the run is too short for ${thin} of ${ofAll}.`
-  return `No violations of ${accepted === 0 ? ofAll : `${all.length - accepted} of ${ofAll}; ${accepted} accepted`}.`
+  const scope = `${ofAll}${unnamed === 0 ? "" : `, on ${servers.length} of the ${servers.length + unnamed} servers`}`
+  return `No violations of ${accepted === 0 ? scope : `${all.length - accepted} of ${scope}; ${accepted} accepted`}.`
 }
 
 /** The accepted violations, and the reasons for missing results. Hardly exercised guarantees only matter in a run that would pass otherwise. */
@@ -135,9 +136,9 @@ const jsonOf = (judgement: Result, facts: object): string => {
 
 /** The report as JSON. Later versions only add fields. */
 export const liveJson = (report: LiveReport): string => {
-  const { servers, rounds, totals, faults, nodes, unchecked } = report
+  const { servers, unnamed, rounds, totals, faults, nodes, unchecked } = report
   const addresses = servers.map(({ id, host, port }) => ({ host, port, id }))
-  return jsonOf(report, { servers: addresses, rounds, totals, faults, nodes, unchecked })
+  return jsonOf(report, { servers: addresses, unnamed, rounds, totals, faults, nodes, unchecked })
 }
 
 /** The result for a saved history as JSON. */

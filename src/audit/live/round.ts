@@ -137,13 +137,16 @@ const work = async (population: RecordedPopulation, options: RoundOptions): Prom
   }
   /**
    * Asks with the audit's session at this server, because not all servers allow `srvr`. A client that may not read the root gets a reply,
-   * too.
+   * too. Without a connection, the request would wait for the next one, and so hide a quick restart.
    */
-  const serves = (target: Target): Promise<boolean> =>
-    servers[targets.indexOf(target)]?.client.exists("/", { signal: AbortSignal.timeout(servingMaxMs) }).then(
+  const serves = async (target: Target): Promise<boolean> => {
+    const client = servers[targets.indexOf(target)]?.client
+    if (client?.state !== "connected") return false
+    return client.exists("/", { signal: AbortSignal.timeout(servingMaxMs) }).then(
       () => true,
       (error: unknown) => error instanceof NoAuth,
-    ) ?? Promise.resolve(true)
+    )
+  }
   const disturbance =
     faults.length === 0
       ? Promise.resolve<Disturbance>({ counts: new Map() })

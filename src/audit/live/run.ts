@@ -76,6 +76,8 @@ type LiveOptions = {
 /** The result of an audit. */
 export type LiveReport = {
   readonly servers: readonly Target[]
+  /** The number of other members of the ensemble. The result says nothing about them. */
+  readonly unnamed: number
   readonly rounds: number
   readonly totals: Totals
   readonly faults: Readonly<Record<string, number>>
@@ -307,8 +309,9 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
     if (access.unknown?.has("sync") === true) missing.set("syncs", "the servers do not support sync")
     const configuration = await configurationOf(client, timeoutMs, signal)
     const targets = targetsFrom(configuration, given.addresses)
-    const unnamed = membersIn(configuration).length - targets.length
-    const inapplicable = inapplicableWithout([...missing.keys()])
+    const unnamed = Math.max(0, membersIn(configuration).length - targets.length)
+    const comparesNoTrees = targets.length === 1 && unnamed > 0
+    const inapplicable = [...inapplicableWithout([...missing.keys()]), ...(comparesNoTrees ? ["SameTree" as const] : [])]
     const { all, last } = await playRounds(client, path, options.roundSeconds ?? defaultRoundSeconds, {
       ...options,
       access,
@@ -325,12 +328,13 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
     const lacksFaults = options.faults.length > 0 && Object.keys(faults).length === 0 && undecided.length === 0
     return {
       servers: targets,
+      unnamed,
       rounds: all.length,
       totals: sum(all.map(({ totals }) => totals)) as Totals,
       faults,
       nodes: last.last?.nodes.size ?? null,
       unchecked: [
-        ...(unnamed > 0 ? [`the final tree of ${counted(unnamed, "more server")} of the ensemble, which you did not name`] : []),
+        ...(unnamed > 0 ? [`the replies and the tree of ${counted(unnamed, "more server")} of the ensemble, which you did not name`] : []),
         ...(access.unknown?.has("getACL") === true ? ["ACLs: the servers do not support getACL"] : []),
         ...Array.from(missing, ([feature, reason]) => `${featureNames[feature]}: ${reason}`),
       ],

@@ -134,9 +134,13 @@ describe("zoocheck audit live", () => {
   it("causes faults even if it may not read the root", async () => {
     const hosts = await lacking(server.connectString, [opCode.exists], errorCode.noAuth, (frame) => frame.readInt32BE(12) === 1)
     // The proxy does not reply to `srvr`, with which the audit looks for the leader for two seconds.
-    const { code, out } = await runCommand({ hosts, settings: { seconds: 4, kill: "true", "fault-pause": 0 }, json: true })
+    const { code, out } = await runCommand({
+      hosts,
+      settings: { seconds: 4, delay: "true", undelay: "true", "fault-pause": 0 },
+      json: true,
+    })
     expectNoViolations({ code, out })
-    expect(JSON.parse(out)).toMatchObject({ faults: { kill: 1 } })
+    expect(JSON.parse(out)).toMatchObject({ faults: { delay: expect.any(Number) } })
   })
 
   it("creates no node that it could not delete", async () => {

@@ -44,6 +44,18 @@ describe("zoocheck audit live", () => {
     expect([code, out]).toEqual([2, expect.stringContaining("undecided: no fault has begun")])
   })
 
+  it("is undecided if its faults stop no server", async () => {
+    const settings = { kill: "true", restart: "true", "fault-pause": 1, seconds: 2 }
+    const { code, out } = await runCommand({ hosts: servers.connectString, settings })
+    expect([code, out]).toEqual([2, expect.stringContaining("undecided: no fault has begun")])
+  })
+
+  it("does not claim the same tree if only one server is named", async () => {
+    const { out } = await runCommand({ hosts: servers.connectString.replace(/,.*/, ""), json: true })
+    const sameTree = expect.objectContaining({ name: "SameTree", verdict: "inapplicable" })
+    expect(JSON.parse(out)).toMatchObject({ unnamed: 2, guarantees: expect.arrayContaining([sameTree]) })
+  })
+
   it("does not wait for the next action of slow clients", async () => {
     const settings = { seconds: 1, clients: 100, rate: 1, timeout: 60 }
     const { code, out } = await runCommand({ hosts: servers.connectString, settings })

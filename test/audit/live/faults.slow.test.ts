@@ -1,6 +1,6 @@
 /** Faults as shell commands. The commands of these tests only write to a file. */
 import { spawn } from "node:child_process"
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
 import { commandFor, type FaultCommands, faultsOf, type Target } from "../../../src/audit/live/fault-commands.ts"
@@ -123,7 +123,8 @@ describe("disturb", () => {
     const log = (word: string): string => `echo ${word} {id} >> ${file}`
     const faults = faultsOf({ kill: log("kill"), restart: log("end"), pause: log("pause"), resume: log("end") })
     const ending = new AbortController()
-    const disturbance = disturb({ ...options, longestMs: 100_000, faults: faults as [], signal: ending.signal })
+    const serves = async (): Promise<boolean> => !/(?:kill|pause) \d\n$/.test(readFileSync(file, { encoding: "utf8", flag: "a+" }))
+    const disturbance = disturb({ ...options, serves, longestMs: 100_000, faults: faults as [], signal: ending.signal })
     await expect.poll(() => readFileSync(file, { encoding: "utf8", flag: "a+" }), { timeout: 10_000 }).not.toBe("")
     ending.abort()
     const { counts } = await disturbance
@@ -168,17 +169,27 @@ describe("disturb", () => {
     )
   })
 
-  it("reports a suspended server that still replies", async () => {
+  it.each<FaultCommands>([{ kill: "true" }, { kill: "true", restart: "true" }, { restart: "true" }, { pause: "true", resume: "true" }])(
+    "refuses %j, which stops no server",
+    async (commands) => {
+      expect(await disturb({ ...options, stopsWithinMs: 1, faults: faultsOf(commands) as [], signal: AbortSignal.timeout(5000) })).toEqual({
+        counts: new Map(),
+        problem: expect.stringContaining("cannot be started, because `true` fails: the server still replies"),
+      })
+    },
+  )
+
+  it("counts a restart that is over when its command ends", async () => {
+    const down = join(newFolder(), "down")
     const ending = new AbortController()
-    const lines: string[] = []
-    const report = (line: string): void => {
-      lines.push(line)
-      if (line.includes("still replies")) ending.abort()
+    const faults = faultsOf({ restart: `touch ${down}; while [ -e ${down} ]; do sleep 0.05; done` }) as []
+    const serves = async (): Promise<boolean> => {
+      if (!existsSync(down)) return true
+      rmSync(down)
+      ending.abort()
+      return false
     }
-    const faults = faultsOf({ pause: "true", resume: "true" }) as []
-    const random = { between: (_: number, most: number) => most, chance: () => false } as unknown as Random
-    await disturb({ ...options, random, longestMs: 100_000, report, faults, signal: ending.signal })
-    expect(lines).toEqual(["pause server 3", expect.stringMatching(/^server 3 still replies 1 s after the command: it has no effect/)])
+    expect(await disturb({ ...options, serves, faults, signal: ending.signal })).toEqual({ counts: new Map([["restart", 1]]) })
   })
 
   it("continues if a server that does not reply refuses the first fault", async () => {
@@ -200,10 +211,10 @@ describe("disturb", () => {
   })
 
   it("stops after a fault that cannot be ended", async () => {
-    const faults = faultsOf({ pause: "true", resume: "exit 4" }) as []
+    const faults = faultsOf({ delay: "true", undelay: "exit 4" }) as []
     expect(await disturb({ ...options, random: new Random(1), faults, signal: new AbortController().signal })).toEqual({
-      counts: new Map([["pause", 1]]),
-      problem: expect.stringMatching(/^the fault "pause" of server \d has not ended, because `exit 4` fails: exit code 4; run it by hand$/),
+      counts: new Map([["delay", 1]]),
+      problem: expect.stringMatching(/^the fault "delay" of server \d has not ended, because `exit 4` fails: exit code 4; run it by hand$/),
     })
   })
 

@@ -40,7 +40,8 @@ const options = (names: readonly string[]): Omit<DisturbanceOptions, "faults" | 
 /** Runs the fault with this name until `isCaused`, and then ends it like Ctrl-C. */
 const cause = async (faults: readonly Fault[], name: FaultCommand, isCaused: () => boolean): Promise<void> => {
   const ending = new AbortController()
-  const disturbance = disturb({ ...options(["zk1"]), faults: faults.filter((fault) => fault.name === name), signal: ending.signal })
+  const serves = async (): Promise<boolean> => !isCaused()
+  const disturbance = disturb({ ...options(["zk1"]), serves, faults: faults.filter((fault) => fault.name === name), signal: ending.signal })
   await expect.poll(isCaused, { timeout: 30_000 }).toBe(true)
   ending.abort()
   expect(await disturbance).toEqual({ counts: new Map([[name, 1]]) })

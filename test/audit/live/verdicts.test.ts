@@ -47,11 +47,13 @@ it("needs only the guarantees that apply", () => {
   const after = (operations: number) => ({
     violations: [],
     undecided: [],
-    exercised: { "completed operations": operations },
+    exercised: { "checked operations": operations },
     inapplicable: notForJepsen,
   })
   expect([after(99), after(100)].map(liveVerdict)).toEqual(["undecided", "holds"])
   expect(summaryOf(after(100))).toBe("No violations of the 2 guarantees that apply.")
+  const servers = [{ id: 1, host: "zk1", port: 2181 }]
+  expect(summaryOf({ ...after(100), servers, unnamed: 2 })).toBe("No violations of the 2 guarantees that apply, on 1 of the 3 servers.")
   expect(inapplicableWithout(["multis", "syncs", "ttls"])).toEqual(["MultiIsAtomic", "ReadsAfterSync"])
 })
 
