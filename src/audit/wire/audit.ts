@@ -50,8 +50,8 @@ export type WireResult = {
   readonly leaders: ReadonlyMap<number, ServerId>
   /** The number of packets that the specification allows. Undefined if they were not compared with it, or not completely. */
   readonly allowedPackets?: number
-  /** The recorded packets, with the members of the ensemble if they are known. */
-  readonly recorded?: { readonly run: ObservedRun; readonly ensemble: Ensemble | undefined }
+  /** The recorded packets, with the members of the ensemble if they are known. `isComplete` is false if packets can be missing. */
+  readonly recorded?: { readonly run: ObservedRun; readonly ensemble: Ensemble | undefined; readonly isComplete: boolean }
 }
 
 export type WireAudit = {
@@ -167,9 +167,11 @@ export const startWireAudit = async ({
       isUndecided(`server ${from} bypasses the audit; restart it with ${files.get(from)}`)
     },
   })
-  const disturbance = disturbanceOf(faults, (rule, message) =>
-    onEvent({ event: "fault", rule: rule.text, message: messageText(message), timeMs: Date.now() }),
-  )
+  const unused = new Set(faults)
+  const disturbance = disturbanceOf(faults, (rule, message) => {
+    unused.delete(rule)
+    onEvent({ event: "fault", rule: rule.text, message: messageText(message), timeMs: Date.now() })
+  })
   const proxy = await openWireProxy(plan, checker, disturbance)
   try {
     mkdirSync(folder, { recursive: true })
@@ -187,7 +189,9 @@ export const startWireAudit = async ({
       else
         for (const [id, file] of files)
           if (!heard.has(id)) undecided.add(`server ${id} has sent nothing through the audit; it did not run, or not with ${file}`)
-      const recorded = recorder && { run: recorder.run(), ensemble: plan.ensemble }
+      const recorded = recorder && { run: recorder.run(), ensemble: plan.ensemble, isComplete: undecided.size === 0 }
+      if (leaders.size > 0) for (const gap of checker.unexercised()) undecided.add(gap)
+      for (const { text } of unused) undecided.add(`the fault "${text}" has never begun, because no message has triggered it`)
       return { violations, undecided: [...undecided], ...checker.counts, leaders, ...(recorded && { recorded }) }
     },
   }

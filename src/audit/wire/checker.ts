@@ -46,6 +46,10 @@ export type Checker = {
   /** Must be called when a server no longer satisfies `isObserved`. */
   readonly forget: (server: ServerId) => void
   readonly counts: Readonly<Counts>
+  /** The servers at both ends of all quorum connections. */
+  readonly connected: ReadonlySet<ServerId | undefined>
+  /** The reason if the traffic has not exercised the rules about transactions. */
+  readonly unexercised: () => readonly string[]
 }
 
 /** Creates the checks of one ensemble. */
@@ -53,13 +57,17 @@ export const wireChecker = (options: CheckerOptions): Checker => {
   const counts: Counts = { packets: 0, notifications: 0 }
   // Module WireTrace has no step for a loss.
   const terms = termsOf({ ...options, onLoss: () => options.recorder?.stop(true) })
-  const shared = { ...options, counts, terms, transactions: transactionsSeen() }
+  const connected = new Set<ServerId | undefined>()
+  const shared = { ...options, counts, connected, terms, transactions: transactionsSeen() }
   return {
     quorum: (server, isPartial) => observedQuorum(server, shared, isPartial),
     election: (server) => observedElection(server, shared),
     setEnsemble: terms.setEnsemble,
     forget: terms.forgets,
     counts,
+    connected,
+    unexercised: () =>
+      terms.hasCommitted() ? [] : ["no leader has committed a new transaction; let a client write while the traffic is observed"],
   }
 }
 
@@ -127,6 +135,7 @@ type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | 
   readonly terms: Terms
   readonly transactions: Transactions
   readonly counts: Counts
+  readonly connected: Set<ServerId | undefined>
 }
 
 /**
@@ -135,7 +144,7 @@ type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | 
  */
 const observedQuorum = (
   leader: ServerId,
-  { terms, transactions, counts, accepts = new Set(), onViolation, onUnreadable, recorder, firstCounter }: Shared,
+  { terms, transactions, counts, connected, accepts = new Set(), onViolation, onUnreadable, recorder, firstCounter }: Shared,
   isPartial = false,
 ): ObservedConnection => {
   const connection = quorumConnection(leader, terms, transactions, accepts, firstCounter)
@@ -168,6 +177,7 @@ const observedQuorum = (
     const phase = connection.stageOf(side)
     const found = connection.sent(side, packet)
     if (found !== undefined && !accepts.has(found.rule)) report(side, found, packetText(packet), phase, timeMs)
+    if (packet._tag === "FOLLOWERINFO" || packet._tag === "OBSERVERINFO") connected.add(leader).add(connection.learner())
     last.add({ side, packet })
   }
 

@@ -96,6 +96,8 @@ export type Terms = {
   readonly establishes: (term: Term) => Problem | undefined
   /** The leader commits a transaction. */
   readonly commits: (term: Term, zxid: number) => Problem | undefined
+  /** True after a leader has committed a transaction of its own epoch. */
+  readonly hasCommitted: () => boolean
   /** The leader tells a learner in a notice that it has logged this transaction. (Spec: Announce in module EarlyCommit.) */
   readonly announces: (term: Term, learner: ServerId, zxid: number) => Problem | undefined
   /** A transaction is on the disks of the leader and of a learner that knows this. */
@@ -120,6 +122,7 @@ export const termsOf = (options: TermsOptions): Terms => {
   const leaders = new Map<number, ServerId>()
   /** The last transaction that the leader of each epoch has committed. A late leader of an earlier epoch need not have it. */
   const committed = new Map<number, number>()
+  let hasCommitted = false
 
   const learnersOf = (leader: ServerId): Learners => {
     const known = learners.get(leader)
@@ -226,6 +229,7 @@ export const termsOf = (options: TermsOptions): Terms => {
     commits: (term, zxid) => {
       // Earlier transactions were checked before. Those of earlier epochs are committed when a quorum has acknowledged NEWLEADER.
       if (zxid <= term.committed || zxid < markerOf(term.epoch)) return undefined
+      hasCommitted = true
       const { acknowledged } = term
       const without =
         term.isOlder || zxid <= term.reported ? undefined : missingFor(term.leader, (server) => (acknowledged.get(server) ?? 0) >= zxid)
@@ -236,6 +240,7 @@ export const termsOf = (options: TermsOptions): Terms => {
       committed.set(epochOf(zxid), Math.max(zxid, committed.get(epochOf(zxid)) ?? 0))
       return undefined
     },
+    hasCommitted: () => hasCommitted,
     announces: ({ leader, announced }, learner, zxid) => {
       announced.set(learner, zxid)
       return ensemble === undefined || isQuorumOf(ensemble, (id) => id === leader || id === learner)

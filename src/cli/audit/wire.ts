@@ -84,10 +84,10 @@ const compared = async (
   onEvent: (event: WireEvent) => void,
 ): Promise<WireResult> => {
   if (recorded === undefined) return result
-  const { run, ensemble } = recorded
+  const { run, ensemble, isComplete } = recorded
   const without = (reason: string): WireResult => ({ ...result, undecided: [...result.undecided, `the specification, because ${reason}`] })
   // Without all packets, the specification could refuse a correct run.
-  if (result.undecided.length > 0 || ensemble === undefined) return without("packets are missing")
+  if (!isComplete || ensemble === undefined) return without("packets are missing")
   const packets = run.passed.filter(({ packet }) => packet !== undefined).length
   begins(packets)
   const verdict = await compareInThread({ run, ensemble }, signal)

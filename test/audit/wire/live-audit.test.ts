@@ -7,6 +7,7 @@ import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { freePortsInRow } from "../../../properties/campaigns/processes/real/ports.ts"
 import { startWireAudit } from "../../../src/audit/wire/audit.ts"
+import { parseFaultRule } from "../../../src/audit/wire/fault-rules.ts"
 import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
 import { encodePacket } from "../../../src/wire/quorum-packet-contents.ts"
@@ -36,7 +37,14 @@ it("names the servers that bypass the proxy, also with IPv6 addresses", async ()
   writeFileSync(zooCfg, [1, 2, 3].map((id) => `server.${id}=127.0.0.1:${port + 4 + 2 * id}:${port + 5 + 2 * id}`).join("\n"))
   const [quorum, election] = [await listening(port + 8), await listening(port + 9)]
   const folder = join(root, "new")
-  const audit = await startWireAudit({ files: [zooCfg], folder, host: undefined, port, onEvent: () => undefined })
+  const audit = await startWireAudit({
+    files: [zooCfg],
+    faults: [parseFaultRule("drop SNAP")],
+    folder,
+    host: undefined,
+    port,
+    onEvent: () => undefined,
+  })
 
   const lineOf = (id: number, from: number): string => `server.${id}=[fd00:1:2::${id}]:${from}:${from + 1}:participant`
   const configurations: readonly (readonly [id: number, text: string])[] = [
@@ -67,6 +75,8 @@ it("names the servers that bypass the proxy, also with IPv6 addresses", async ()
   expect(undecided).toEqual([
     `server 3 bypasses the audit; restart it with ${join(folder, "zoo-3.cfg")}`,
     `server 2 has sent nothing through the audit; it did not run, or not with ${join(folder, "zoo-2.cfg")}`,
+    expect.stringContaining("no leader has committed a new transaction"),
+    expect.stringContaining('the fault "drop SNAP" has never begun'),
   ])
   for (const server of [quorum, election]) server.close()
 })

@@ -85,6 +85,19 @@ describe("zoocheck audit wire", () => {
     expect(exitCode).toBe(1)
   })
 
+  it.each([
+    ["one packet", [first.info(0)], "Not checked: "],
+    ["no commit", start, "no leader has committed a new transaction"],
+    ["only one follower", [...joining(3, 1, 1, empty), first.proposal(1, 1), first.commit(1, 1)], "no quorum connection of server 2"],
+  ])("is undecided for a capture with %s", async (_, lines, reason) => {
+    expect(await started({ capture: capture(lines) }).result()).toMatchObject({ exitCode: 2, out: expect.stringContaining(reason) })
+  })
+
+  it("compares a capture without a commit with the specification", async () => {
+    const { out, exitCode } = await started({ capture: capture(start), specification: true }).result()
+    expect([exitCode, out]).toEqual([2, expect.stringContaining("The specification allows all")])
+  })
+
   it("compares a capture with the specification", async () => {
     const committed = [...start, first.ack(1, 1), first.commit(1, 1)]
     const { out, exitCode } = await started({ capture: capture(committed), specification: true }).result()
@@ -133,7 +146,8 @@ describe("zoocheck audit wire", () => {
   })
 
   it("names the arguments that have no effect on a capture", async () => {
-    const { err, exitCode } = await started({ capture: capture(start), folder: "new", port: 1, host: "127.0.0.1" }).result()
+    const committed = capture([...start, first.ack(1, 1), first.commit(1, 1)])
+    const { err, exitCode } = await started({ capture: committed, folder: "new", port: 1, host: "127.0.0.1" }).result()
     expect(err).toBe("Without effect, because --pcap needs no running servers: --to, --host, --port\n")
     expect(exitCode).toBe(0)
   })

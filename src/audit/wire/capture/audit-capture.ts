@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs"
 import { open, stat } from "node:fs/promises"
 import { pipeline, type Readable } from "node:stream"
 import { constants, createGunzip } from "node:zlib"
-import type { ServerId } from "../../../base/ensemble.ts"
+import { type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { NotAudited } from "../../not-audited.ts"
 import type { WireEvent, WireResult } from "../audit.ts"
 import { wireChecker } from "../checker.ts"
@@ -149,6 +149,13 @@ export const auditCapture = async (file: string, { accepts, records = false, onE
     read(segment)
   })
   if (checker.counts.packets === 0) undecided.add("the capture has no packets that can be checked; record the quorum ports of all servers")
-  const recorded = recorder && { run: recorder.run(), ensemble: survey.ensemble }
+  const recorded = recorder && { run: recorder.run(), ensemble: survey.ensemble, isComplete: undecided.size === 0 }
+  // With missing packets, these gaps would only be consequences.
+  if (undecided.size === 0 && survey.ensemble !== undefined) {
+    for (const gap of checker.unexercised()) undecided.add(gap)
+    // A voter that the audit cannot observe counts for every quorum.
+    for (const id of votersOf(survey.ensemble))
+      if (!checker.connected.has(id)) undecided.add(`the capture has no quorum connection of server ${id}, so quorums are not checked`)
+  }
   return { violations, undecided: [...undecided], ...checker.counts, leaders, ...(recorded && { recorded }) }
 }
