@@ -34,7 +34,7 @@ type Side = { readonly name: string; readonly at: string; readonly nodes: number
 /** The comparison of two trees: the format of `--json`. */
 export type DiffReport = {
   readonly version: 1
-  /** `holds` for equal trees, `violated` for different ones, and `undecided` if only the `hidden` paths can differ. */
+  /** `holds` for equal trees, `violated` for different ones, and `undecided` if only `hidden` or `unknownAcls` can differ. */
   readonly verdict: Verdict
   readonly first: Side
   readonly second: Side
@@ -45,6 +45,8 @@ export type DiffReport = {
   readonly sessions: readonly string[]
   /** Paths that were not compared, because the client has no permission to read them. */
   readonly hidden: readonly string[]
+  /** Paths whose access control lists were not compared, because a snapshot uses a list without defining it. */
+  readonly unknownAcls: readonly string[]
   readonly summary: string
 }
 
@@ -78,12 +80,13 @@ const grouped = (nodes: readonly NodeDifference[]): readonly (NodeDifference & {
 
 /** The differences between two trees. The keys of `causes` are paths. */
 type Differences = Pick<DiffReport, "sessions" | "hidden"> & {
+  readonly unknownAcls?: readonly string[]
   readonly nodes: readonly NodeDifference[]
   readonly causes: ReadonlyMap<string, Cause | null>
 }
 
 /** Creates the report of a comparison. */
-export const diffReportOf = (first: Side, second: Side, { nodes, causes, sessions, hidden }: Differences): DiffReport => {
+export const diffReportOf = (first: Side, second: Side, { nodes, causes, sessions, hidden, unknownAcls = [] }: Differences): DiffReport => {
   const differences = grouped(nodes).map(({ path, kind, fields, below }): SubtreeDifference => ({
     path,
     kind: kind === "removed" ? "only first" : kind === "added" ? "only second" : kind,
@@ -93,7 +96,8 @@ export const diffReportOf = (first: Side, second: Side, { nodes, causes, session
   }))
   const earliest = earliestOf(causes.values())
   const since = earliest === undefined ? "" : `, since ${Zxid.format(earliest)}`
-  const verdict = verdictOf({ violations: nodes.length + sessions.length, gaps: hidden })
+  const gaps = [...hidden, ...unknownAcls]
+  const verdict = verdictOf({ violations: nodes.length + sessions.length, gaps })
   return {
     version: 1,
     verdict,
@@ -103,10 +107,11 @@ export const diffReportOf = (first: Side, second: Side, { nodes, causes, session
     nodes: nodes.length,
     sessions,
     hidden,
+    unknownAcls,
     summary: {
       holds: "The trees are equal.",
       violated: `The trees differ in ${counted(nodes.length, "node")} and ${counted(sessions.length, "session")}${since}.`,
-      undecided: `Undecided: the readable nodes are equal, but ${counted(hidden.length, "path")} could not be compared.`,
+      undecided: `Undecided: the readable nodes are equal, but ${counted(gaps.length, "path")} could not be compared.`,
     }[verdict],
   }
 }
@@ -120,15 +125,15 @@ export const compareFound = async (first: FoundTree, second: FoundTree): Promise
   const isLive = first.isLive || second.isLive
   const hidden = [...first.hidden, ...second.hidden]
   const isHidden = (path: string): boolean => hidden.some((one) => path === one || path.startsWith(`${one}/`))
-  const nodes = [...differencesOf(first.tree, second.tree, isLive ? isSameToClients : isEqualAcl)].flatMap(
-    (node): readonly NodeDifference[] => {
-      const fields = isLive ? node.fields.filter((field) => field !== "ephemeralOwner") : node.fields
-      return isHidden(node.path) || (node.kind === "changed" && fields.length === 0) ? [] : [{ ...node, fields }]
-    },
-  )
+  const unknownAcls: string[] = []
+  const exact = { isSameList: isLive ? isSameToClients : isEqualAcl, onUnknownAcl: (path: string) => void unknownAcls.push(path) }
+  const nodes = [...differencesOf(first.tree, second.tree, exact)].flatMap((node): readonly NodeDifference[] => {
+    const fields = isLive ? node.fields.filter((field) => field !== "ephemeralOwner") : node.fields
+    return isHidden(node.path) || (node.kind === "changed" && fields.length === 0) ? [] : [{ ...node, fields }]
+  })
   const sessions = isLive ? [] : sessionDifferences(first.tree, second.tree).map(sessionText)
   const side = ({ name, tree, at }: FoundTree): Side => ({ name, at: Zxid.format(at), nodes: nodeCount(tree) })
-  return diffReportOf(side(first), side(second), { nodes, causes: await causesOf(nodes, first, second), sessions, hidden })
+  return diffReportOf(side(first), side(second), { nodes, causes: await causesOf(nodes, first, second), sessions, hidden, unknownAcls })
 }
 
 export type DiffOptions = {

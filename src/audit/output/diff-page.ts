@@ -1,7 +1,7 @@
 /** Formats the comparison of two trees as an HTML page. */
 import { escaped } from "../../../packages/viewer/html.ts"
 import type { DiffReport } from "../diff.ts"
-import { rowsOf, sideText } from "./diff-text.ts"
+import { gapsOf, rowsOf, sideText } from "./diff-text.ts"
 import { pageOf, tableOf } from "./html.ts"
 
 /** The HTML page of a comparison. */
@@ -13,5 +13,7 @@ export const diffPage = (report: DiffReport): string =>
 <p>First: <code>${escaped(sideText(report.first))}</code><br>Second: <code>${escaped(sideText(report.second))}</code></p>
 ${tableOf([["node", "difference", "caused by"], ...rowsOf(report).map((row) => row.map(escaped))])}
 ${report.sessions.map((session) => `<p>Session <code>${session}</code> differs</p>`).join("\n")}
-${report.hidden.map((path) => `<p>Not compared: <code>${escaped(path)}</code>, because the client has no permission to read it</p>`).join("\n")}`,
+${gapsOf(report)
+  .map(([path, reason]) => `<p>Not compared: <code>${escaped(path)}</code>, because ${reason}</p>`)
+  .join("\n")}`,
   )

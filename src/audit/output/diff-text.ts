@@ -48,6 +48,12 @@ export const rowsOf = ({ differences }: DiffReport): readonly (readonly string[]
 
 export const sideText = ({ name, at, nodes }: DiffReport["first"]): string => `${name} at ${at}, ${counted(nodes, "node")}`
 
+/** The parts that were not compared, each with its reason. */
+export const gapsOf = ({ hidden, unknownAcls }: DiffReport): readonly (readonly [path: string, reason: string])[] => [
+  ...hidden.map((path) => [path, "the client has no permission to read it"] as const),
+  ...unknownAcls.map((path) => [path, "a snapshot lacks its ACL; compare the data directory instead"] as const),
+]
+
 /** The lines of a comparison. The last line is its summary. */
 export const diffLines = (report: DiffReport): readonly string[] => [
   `first:  ${sideText(report.first)}`,
@@ -55,7 +61,7 @@ export const diffLines = (report: DiffReport): readonly string[] => [
   "",
   ...columns(rowsOf(report)),
   ...report.sessions.map((session) => `session ${session} differs`),
-  ...report.hidden.map((path) => `not compared: ${path}, because the client has no permission to read it`),
-  ...(report.differences.length + report.sessions.length + report.hidden.length === 0 ? [] : [""]),
+  ...gapsOf(report).map(([path, reason]) => `not compared: ${path}, because ${reason}`),
+  ...(report.differences.length + report.sessions.length + gapsOf(report).length === 0 ? [] : [""]),
   report.summary,
 ]

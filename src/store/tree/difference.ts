@@ -1,14 +1,14 @@
 /** Compares two trees: by a fingerprint, and node by node. */
 import type { Zxid } from "../../base/zxid.ts"
 import type { Acl } from "./acl.ts"
-import { type AclCache, parsedAt } from "./acl-cache.ts"
+import { type AclCache, bytesAt, parsedAt } from "./acl-cache.ts"
 import { digestOf } from "./apply.ts"
 import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { find } from "./node-table.ts"
 import { nextBelow, pathTextAt } from "./reading.ts"
 import * as Row from "./row.ts"
 import { encodeUtf8 } from "../../wire/utf8.ts"
-import { pathView, type Tree } from "./tree.ts"
+import { dataView, pathView, type Tree } from "./tree.ts"
 
 /** The fields that are compared as numbers: the name of each field, its index in a row, and its length in 32-bit numbers. */
 const fieldsInRow = [
@@ -56,17 +56,37 @@ export type AclComparison = (one: readonly Acl[], other: readonly Acl[]) => bool
 /** True if two lists have the same entries in the same order. */
 export const isEqualAcl: AclComparison = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
-/** Compares the access control lists of two trees, and remembers the results, because many nodes use the same list. */
-const aclComparison = (one: AclCache, other: AclCache, isSameList: AclComparison): ((index: number, otherIndex: number) => boolean) => {
-  const known = new Map<string, boolean>()
+/** The settings of a comparison that compares data and undecodable access control lists byte by byte. */
+type Exactness = {
+  readonly isSameList: AclComparison
+  /** Called for a node whose list a snapshot uses without defining it. */
+  readonly onUnknownAcl: (path: string) => void
+}
+
+const isSameBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
+  one === null || other === null ? one === other : Buffer.compare(one, other) === 0
+
+const isUndefinedAt = (cache: AclCache, index: number): boolean =>
+  parsedAt(cache, index).list === null && cache.entries[index]?.length === 0
+
+/**
+ * Compares the access control lists of two trees, and remembers the results, because many nodes use the same list. The result is null if the
+ * lists cannot be compared.
+ */
+const aclComparison = (one: AclCache, other: AclCache, exact?: Exactness): ((index: number, otherIndex: number) => boolean | null) => {
+  const known = new Map<string, boolean | null>()
+  const compare = (index: number, otherIndex: number): boolean | null => {
+    const [list, otherList] = [parsedAt(one, index).list, parsedAt(other, otherIndex).list]
+    if (list !== null && otherList !== null) return (exact?.isSameList ?? isEqualAcl)(list, otherList)
+    // A list is null if a snapshot uses it without defining it, or if it contains text that is not UTF-8.
+    if (exact === undefined || isUndefinedAt(one, index) || isUndefinedAt(other, otherIndex)) return null
+    return list === otherList && isSameBytes(bytesAt(one, index), bytesAt(other, otherIndex))
+  }
   return (index, otherIndex) => {
     const key = `${index} ${otherIndex}`
     const found = known.get(key)
     if (found !== undefined) return found
-    const [list, otherList] = [parsedAt(one, index).list, parsedAt(other, otherIndex).list]
-    // A list is null if a snapshot uses it without defining it, or if it contains text that is not UTF-8. Such a list counts as equal to
-    // every other list.
-    const isSame = list === null || otherList === null || isSameList(list, otherList)
+    const isSame = compare(index, otherIndex)
     known.set(key, isSame)
     return isSame
   }
@@ -76,9 +96,12 @@ const aclComparison = (one: AclCache, other: AclCache, isSameList: AclComparison
 const counterpart = (tree: Tree, path: Uint8Array, other: Tree, row: number): number =>
   path.length === 0 ? other.root : find(other.table, other.heap, tree.table.rows[row + Row.pathCrc] as number, path, 0, path.length)
 
-/** The nodes that differ. Parents come before their children; otherwise the order is arbitrary. */
-export function* differencesOf(one: Tree, other: Tree, isSameList = isEqualAcl): Generator<NodeDifference, void, undefined> {
-  const sameAcl = aclComparison(one.acls, other.acls, isSameList)
+/**
+ * The nodes that differ. Parents come before their children; otherwise the order is arbitrary. Without `exact`, data is compared by its
+ * length and CRC, and a list that cannot be decoded is no difference.
+ */
+export function* differencesOf(one: Tree, other: Tree, exact?: Exactness): Generator<NodeDifference, void, undefined> {
+  const sameAcl = aclComparison(one.acls, other.acls, exact)
   const { rows } = one.table
   for (let row = one.root; row !== Row.none; row = nextBelow(rows, one.root, row)) {
     const path = pathView(one, row)
@@ -92,7 +115,10 @@ export function* differencesOf(one: Tree, other: Tree, isSameList = isEqualAcl):
     const fields = new Set<NodeField>()
     for (const [name, at, count] of fieldsInRow)
       for (let index = at; index < at + count; index += 1) if (rows[row + index] !== others[found + index]) fields.add(name)
-    if (!sameAcl(rows[row + Row.acl] as number, others[found + Row.acl] as number)) fields.add("acl")
+    if (exact !== undefined && !isSameBytes(dataView(one, row), dataView(other, found))) fields.add("data")
+    const isSameAcl = sameAcl(rows[row + Row.acl] as number, others[found + Row.acl] as number)
+    if (isSameAcl === false) fields.add("acl")
+    else if (isSameAcl === null) exact?.onUnknownAcl(pathTextAt(one, row))
     if (fields.size > 0) yield { path: pathTextAt(one, row), kind: "changed", fields: [...fields] }
   }
   const { rows: others } = other.table

@@ -5,8 +5,11 @@ import { describe, expect, it } from "vitest"
 import { compareFound, type DiffReport } from "../../../src/audit/diff.ts"
 import type { FoundTree } from "../../../src/audit/found-tree.ts"
 import { type DiffArguments, runDiff } from "../../../src/cli/audit/diff.ts"
+import { diffLines } from "../../../src/audit/output/diff-text.ts"
+import { useId } from "../../../src/store/tree/acl-cache.ts"
 import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
+import * as Row from "../../../src/store/tree/row.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../../src/store/tree/txn.ts"
@@ -85,11 +88,11 @@ describe("zoocheck audit diff", () => {
     expect(stdout).toMatch(/^4 more nodes below \/ +only second +0x4 to 0x7$/m)
   })
 
-  const treeWith = (txn: Txn, isLive: boolean): FoundTree => {
+  const treeWith = (txn: Txn, isLive: boolean, edit = (bytes: Uint8Array) => bytes): FoundTree => {
     const tree = emptyTree()
     const at = { epoch: 0, counter: 1 }
     const header = { clientId: 1n, cxid: 1, zxid: at, time: 1n }
-    applyBytes(tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
+    applyBytes(tree, edit(encodeTxn({ header, txn, digest: null, rest: new Uint8Array() })))
     return { name: "tree", tree, at, source: undefined, isLive, hidden: [] }
   }
 
@@ -102,6 +105,27 @@ describe("zoocheck audit diff", () => {
     // A client with ADMIN permission gets the hash.
     expect(await differences("ann:hash", "ann:other")).toBe(1)
     expect(await differences("ann:hash", "ann:x", false)).toBe(1)
+  })
+
+  it("distinguishes data with the same length and CRC", async () => {
+    const withData = (hex: string): FoundTree => treeWith({ ...creates("/a"), data: Buffer.from(hex, "hex") }, false)
+    const { differences } = await compareFound(withData("0000000000"), withData("410671db01"))
+    expect(differences).toMatchObject([{ path: "/a", fields: ["data"] }])
+  })
+
+  it("compares lists that are not UTF-8 by their bytes", async () => {
+    const txn = { ...creates("/a"), acl: [{ perms: 1, scheme: "digest", id: "ann:hash" }] }
+    const withId = (byte: number): FoundTree => treeWith(txn, false, (bytes) => bytes.with(Buffer.from(bytes).indexOf("ann"), byte))
+    const reports = await Promise.all([0xfc, 0xfd, 0x61].map((byte) => compareFound(withId(0xfc), withId(byte))))
+    expect(reports.map(({ verdict }) => verdict)).toEqual(["holds", "violated", "violated"])
+  })
+
+  it("is undecided if a snapshot uses a list without defining it", async () => {
+    const [first, second] = [treeWith(creates("/a"), false), treeWith(creates("/a"), false)]
+    first.tree.table.rows[first.tree.root + Row.acl] = useId(first.tree.acls, 99)
+    const report = await compareFound(first, second)
+    expect(report).toMatchObject({ verdict: "undecided", unknownAcls: ["/"] })
+    expect(diffLines(report).join("\n")).toContain("not compared: /, because a snapshot lacks its ACL")
   })
 
   it("recovers the tree after a zxid from logs alone, if they are complete", async () => {
