@@ -1,5 +1,6 @@
 /** The conformance suite: plays the named cases, and then generated conversations without the features that have already differed. */
 import { randomBytes } from "node:crypto"
+import { counted } from "../../base/plural.ts"
 import { childOf } from "../../client/protocol/path.ts"
 import type { Accepted } from "../accepted.ts"
 import { NotAudited } from "../not-audited.ts"
@@ -228,6 +229,7 @@ const playCases = (run: Run, some: readonly Case[], width: number): Promise<void
 /** Plays generated conversations until a limit is reached. Those with an expiry mostly wait, so they are played beside the others. */
 const generate = async (run: Run, endMs: number, slowCases: Promise<unknown>): Promise<void> => {
   const { target, conversationsMax, result, progress } = run
+  let played = 0
   const quick = series(
     run,
     parallelMax,
@@ -235,6 +237,7 @@ const generate = async (run: Run, endMs: number, slowCases: Promise<unknown>): P
     (index) => {
       const left = Number.isFinite(endMs) ? `, ${Math.ceil((endMs - target.nowMs()) / 1000)} s left` : ""
       progress(`${result.generated.conversations} generated conversations, ${result.rows.filter(isNew).length} new differences${left}`)
+      played += 1
       return playGenerated(run, index, false)
     },
   )
@@ -243,6 +246,8 @@ const generate = async (run: Run, endMs: number, slowCases: Promise<unknown>): P
     target.nowMs() < endMs - expiryMs &&
     firstExcluded([{ client: 0, action: "expire" }], [], run.avoided) === undefined
   await Promise.all([quick, slowCases.then(() => series(run, 2, expires, (index) => playGenerated(run, index, true)))])
+  if (Number.isFinite(conversationsMax) && played < conversationsMax && !isOver(run))
+    result.undecided.push(`the time has ended after ${played} of ${counted(conversationsMax, "conversation")}; omit --seconds`)
 }
 
 /** Runs a part of the suite. A server that no longer creates sessions or nodes ends the suite, which keeps its results. */

@@ -50,6 +50,15 @@ it.each([errorCode.unimplemented, errorCode.badArguments, "close"] as const)("re
   expect(text).toContain(`repeat: npx zoocheck audit answers ${proxy} --case operations/multiRead\n`)
 })
 
+it("is undecided if the time ends before the requested conversations", async () => {
+  const given = { target, area: "quotas", seconds: 0 }
+  expect(await runCommand({ ...given, conversations: 5000 })).toEqual({
+    code: 2,
+    text: expect.stringContaining("0 of 5,000 conversations"),
+  })
+  expect((await runCommand(given)).code).toBe(0)
+})
+
 it("writes accepted differences, JUnit XML and a page", async () => {
   const [accepted, junit] = ["accepted.json", "junit.xml"].map((name) => join(newFolder(), name)) as [string, string]
   const given = { target, case: "nodes/ttl,nodes/sequential", junit }
