@@ -1,5 +1,5 @@
 /** The result of an audit as plain data: the format of `--json`, which later versions only extend. */
-import { exitCodes } from "../base/verdict.ts"
+import { exitCodes, verdictOf } from "../base/verdict.ts"
 import * as Zxid from "../base/zxid.ts"
 import type { Loss } from "../protocol/extensions/repair/state.ts"
 import type { Server } from "./data-folders.ts"
@@ -9,7 +9,7 @@ import { judge, type Rule, type Severity } from "./rule.ts"
 import { rules as allRules } from "./rules/index.ts"
 import { type Release, releases } from "./server-facts.ts"
 import type { Start } from "./start.ts"
-import { summaryOf } from "./summary.ts"
+import { certainIn, summaryOf } from "./summary.ts"
 
 /**
  * A log or snapshot. In a log, `first` and `last` are the first and the last transaction. For a snapshot, `first` is the zxid in its name,
@@ -131,10 +131,11 @@ const shortageReport = ({ intact, underRepair, missing, endsByItself, continueOn
 export const reportOf = (facts: Facts, rules: readonly Rule[] = allRules): Report => {
   const { servers, ids, outcomes, repairs } = facts
   const findings = judge(rules, facts)
-  const has = (severity: Severity): boolean => findings.some((finding) => finding.severity === severity)
+  const gaps = findings.flatMap(({ severity, what }) => (severity === "undecided" ? [what] : []))
+  const verdict = verdictOf({ violations: certainIn(findings).length, gaps })
   return {
     version: 1,
-    verdict: has("undecided") ? "undecided" : has("error") || has("warning") ? "findings" : "consistent",
+    verdict: ({ holds: "consistent", violated: "findings", undecided: "undecided" } as const)[verdict],
     summary: summaryOf(facts, findings),
     servers: servers.map((server, position) => serverReport(server, ids[position] ?? 0, repairs.underRepair.includes(position))),
     leaders:

@@ -18,6 +18,7 @@ import { canElectWithout, withAllAcknowledged } from "./election.ts"
 import type { Facts } from "./facts.ts"
 import { absentMembers, allMembers, areMembersKnown, areQuorum } from "./members.ts"
 import { type Finding, serverList } from "./rule.ts"
+import { ensembleRules } from "./rules/ensemble.ts"
 
 const placeText = ({ servers }: Facts, { server, file, folder }: Finding): string => {
   const source = servers[server ?? -1]?.source
@@ -136,6 +137,19 @@ const isWithoutEffect = ({ servers }: Facts, { server }: Finding): boolean => {
   return found !== undefined && isReplaced(found.facts) && !lacksLogFolder(found.facts, found.source)
 }
 
+/**
+ * The errors and warnings that do not depend on undecided files. Such a file can cause other findings about its server, and in comparisons
+ * with that server, such as a gap in the logs or a missing quorum.
+ */
+export const certainIn = (findings: readonly Finding[]): readonly Finding[] => {
+  const undecided = findings.filter(({ severity }) => severity === "undecided")
+  const isCertain = ({ server, rule }: Finding): boolean => {
+    const concernsOthers = server === undefined || ensembleRules.some(({ id }) => id === rule)
+    return undecided.every((one) => !concernsOthers && one.server !== server)
+  }
+  return findings.filter((one) => (one.severity === "error" || one.severity === "warning") && isCertain(one))
+}
+
 /** Summarizes the findings for an operator, with the most important action if one is necessary. */
 export const summaryOf = (facts: Facts, findings: readonly Finding[]): string => {
   const { servers, ids, common, outcomes } = facts
@@ -148,7 +162,11 @@ export const summaryOf = (facts: Facts, findings: readonly Finding[]): string =>
       one.severity === "undecided" ? isWithoutEffect(facts, one) : one.severity !== "error" || isRepaired(facts, one),
     )
     const advice = repair !== undefined && isRepairable && facts.repairs.shortage === undefined ? ` ${repair}` : ""
-    return `Undecided: ${placeText(facts, first)}${first.what}.${advice}`
+    // The usual advice for an error would count the undecided servers as intact.
+    const [certain] = certainIn(findings)
+    const start =
+      certain === undefined ? "Undecided" : `${capitalized(certain.severity)}: ${placeText(facts, certain)}${certain.what}. Also undecided`
+    return `${start}: ${placeText(facts, first)}${first.what}.${advice}`
   }
   if (error !== undefined) return errorSummary(facts, [error, ...errors])
   const upTo = isAlone ? servers[0]?.facts.state?.last : common?.at

@@ -33,6 +33,23 @@ it("asks for a correction, not for new data, if a file is wrong and the data is 
   expect(await summaryOf(member(1), member(2, damaged), withProblem(member(3)))).toMatch(/^Correct this.*server\.2 needs two ports/)
 })
 
+it("ranks an error above files that cannot be judged, unless they can be its cause", async () => {
+  const cut = (files: Files): Files =>
+    withFiles(files, { "snapshot.100000031": undefined, "log.100000001": files.get("log.100000001")?.subarray(0, 300) })
+  const alone = await audited([member(1), member(2), member(3, cut)])
+  expect([alone.verdict, alone.findings.map(({ rule }) => rule)]).toEqual([
+    "undecided",
+    expect.arrayContaining(["log-cut", "start-refused"]),
+  ])
+  // The intact server then disagrees with the majority.
+  const behind = sourceOf(filesIn("ensemble-data/stage-B/node1"), 1, gunzip)
+  expect((await audited([behind, member(2, cut), member(3, cut)])).verdict).toBe("undecided")
+  expect(await audited([member(1), member(2, damaged), member(3, cut)])).toMatchObject({
+    verdict: "findings",
+    summary: expect.stringMatching(/^Error: .*checksum.* Also undecided: /),
+  })
+})
+
 it("asks for new data if the data is damaged", async () => {
   const alsoWrongEpoch = (files: Files): Files => withFiles(damaged(files), { acceptedEpoch: text("1") })
   expect(await summaryOf(member(1), member(2, alsoWrongEpoch), member(3))).toBe(
