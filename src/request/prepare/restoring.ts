@@ -6,7 +6,7 @@
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import { opCode, type Operation } from "../request.ts"
 import type { RestoringRequest } from "../restoring.ts"
-import { type AclComparison, isEqualAcl } from "../../store/tree/difference.ts"
+import { type AclComparison, isEqualAcl, isSameBytes } from "../../store/tree/difference.ts"
 import { kind, ttlOf } from "../../store/tree/owner.ts"
 import { aclAt, findText, nextBelow, pathTextAt } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
@@ -47,11 +47,12 @@ const isSameKind = (current: Tree, row: number, backup: Tree, other: number): bo
   return one === kindAt(backup, other) && (one !== kind.timed || ttlAt(current, row) === ttlAt(backup, other))
 }
 
-const isSameData = (current: Tree, row: number, backup: Tree, other: number): boolean => {
-  const { rows } = current.table
-  const { rows: others } = backup.table
-  return [Row.dataLength, Row.dataCrc, Row.version].every((at) => rows[row + at] === others[other + at])
-}
+/** The data that one step compares. */
+const stepBytes = 4096
+
+const isSameData = (current: Tree, row: number, backup: Tree, other: number): boolean =>
+  current.table.rows[row + Row.version] === backup.table.rows[other + Row.version] &&
+  isSameBytes(dataView(current, row), dataView(backup, other))
 
 /** A stored list can have an entry twice, but no request can set such a list. */
 const isSameList: AclComparison = (one, other) => isEqualAcl(one, other) || isEqualAcl(unique(one), unique(other))
@@ -131,6 +132,8 @@ function* changes(current: Tree, backup: Tree, restored: Set<string>, txnBytesMa
     if (path === "/zookeeper/config" || kindAt(backup, row) === kind.ephemeral) continue
     const present = replaced.has(path) ? Row.none : findText(current, path)
     if (present === Row.none ? dispensable.has(path) : isUsage(path)) continue
+    // The comparison of large data takes as long as many nodes, so it must end a turn sooner.
+    for (let left = backup.table.rows[row + Row.dataLength] as number; left > stepBytes; left -= stepBytes) yield
     const needed = [...changesOf(current, present, backup, row, path, txnBytesMax)]
     if (needed.length === 0 && (kindAt(backup, row) === kind.container || kindAt(backup, row) === kind.timed)) restored.add(path)
     yield* needed

@@ -63,8 +63,11 @@ type Exactness = {
   readonly onUnknownAcl: (path: string) => void
 }
 
-const isSameBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
-  one === null || other === null ? one === other : Buffer.compare(one, other) === 0
+export const isSameBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean => {
+  if (one === null || other === null || one.length !== other.length) return one === other
+  for (let at = 0; at < one.length; at += 1) if (one[at] !== other[at]) return false
+  return true
+}
 
 const isUndefinedAt = (cache: AclCache, index: number): boolean =>
   parsedAt(cache, index).list === null && cache.entries[index]?.length === 0

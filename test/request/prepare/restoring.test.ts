@@ -6,7 +6,8 @@ import { readRestoring, type RestoringRequest, writeRestoring } from "../../../s
 import { type Acl, openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { differencesOf } from "../../../src/store/tree/difference.ts"
-import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
+import { dataView, emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
+import { restoringSteps } from "../../../src/request/prepare/restoring.ts"
 import { findText } from "../../../src/store/tree/reading.ts"
 import * as Row from "../../../src/store/tree/row.ts"
 import * as Jute from "../../../src/wire/jute.ts"
@@ -188,4 +189,26 @@ it("restores the version of a node whose data is the same in the backup", () => 
   const tree = treeWithWrites(1)
   restore(tree, treeWithWrites(3))
   expect(tree.table.rows[findText(tree, "/a") + Row.version]).toBe(3)
+})
+
+const treeWith = (text: string): Tree => {
+  const { tree, connect } = alone()
+  const client = connect()
+  client.say(connecting())
+  begun(client)
+  client.say(asking(0, { _tag: "create", path: "/a", data: new TextEncoder().encode(text), acl: openAcl, flags: 0, ttl: -1n }))
+  return tree
+}
+
+it("compares large data in many steps, so that a server can end its turn", () => {
+  const stepsFor = (text: string): number => [...restoringSteps(treeWith(text), treeWith(text))].length
+  expect(stepsFor("a".repeat(500_000)) - stepsFor("a")).toBeGreaterThan(100)
+})
+
+it("restores data that has the length and the CRC of the present data", () => {
+  const [tree, backup] = [treeWith("plumless"), treeWith("buckeroo")]
+  const crcIn = (one: Tree): number | undefined => one.table.rows[findText(one, "/a") + Row.dataCrc]
+  expect(crcIn(tree)).toBe(crcIn(backup))
+  restore(tree, backup)
+  expect(new TextDecoder().decode(dataView(tree, findText(tree, "/a"))!)).toBe("buckeroo")
 })
