@@ -7,7 +7,7 @@ import { loadModules } from "../src/model/load.ts"
 import type { CheckOutcome, TraceStep } from "../src/explore/result.ts"
 import { findModule } from "../src/model-files.ts"
 import { commentAbove } from "../src/prove/promise.ts"
-import { prove, type Gap, type Proof } from "../src/prove/prove.ts"
+import { prove, type Gap, type IdleAction, type Proof } from "../src/prove/prove.ts"
 import type { Source } from "../src/syntax/ast.ts"
 import { exitCodes, loadingExitCode } from "./exit-code.ts"
 import type { CheckArguments } from "./options.ts"
@@ -56,13 +56,15 @@ const printGap = (gap: Gap, printer: Printer): void => {
 const theoremForms =
   "Write Spec => []Inv with the same Spec in all theorems, or Inv => Safety where Inv consists of all invariants, in a module that has all assumptions."
 
+const idleText = ({ name, isBranch }: IdleAction): string => `${isBranch ? "a branch of " : ""}the action ${name}`
+
 /** The reasons other than gaps for which a module is not proved. */
 const objectionsTo = ({ theory, isContradictory, idle }: Proof): readonly string[] => [
   ...theory.theorems.skipped.map((at) => `${at}: this theorem is not checked, because of its form or its module. ${theoremForms}`),
   ...(isContradictory ? ["The assumptions and Init contradict each other if no constant set is empty, so a proof says nothing."] : []),
-  ...idle.flatMap(({ name, at, isDisabled }) =>
-    isDisabled
-      ? [`${formatLocation(at)}: the action ${name} is never enabled, or changes nothing. So the proof says nothing about it.`]
+  ...idle.flatMap((part) =>
+    part.isDisabled
+      ? [`${formatLocation(part.at)}: ${idleText(part)} is never enabled, or changes nothing. So the proof says nothing about it.`]
       : [],
   ),
   ...new Set(
@@ -97,8 +99,8 @@ const printProof = (proof: Proof, sources: readonly Source[], printer: Printer):
       "No small constant sets were found that satisfy the assumptions and Init. If these contradict each other, the proof says nothing.",
       severities.warning,
     )
-  for (const { name } of proof.isPossible ? proof.idle : [])
-    printer.message(codes.general, `No small state was found in which the action ${name} is enabled.`, severities.warning)
+  for (const part of proof.isPossible ? proof.idle : [])
+    printer.message(codes.general, `No small state was found in which ${idleText(part)} is enabled.`, severities.warning)
   for (const [name, text] of provedParts(proof, sources)) printer.line(`${printer.strong(name)}${text === null ? "" : `: ${text}`}`)
   const sorts = [...theory.translator.constants.sorts.keys()].join(", ")
   const scope = sorts === "" ? "" : ` for any size above 0 of ${sorts}`

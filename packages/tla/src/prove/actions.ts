@@ -10,10 +10,15 @@ import { wrong } from "./unsupported.ts"
 import type { Scope, Translator } from "./translator.ts"
 import { element, hasType, symbolic, withType, type State, type Value } from "./value.ts"
 
+/** `isBranch` is true for a disjunct, which has the name of the definition around it. */
+export type Part = { readonly name: string; readonly at: SourceLocation; readonly isBranch: boolean }
+
 export type Step = {
   /** The name of the action, or `Init`. */
   readonly name: string
   readonly at: SourceLocation
+  /** The definitions and disjuncts that the step uses to give values to variables. The outer ones come first. */
+  readonly parts: readonly Part[]
   /** The names that the action binds, such as `s` in `\E s \in Server`. */
   readonly parameters: readonly Call[]
   /** The next values that the action leaves open, as in `x' \in SUBSET S`. */
@@ -37,7 +42,7 @@ type Reader = {
   /** False for Init, which gives values to variables without `'`. */
   readonly isAction: boolean
   /** The definition that is being read. */
-  readonly definition?: object
+  readonly definition?: { readonly name: string }
 }
 
 const withUses = ({ definition }: Reader, draft: Draft, variables: readonly string[], isKept: boolean): Draft => ({
@@ -106,7 +111,11 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
     const first: readonly Draft[] = [{ ...draft, isNamed: true }]
     return node.items.reduce((drafts, item) => drafts.flatMap((each) => read(reader, item, scope, each)), first)
   }
-  if (node.kind === "or") return node.items.flatMap((item) => read(reader, item, scope, draft))
+  if (node.kind === "or")
+    return node.items.flatMap((item) => {
+      const branch = { name: reader.definition?.name ?? draft.name, at: item.at, isBranch: true }
+      return read(reader, item, scope, assigns(reader, item) ? { ...draft, parts: [...draft.parts, branch] } : draft)
+    })
   if (node.kind === "if") {
     const test = translator.formula(node.condition, inside())
     return [...read(reader, node.then, scope, condition(test)), ...read(reader, node.else, scope, condition(not(test)))]
@@ -159,7 +168,8 @@ const read = (reader: Reader, expr: Expr, scope: Scope, draft: Draft): readonly 
   if ((node.kind === "name" || node.kind === "apply") && symbol?.kind === "definition") {
     const { body, scope: inner } = translator.called(node, symbol, inside())
     const named = draft.isNamed ? draft : { ...draft, name: symbol.name, at: symbol.at }
-    return read({ ...reader, definition: symbol }, body, { ...scope, names: inner.names }, named)
+    const parts = [...draft.parts, { name: symbol.name, at: symbol.at, isBranch: false }]
+    return read({ ...reader, definition: symbol }, body, { ...scope, names: inner.names }, { ...named, parts })
   }
   // A condition that compares the two states.
   return [condition(translator.formula(node, inside()))]
@@ -171,6 +181,7 @@ export const readSteps = (reader: Reader, formula: Expr, state: State): readonly
   const first: Draft = {
     name: start,
     at: formula.at,
+    parts: [],
     parameters: [],
     choices: [],
     conditions: [],
@@ -181,8 +192,9 @@ export const readSteps = (reader: Reader, formula: Expr, state: State): readonly
   const scope: Scope = { state, next: null, names: new Map() }
   return read(reader, formula, scope, first).map((draft) => {
     const { name, at, parameters, choices, conditions, next } = draft
+    const parts = draft.parts.length > 0 ? draft.parts : [{ name, at, isBranch: false }]
     const missing = [...reader.types.keys()].find((each) => !next.has(each))
     if (missing !== undefined) throw wrong(at, `${name} gives no value to ${missing}`, reader.isAction ? `Add UNCHANGED ${missing}.` : null)
-    return { name, at, parameters, choices, condition: and(conditions), next, frozen: frozenIn(draft) }
+    return { name, at, parts, parameters, choices, condition: and(conditions), next, frozen: frozenIn(draft) }
   })
 }

@@ -1,6 +1,6 @@
 // Proves that the invariant of a specification holds for constant sets of any size.
 import type { ResolvedSpec } from "../resolve/resolution.ts"
-import type { Step } from "./actions.ts"
+import type { Part, Step } from "./actions.ts"
 import { counterexampleTo, interpret, type Example } from "./counterexample.ts"
 import { Instance, type Sizes } from "./instance.ts"
 import { all as forAll, and, equal, equivalent, call, implies, no, not, type Formula } from "./logic.ts"
@@ -25,7 +25,7 @@ export type Proof = {
 }
 
 /** Such an action preserves every invariant, even if it is wrong. `isDisabled` is true if the solver has confirmed that it takes no step. */
-export type IdleAction = Pick<Step, "name" | "at"> & { readonly isDisabled: boolean }
+export type IdleAction = Part & { readonly isDisabled: boolean }
 
 /** A way to use the solver. */
 type Attempt = {
@@ -143,19 +143,35 @@ const neverHappens = (theory: Theory, step: Step): Obligation => {
   return { step: { ...step, condition }, conjunct: falsity(theory), goal: no }
 }
 
-const hasExample = async (theory: Theory, claims: readonly Obligation[], solver: Solver): Promise<boolean> => {
+/** The first of these steps that happens in a small state. */
+const enabledAmong = async (theory: Theory, steps: readonly Step[], solver: Solver): Promise<Step | undefined> => {
   for (const size of [2, 3, 1])
-    for (const claim of claims) if ((await counterexampleTo(theory, claim, sizesOf(theory, size), solver)) !== null) return true
-  return false
+    for (const step of steps)
+      if ((await counterexampleTo(theory, neverHappens(theory, step), sizesOf(theory, size), solver)) !== null) return step
+  return undefined
 }
 
-/** The actions that take no step from a small state that satisfies the invariant. */
+/** The actions and branches that take no step from a small state that satisfies the invariant. */
 const idleActions = async (theory: Theory, solver: Solver): Promise<readonly IdleAction[]> => {
   const idle: IdleAction[] = []
-  for (const { name, at } of new Map(theory.steps.map((step) => [step.name, step])).values()) {
-    const claims = theory.steps.filter((step) => step.name === name).map((step) => neverHappens(theory, step))
-    if (!(await hasExample(theory, claims, solver)))
-      idle.push({ name, at, isDisabled: (await openObligations(theory, solver, claims)).open.length === 0 })
+  const [enabled, disabled, examined] = [new Set<Step>(), new Set<Step>(), new Set<string>()]
+  // Definitions come before branches, because their names tell more. A part that several actions use needs a step in only one of them.
+  const parts = new Map(theory.steps.flatMap((step) => step.parts).map((part) => [part.at, part]))
+  for (const part of [...parts.values()].sort((a, b) => Number(a.isBranch) - Number(b.isBranch))) {
+    const steps = theory.steps.filter((step) => !disabled.has(step) && step.parts.some(({ at }) => at === part.at))
+    const key = steps.map((step) => theory.steps.indexOf(step)).join()
+    if (steps.length === 0 || examined.has(key) || steps.some((step) => enabled.has(step))) continue
+    examined.add(key)
+    const example = await enabledAmong(theory, steps, solver)
+    if (example !== undefined) {
+      enabled.add(example)
+      continue
+    }
+    const claims = steps.map((step) => neverHappens(theory, step))
+    const isDisabled = (await openObligations(theory, solver, claims)).open.length === 0
+    // An action whose example is only too large can still have a disabled part.
+    if (isDisabled) for (const step of steps) disabled.add(step)
+    idle.push({ ...part, isDisabled })
   }
   return idle
 }

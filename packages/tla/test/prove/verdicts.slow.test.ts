@@ -236,6 +236,16 @@ describe("exit code 0", () => {
   })
 })
 
+it.each([
+  ["x # Node /\\ (Go \\/ Bad)", { name: "Bad", isBranch: false }],
+  ["x # Node /\\ IF x = Node THEN Bad ELSE Go", { name: "Bad", isBranch: false }],
+  ["x # Node /\\ (Go \\/ (x = Node /\\ x' = {}))", { name: "Next", isBranch: true }],
+])("names the disabled part of %s", async (next, part) => {
+  const head = "Go == \\E n \\in Node : x' = x \\cup {n}\nBad == \\E n \\in Node : n \\notin Node /\\ x' = {n}"
+  const proof = await proofOf({ head, next })
+  expect([exitCodeOf(proof), proof.idle]).toMatchObject([255, [part]])
+})
+
 it("the checker finds that two sets of functions on the empty set are equal", async () => {
   expect(await checked({ next: "UNCHANGED x", inv: "[x -> {1}] # [x -> {2}]" })).toBe("invariant")
 })
