@@ -3,12 +3,12 @@ import { randomInt } from "node:crypto"
 import { availableParallelism } from "node:os"
 import type { Cause } from "../src/explanation/cause.ts"
 import { actionUses } from "../report/action-uses.ts"
-import type { CheckResult } from "../src/explore/result.ts"
+import type { CheckOutcome, CheckResult } from "../src/explore/result.ts"
 import { formatLocation } from "../src/error.ts"
 import { counted } from "../src/plural.ts"
-import type { Spec } from "../src/spec.ts"
+import { modelOf, type Spec } from "../src/spec.ts"
 import { readArguments } from "./arguments.ts"
-import { exitCodes } from "./exit-code.ts"
+import { exitCodes, noState } from "./exit-code.ts"
 import { loadArguments, LoadingError } from "./loading.ts"
 import type { CheckArguments } from "./options.ts"
 import { UsageError } from "./option-table.ts"
@@ -72,11 +72,16 @@ const reportOutcome = (
   return isInterrupted ? exitCodes.interrupted : exitCode
 }
 
+/** A module without a behaviour has only assumptions, so it needs no state. */
+const outcomeFor = (spec: Spec, outcome: CheckOutcome, states: number): CheckOutcome =>
+  outcome._tag === "Holds" && states === 0 && modelOf(spec).hasBehavior ? noState : outcome
+
 /** Checks random behaviours, and prints the result. Returns the exit code. */
 const simulateSpec = (spec: Spec, given: CheckArguments, printer: Printer): number => {
   const seed = given.seed ?? String(randomInt(2 ** 47))
-  const run = simulateStates(spec, given, seed, printer)
-  const { result } = run
+  const simulated = simulateStates(spec, given, seed, printer)
+  const result = { ...simulated.result, outcome: outcomeFor(spec, simulated.result.outcome, simulated.result.behaviours) }
+  const run = { ...simulated, result }
   const cause = spec.causeOf(result)
   const isSuccess = result.outcome._tag === "Holds"
   const exitCode = isSuccess ? exitCodes.success : reportOutcome(run, cause, spec, given, printer)
@@ -119,13 +124,16 @@ const withIdleActions = (result: CheckResult): CheckResult => {
 /** Searches all states, and prints the result. Returns the exit code. */
 const checkSpec = (spec: Spec, given: CheckArguments, printer: Printer): number => {
   const searched = searchStates(spec, given, printer)
-  const run = { ...searched, result: withIdleActions(searched.result) }
-  const { result, hasInitialStates } = run
+  const { outcome, distinct, violations } = searched.result
+  const run = { ...searched, result: { ...withIdleActions(searched.result), outcome: outcomeFor(spec, outcome, distinct) } }
+  const { hasInitialStates } = run
+  // With -continue, the outcome only tells how the search has ended, and the first violation is the verdict.
+  const result = violations.length === 0 ? run.result : { ...run.result, ...violations[0], loopsTo: null, loopStep: null }
   const cause = spec.causeOf(result)
-  const exitCode = result.violations.length === 0 ? reportOutcome(run, cause, spec, given, printer) : reportAll(run, spec, given, printer)
+  const exitCode = violations.length === 0 ? reportOutcome(run, cause, spec, given, printer) : reportAll(run, spec, given, printer)
   if (given.coverageMinutes !== null) printCoverage(result.coverage, printer)
   if (printer.isTool) printer.message(codes.progress, progressText({ ...result, depth: result.diameter }))
-  if (hasInitialStates || result.outcome._tag === "Holds") printCounts(result, printer)
+  if (hasInitialStates || outcome._tag === "Holds") printCounts(result, printer)
   if (run.folder !== null) printer.line(`Continue this search with -recover ${run.folder}`)
   const checkpoint = run.folder === null ? {} : { checkpoint: run.folder }
   if (given.isJson) standardOutput().write(`${JSON.stringify({ ...resultJson(result, cause, exitCode), ...checkpoint })}\n`)

@@ -7,6 +7,8 @@ import { codes } from "./output/message.ts"
 export const exitCodes = {
   success: 0,
   wrongArguments: 1,
+  /** TLC has no such code, and ends with 0. */
+  noState: 2,
   assumption: 10,
   deadlock: 11,
   safety: 12,
@@ -19,6 +21,9 @@ export const exitCodes = {
   general: 255,
   interrupted: 130,
 } as const
+
+/** The outcome for a specification with variables but without an initial state, in which every property holds. */
+export const noState: CheckOutcome = { _tag: "NotFinished", reason: "there is no state to check" }
 
 /** An evaluation error: TLC's number for its message, and the exit code. */
 export type EvaluationFailure = { readonly code: number; readonly exitCode: number }
@@ -79,6 +84,6 @@ export const exitCodeOf = (outcome: Exclude<CheckOutcome, { readonly _tag: "Fail
     case "Deadlock":
       return exitCodes.deadlock
     case "NotFinished":
-      return exitCodes.general
+      return outcome === noState ? exitCodes.noState : exitCodes.general
   }
 }

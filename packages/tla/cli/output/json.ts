@@ -63,8 +63,14 @@ const counterexampleJson = (
 
 /** The result of a search as plain data. */
 export const resultJson = (result: CheckResult, cause: Cause | null, exitCode: number): { readonly [key: string]: unknown } => {
-  const { generated, distinct, queue, diameter, coverage } = result
-  return { ...counterexampleJson(result, cause, exitCode), counts: { generated, distinct, queue, depth: diameter }, actions: coverage }
+  const { generated, distinct, queue, diameter, coverage, violations } = result
+  const all = violations.length === 0 ? {} : { violations: violations.map(({ outcome }) => detailsOf(outcome)) }
+  return {
+    ...counterexampleJson(result, cause, exitCode),
+    ...all,
+    counts: { generated, distinct, queue, depth: diameter },
+    actions: coverage,
+  }
 }
 
 /** The result of a simulation as plain data. */

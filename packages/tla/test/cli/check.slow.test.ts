@@ -33,6 +33,21 @@ it("warns about an action that is never enabled, and keeps the exit code of TLC"
   expect(JSON.stringify(run).match(/the action \w+ is never enabled/g)).toEqual(["the action Set is never enabled"])
 })
 
+it("gives the verdict of the first violation with -continue", async () => {
+  const { code, stdout } = await check("continued", "SPECIFICATION Spec INVARIANT Early", ["-continue", "-json"])
+  const result = JSON.parse(stdout) as { readonly trace: readonly unknown[] }
+  expect([code, result]).toMatchObject([12, { verdict: "violated", name: "Early", violations: [{ name: "Early" }] }])
+  expect(result.trace).toHaveLength(3)
+})
+
+it.each([[[]], [["-simulate", "num=1"]]])("is undecided without an initial state, with the options %j", async (options) => {
+  const module = join(folder, "Empty.tla")
+  writeFileSync(module, "---- MODULE Empty ----\nVARIABLE x\nInit == x \\in {}\nNext == x' = x\n====")
+  writeFileSync(join(folder, "Empty.cfg"), "INIT Init NEXT Next")
+  const { code, stdout } = await zoocheckTla([module, "-json", ...options])
+  expect([code, JSON.parse(stdout)]).toMatchObject([2, { verdict: "not finished" }])
+})
+
 const counts = /(\d+) states generated, (\d+) distinct states found, (\d+) states left on queue/
 
 /** Configurations with TLC's exit code, a part of its output, and its counts: generated, distinct, on the queue. */
