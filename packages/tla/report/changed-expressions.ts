@@ -1,6 +1,8 @@
 /** Finds the expressions in the changed lines of a specification, and observes which of them a search evaluates, and which actions it takes. */
+import { hash } from "node:crypto"
 import { children } from "../src/compile/children.ts"
 import { Probes } from "../src/compile/probes.ts"
+import type { Config } from "../src/config.ts"
 import type { SourceLocation } from "../src/error.ts"
 import { Model } from "../src/model/model.ts"
 import type { Symbol } from "../src/resolve/symbol.ts"
@@ -18,6 +20,8 @@ export type ActionPart = {
   readonly at: SourceLocation
   readonly definition: string
   readonly text: string
+  /** True for a disjunct. */
+  readonly isBranch: boolean
   readonly isChanged: boolean
   readonly isTaken: boolean
 }
@@ -26,8 +30,6 @@ export type ActionPart = {
 export type Probed = {
   readonly expressions: readonly ChangedExpression[]
   readonly actionParts: readonly ActionPart[]
-  /** The checked invariants and properties that use a changed definition. */
-  readonly changedProperties: readonly string[]
 }
 
 const expressionsIn = (unit: Unit): readonly Expr[] => {
@@ -55,6 +57,22 @@ const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)
   return used
 }
 
+/**
+ * A digest of each check of a configuration, which covers all definitions that the check uses, but not their layout. Changed lines cannot
+ * replace it, because a removed conjunct or a replacement in the configuration leaves none in the formula.
+ */
+export const checkDigests = (spec: Spec, { invariants, properties, checkDeadlock }: Config): Readonly<Record<string, string>> => {
+  const digestOf = (check: Identifier): string => {
+    const bodies = [...usedBodies(modelOf(spec), [check])]
+    return hash(
+      "sha1",
+      JSON.stringify(bodies, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)),
+    )
+  }
+  const digests = Object.fromEntries([...invariants, ...properties].map((check) => [check.name, digestOf(check)]))
+  return checkDeadlock === false ? digests : { ...digests, Deadlock: "" }
+}
+
 /** A copy of a specification with probes in the changed lines and in all actions. Call `probed` after its search. */
 export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec: Spec; readonly probed: () => Probed } => {
   const model = modelOf(plain)
@@ -65,8 +83,7 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
   const probes = new Probes(isChanged)
   const spec = new Spec(new Model(model.spec, model.config, {}, undefined, model.context.host, probes))
   const { specification, init, next, invariants, properties } = model.config
-  const checks = [...invariants, ...properties]
-  const used = usedBodies(model, [specification, init, next, ...checks])
+  const used = usedBodies(model, [specification, init, next, ...invariants, ...properties])
 
   // An expression without code of its own, such as a temporal formula, counts as evaluated together with its context.
   const list = (expr: Expr, source: Source, isContextEvaluated: boolean): readonly ChangedExpression[] => {
@@ -78,17 +95,19 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
     ]
     return [{ at: expr.at, text: sourceText(expr, source), isEvaluated: hasRun || parts.some((part) => part.isEvaluated) }, ...parts]
   }
-  const partsIn = (expr: Expr, source: Source, definition: string): readonly ActionPart[] => {
+  const partsIn = (expr: Expr, source: Source, definition: string, isBranch = false): readonly ActionPart[] => {
     const isTaken = probes.isTaken(expr)
     const inner = [...(expr.kind === "let" ? expr.units.flatMap(expressionsIn) : []), ...children(expr)]
     const own =
-      isTaken === undefined ? [] : [{ at: expr.at, definition, text: sourceText(expr, source), isChanged: isChanged(expr), isTaken }]
+      isTaken === undefined
+        ? []
+        : [{ at: expr.at, definition, text: sourceText(expr, source), isBranch, isChanged: isChanged(expr), isTaken }]
     const hasEffect = probes.hasEffect(expr) ?? (expr.kind === "apply" && expr.name === "=" ? false : undefined)
     const effects =
       hasEffect === undefined
         ? []
-        : own.map((part) => ({ ...part, text: `the effect of ${part.text}`, isChanged: false, isTaken: hasEffect }))
-    return [...own, ...effects, ...inner.flatMap((child) => partsIn(child, source, definition))]
+        : own.map((part) => ({ ...part, text: `the effect of ${part.text}`, isBranch: false, isChanged: false, isTaken: hasEffect }))
+    return [...own, ...effects, ...inner.flatMap((child) => partsIn(child, source, definition, expr.kind === "or" && child.kind !== "or"))]
   }
   const bodies = modules.flatMap(({ name, units, source }) =>
     units.flatMap((unit) =>
@@ -98,7 +117,6 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
   const probed = (): Probed => ({
     expressions: bodies.flatMap(({ body, unit, source }) => list(body, source, unit.kind === "instance" || used.has(body))),
     actionParts: bodies.flatMap(({ body, source, definition }) => partsIn(body, source, definition)),
-    changedProperties: checks.filter((check) => [...usedBodies(model, [check])].some(isChanged)).map(({ name }) => name),
   })
   return { spec, probed }
 }

@@ -27,6 +27,7 @@ import { scopeOf } from "./scope.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
+import { weakenedProperties } from "./violating-states.ts"
 import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
 import { editedCopies, hasCopies, refreshCopies } from "../spec/copies.ts"
 import { styleOf } from "../report/layout.ts"
@@ -193,14 +194,6 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const isStopped = outcomes.length < jobs.length
   const remarks = isStopped ? [`Stopped after ${outcomes.length} of ${counted(jobs.length, "run")}.`] : [...notes]
 
-  // A weakened property holds in every ordinary model, but no longer finds its mutants.
-  const edited = new Set(outcomes.flatMap(({ result }) => result.edit?.changedProperties ?? []))
-  const refuting = skipped.filter(({ expected }) => expected.property !== null && edited.has(expected.property))
-  if (refuting.length > 0 && input.more.length === 0 && judge(outcomes, true).verdict === "holds") {
-    screen.write(`Checking ${counted(refuting.length, "model")} that must violate a changed property.\n`)
-    outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
-  }
-
   if (input.update && !isStopped && requested.length === 0 && judge(outcomes).unexpected.length === 0) {
     const tlc = make.tlc()
     const open = outcomes
@@ -228,6 +221,16 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     effect = { ...found, unevaluated, next: widerCommand(input, budgets, suffix) }
     remarks.push(...effectLines(effect, edit.commit, budgets))
     gaps.push(...effectGaps(effect))
+
+    // A weakened property holds in every ordinary model, but no longer finds its mutants.
+    const edited = new Set(found.changedProperties)
+    const refuting = skipped.filter(({ expected }) => expected.property !== null && edited.has(expected.property))
+    if (refuting.length > 0 && input.more.length === 0) {
+      screen.write(`Checking ${counted(refuting.length, "model")} that must violate a changed property.\n`)
+      outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
+    }
+    const weakened = yield* attempt(() => weakenedProperties(edited, { specDirectory, library }))
+    gaps.push(...(Result.isSuccess(weakened) ? weakened.success : [`Not checked: an example in vacuity.json: ${weakened.failure}`]))
   } else if (edit === undefined && embedded !== undefined && judge(outcomes).unexpected.length === 0) {
     const searches = new Map(jobsOf([embedded]).map((job) => [job.model, { ...job, changedLines: {}, isGraphOnly: true }]))
     const idle = yield* idleActions(outcomes, models, { specDirectory, library }, (model) =>

@@ -4,7 +4,7 @@ import type { ActionPart } from "../../../packages/tla/report/changed-expression
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { SourceLocation } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
-import { differencesInCounts, type Outcome } from "./judge.ts"
+import type { Outcome } from "./judge.ts"
 import type { Model } from "./manifest.ts"
 
 export type Unevaluated = { readonly file: string; readonly line: number; readonly column: number; readonly text: string }
@@ -14,6 +14,12 @@ export type EditEffect = {
   readonly unevaluated: readonly Unevaluated[]
   /** The parts of actions that occur in no step, although the edit has changed them, or although they did before it. */
   readonly neverEnabled: readonly Unevaluated[]
+  /** The actions and branches that a model took before the edit has removed them, with their former positions. */
+  readonly removed: readonly Unevaluated[]
+  /** The invariants and properties that models no longer check. `Deadlock` is the check for deadlocks. */
+  readonly dropped: readonly { readonly property: string; readonly models: readonly string[] }[]
+  /** The checked invariants and properties that are new, or use a changed definition. */
+  readonly changedProperties: readonly string[]
   /** True if all checked models have the states and steps that they had before the edit; null if that is unknown. */
   readonly sameGraphs: boolean | null
   /** A model whose state graph has changed. */
@@ -52,16 +58,40 @@ const partsIn = (results: readonly RunResult[]): readonly ActionPart[] => result
 /** An edit moves the lines below it, so a part is recognized by its text. */
 const nameOf = ({ at, definition, text }: ActionPart): string => [at.file, definition, text].join()
 
-const takenIn = (results: readonly RunResult[]): ReadonlySet<string> =>
-  new Set(
-    partsIn(results)
-      .filter(({ isTaken }) => isTaken)
-      .map(nameOf),
+/**
+ * The definitions and branches that a model took, and that are no part of its actions any more. A renamed or edited one is missing too, so
+ * they only count if their number has fallen. `taken` are the parts that any model takes now.
+ */
+const removedParts = (before: readonly ActionPart[], after: readonly ActionPart[], taken: readonly ActionPart[]): readonly ActionPart[] => {
+  const bodiesIn = (parts: readonly ActionPart[]) => Map.groupBy(parts, ({ definition }) => definition)
+  const [old, current] = [bodiesIn(before), bodiesIn(after)]
+  // The definitions that only one version has form one group, because they may be the same under another name.
+  const groupOf = ({ definition }: ActionPart): string => (old.has(definition) && current.has(definition) ? definition : "")
+  const branchesLike = (part: ActionPart, parts: readonly ActionPart[]): number =>
+    parts.filter((other) => other.isBranch && groupOf(other) === groupOf(part)).length
+  const isKept = (part: ActionPart): boolean =>
+    taken.some(({ text, definition }) => text === part.text && (definition === part.definition || !old.has(definition)))
+  const definitions = (old.size > current.size ? [...old] : [])
+    .filter(([name]) => !taken.some(({ definition }) => definition === name))
+    .flatMap(([, parts]) => parts.filter(({ isTaken }) => isTaken).slice(0, 1))
+  const branches = before.filter(
+    (part) => part.isBranch && part.isTaken && branchesLike(part, before) > branchesLike(part, after) && !isKept(part),
   )
+  // The branches around a removed one have another text too.
+  return [...definitions, ...branches.filter((part) => !branches.some((inner) => inner !== part && isIn(inner.at, part.at)))]
+}
+
+/** The use of a listed action would only repeat it. */
+const shownParts = (parts: readonly ActionPart[]): readonly Unevaluated[] =>
+  parts
+    .filter(
+      ({ text, definition }) => !parts.some((other) => other.definition !== definition && text.replace(/\(.*/, "") === other.definition),
+    )
+    .map(({ at, definition, text }) => shown(at, `${definition}: ${text}`))
 
 /**
- * Finds the parts of the edit that the models have missed. It also searches the models as they were before the edit, as far as needed to
- * find a changed state graph and the actions that the edit has disabled. `searchFormer` returns undefined for a new model.
+ * Finds the parts of the edit that the models have missed. It also searches each model as it was before the edit, because only that shows
+ * the actions and checks that the edit has disabled or removed. `searchFormer` returns undefined for a new model.
  */
 export const examineEdit = Effect.fnUntraced(function* (
   outcomes: readonly Outcome[],
@@ -71,38 +101,49 @@ export const examineEdit = Effect.fnUntraced(function* (
   const results = outcomes.map(({ result }) => result)
   const expressions = results.flatMap(({ edit }) => edit?.expressions ?? [])
   const unevaluated = outermost(missedByAll(expressions, ({ isEvaluated }) => isEvaluated))
-  const taken = takenIn(results)
-  const untaken = missedByAll(partsIn(results), ({ isTaken }) => isTaken)
-  const suspects = new Set(untaken.map(nameOf).filter((name) => !taken.has(name)))
-  const [lost, idleBefore] = [new Set<string>(), new Set<string>()]
+  const complete = outcomes.filter(({ result }) => result.verdict === "holds" && result.edit !== undefined)
+  const compare = ({ model, result }: Outcome) =>
+    Effect.map(searchFormer(model), (former) => ({
+      name: model.model,
+      now: result.edit!,
+      before: former?.edit,
+      isSame: former?.verdict === "holds" ? former.edit?.graph === result.edit?.graph : null,
+    }))
+  const pairs = yield* Effect.forEach(complete, compare, { concurrency: workers })
+  const changedModel = pairs.find(({ isSame }) => isSame === false)?.name ?? null
 
-  // The counts of the manifest can be outdated or renewed already, so they only decide the order.
-  const hasOtherCounts = (outcome: Outcome): number => Math.sign(differencesInCounts(outcome).length)
-  const complete = outcomes
-    .filter(({ result }) => result.verdict === "holds" && result.edit !== undefined)
-    .sort((a, b) => hasOtherCounts(b) - hasOtherCounts(a) || a.result.distinct - b.result.distinct)
-  const [same, different] = [new Set<Outcome>(), new Set<Outcome>()]
-  const compare = Effect.fnUntraced(function* (outcome: Outcome) {
-    const mayHaveLost = lost.size === 0 && partsIn([outcome.result]).some((part) => suspects.has(nameOf(part)))
-    if (different.size > 0 && !mayHaveLost) return
-    const former = yield* searchFormer(outcome.model)
-    if (former === undefined) return
-    for (const part of partsIn([former])) if (suspects.has(nameOf(part))) (part.isTaken ? lost : idleBefore).add(nameOf(part))
-    if (former.verdict === "holds") (former.edit?.graph === outcome.result.edit?.graph ? same : different).add(outcome)
-  })
-  yield* Effect.forEach(complete, compare, { concurrency: workers, discard: true })
-  const changedModel = complete.find((outcome) => different.has(outcome))?.model.model ?? null
+  const taken = partsIn(results).filter(({ isTaken }) => isTaken)
+  const untaken = missedByAll(partsIn(results), ({ isTaken }) => isTaken)
+  const formerParts = pairs.flatMap(({ before }) => before?.actionParts ?? [])
+  const takenNames = new Set(taken.map(nameOf))
+  const missingNames = (wasTaken: boolean): ReadonlySet<string> =>
+    new Set(formerParts.filter((part) => part.isTaken === wasTaken && !takenNames.has(nameOf(part))).map(nameOf))
+  const [lost, idleBefore] = [missingNames(true), missingNames(false)]
   // A changed line can also contain an old part that the bounds have never enabled. A shortened text cannot show that.
   const isNew = (part: ActionPart): boolean => part.isChanged && (part.text.endsWith("…") || !idleBefore.has(nameOf(part)))
   const disabled = outermost(untaken.filter((part) => isNew(part) || lost.has(nameOf(part))))
-  const definitions = new Set(disabled.map(({ definition }) => definition))
+  const removed = pairs.flatMap(({ now, before, isSame }) =>
+    isSame === true ? [] : removedParts(before?.actionParts ?? [], now.actionParts, taken),
+  )
+  // A renamed check keeps its digest.
+  const dropped = pairs.flatMap(({ name, now, before }) =>
+    Object.entries(before?.checks ?? {})
+      .filter(([property, digest]) => !(property in now.checks) && !Object.values(now.checks).includes(digest))
+      .map(([property]) => ({ property, name })),
+  )
+  const changedProperties = pairs.flatMap(({ now, before }) =>
+    Object.keys(now.checks).filter((name) => now.checks[name] !== before?.checks[name]),
+  )
   return {
     unevaluated: unevaluated.map(({ at, text }) => shown(at, text)),
-    // The use of a listed action would only repeat it.
-    neverEnabled: disabled
-      .filter(({ text, definition }) => ![...definitions].some((name) => name !== definition && text.replace(/\(.*/, "") === name))
-      .map(({ at, definition, text }) => shown(at, `${definition}: ${text}`)),
-    sameGraphs: changedModel !== null ? false : same.size > 0 && same.size === complete.length ? true : null,
+    neverEnabled: shownParts(disabled),
+    removed: shownParts(outermost(removed)),
+    dropped: Array.from(
+      Map.groupBy(dropped, ({ property }) => property),
+      ([property, all]) => ({ property, models: all.map(({ name }) => name) }),
+    ),
+    changedProperties: [...new Set(changedProperties)],
+    sameGraphs: changedModel !== null ? false : pairs.length > 0 && pairs.every(({ isSame }) => isSame === true) ? true : null,
     changedModel,
   }
 })
@@ -111,7 +152,9 @@ const listed = (title: string, all: readonly Unevaluated[]): readonly string[] =
   all.length === 0 ? [] : [[title, ...all.map(({ file, line, column, text }) => `  ${file}:${line}:${column}  ${text}`)].join("\n")]
 
 /** The reasons why the models say nothing about a part of the edit. */
-export const effectGaps = ({ unevaluated, neverEnabled }: EditEffect): readonly string[] => [
+export const effectGaps = ({ unevaluated, neverEnabled, removed, dropped }: EditEffect): readonly string[] => [
+  ...dropped.map(({ property, models }) => `Dropped: ${property} is no longer checked in ${models.join(", ")}.`),
+  ...listed("Removed: the models took these actions before the edit. The positions are the former ones:", removed),
   ...listed("Never enabled: no checked model takes a step with these actions, which the edit has changed or disabled:", neverEnabled),
   ...listed(`Not exercised: no checked model evaluated ${counted(unevaluated.length, "changed expression")}:`, unevaluated),
 ]

@@ -142,6 +142,56 @@ describe("check:model --changed", () => {
     })
   })
 
+  it.each([
+    ["from Next", "Write \\/ Crash", "Crash", "Write: "],
+    ["by a copy of another action", "Write \\/ Crash", "Crash \\/ Crash", "Write: "],
+    ["that has no name", " \\/ (x' = 0 /\\ UNCHANGED crashes)", "", "x' = 0"],
+  ])("names an action that was removed %s", (_, from, to, text) => {
+    const { path, json, edit } = repository()
+    edit("Write \\/ Crash", "Write \\/ Crash \\/ (x' = 0 /\\ UNCHANGED crashes)")
+    commitAll(path("."))
+    edit(from, to)
+    expect(json("--changed")).toMatchObject({ run: { verdict: "undecided" }, edit: { removed: [{ text: expect.stringContaining(text) }] } })
+  })
+
+  it("accepts a renamed action and a renamed invariant, also if the action changes", () => {
+    const { check, edit } = repository()
+    edit("Write ==", "Add ==")
+    edit("[Write", "[Add")
+    edit("Small", "Bounded")
+    edit("Small", "Bounded", "counter.cfg")
+    expect(check("--changed").code).toBe(0)
+    edit("x + 1", "MaxWrites")
+    expect(check("--changed").code).toBe(0)
+  })
+
+  it("names the checks that a configuration has lost", () => {
+    const { path, check, edit } = repository()
+    edit("Write \\/ Crash", "Write \\/ Crash \\/ UNCHANGED vars")
+    edit("CHECK_DEADLOCK FALSE", "", "counter.cfg")
+    commitAll(path("."))
+    edit("INVARIANT Small", "CHECK_DEADLOCK FALSE", "counter.cfg")
+    expect(check("--changed")).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining("Dropped: Small is no longer checked in counter.\nDropped: Deadlock"),
+    })
+  })
+
+  it.each([
+    ["first", "  /\\ x >= 0\n", 0],
+    ["last", "  /\\ x <= MaxWrites\n", 2],
+  ])("tries the violating state of a property that has lost its %s conjunct", (_, line, code) => {
+    const { path, json, check, edit } = repository()
+    edit("Small == x <= MaxWrites", "Small ==\n  /\\ x >= 0\n  /\\ crashes = 0\n  /\\ x <= MaxWrites")
+    const entry = { invariant: "Small", spec: "Counter.tla", config: "counter.cfg", why: "x is 3", state: { x: 3, crashes: 0 } }
+    writeFileSync(path("vacuity.json"), JSON.stringify({ invariants: [entry], steps: [] }))
+    commitAll(path("."))
+    edit(line, "")
+    expect(json("--changed")).toMatchObject({ edit: { changedProperties: ["Small"] } })
+    const run = check("--changed")
+    expect([run.code, run.stdout.includes("Weakened: Small")]).toEqual([code, code === 2])
+  })
+
   it("makes no claim about the graphs if the former specification fails", () => {
     const { path, json, edit } = repository()
     edit("x + 1", "x + y")
