@@ -63,8 +63,7 @@ const nameOf = ({ at, definition, text }: ActionPart): string => [at.file, defin
  * they only count if their number has fallen. `taken` are the parts that any model takes now.
  */
 const removedParts = (before: readonly ActionPart[], after: readonly ActionPart[], taken: readonly ActionPart[]): readonly ActionPart[] => {
-  const bodiesIn = (parts: readonly ActionPart[]) => Map.groupBy(parts, ({ definition }) => definition)
-  const [old, current] = [bodiesIn(before), bodiesIn(after)]
+  const [old, current] = [new Set(before.map(({ definition }) => definition)), new Set(after.map(({ definition }) => definition))]
   // The definitions that only one version has form one group, because they may be the same under another name.
   const groupOf = ({ definition }: ActionPart): string => (old.has(definition) && current.has(definition) ? definition : "")
   const branchesLike = (part: ActionPart, parts: readonly ActionPart[]): number =>
@@ -72,8 +71,8 @@ const removedParts = (before: readonly ActionPart[], after: readonly ActionPart[
   const isKept = (part: ActionPart): boolean =>
     taken.some(({ text, definition }) => text === part.text && (definition === part.definition || !old.has(definition)))
   const definitions = (old.size > current.size ? [...old] : [])
-    .filter(([name]) => !taken.some(({ definition }) => definition === name))
-    .flatMap(([, parts]) => parts.filter(({ isTaken }) => isTaken).slice(0, 1))
+    .filter((name) => !taken.some(({ definition }) => definition === name))
+    .flatMap((name) => before.find(({ definition, isTaken }) => isTaken && definition === name) ?? [])
   const branches = before.filter(
     (part) => part.isBranch && part.isTaken && branchesLike(part, before) > branchesLike(part, after) && !isKept(part),
   )
@@ -138,10 +137,10 @@ export const examineEdit = Effect.fnUntraced(function* (
     unevaluated: unevaluated.map(({ at, text }) => shown(at, text)),
     neverEnabled: shownParts(disabled),
     removed: shownParts(outermost(removed)),
-    dropped: Array.from(
-      Map.groupBy(dropped, ({ property }) => property),
-      ([property, all]) => ({ property, models: all.map(({ name }) => name) }),
-    ),
+    dropped: Array.from(new Set(dropped.map(({ property }) => property)), (property) => ({
+      property,
+      models: dropped.filter((one) => one.property === property).map(({ name }) => name),
+    })),
     changedProperties: [...new Set(changedProperties)],
     sameGraphs: changedModel !== null ? false : pairs.length > 0 && pairs.every(({ isSame }) => isSame === true) ? true : null,
     changedModel,
