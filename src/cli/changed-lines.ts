@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 
-/** Lines of the new text. If lines were only removed, `first` is the line after them and `last` the line before them. */
-export type LineRange = { readonly first: number; readonly last: number }
+/** Lines of the new text. If lines were only removed, `first` is the line after them, `last` the line before them, and `column` their start. */
+export type LineRange = { readonly first: number; readonly last: number; readonly column?: number }
 
 /** The lines that are not blank, with their numbers. */
 const codeLines = (text: string) =>
@@ -26,9 +26,9 @@ export const changedLines = (before: string, after: string): readonly LineRange[
     })
     if (status !== 0 && stdout === "") throw new Error(`Git cannot compare two texts: ${stderr}`)
     const numberOf = (line: number): number => lines[line - 1]?.number ?? (line === 0 ? 0 : (lines.at(-1)?.number ?? 0) + 1)
-    return Array.from(stdout.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm), ([, line, count = "1"]) => {
+    return Array.from(stdout.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@.*\n.( *)/gm), ([, line, count = "1", indent = ""]) => {
       const first = Number(line) + (count === "0" ? 1 : 0)
-      return { first: numberOf(first), last: numberOf(first + Number(count) - 1) }
+      return { first: numberOf(first), last: numberOf(first + Number(count) - 1), ...(count === "0" && { column: indent.length + 1 }) }
     })
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -80,7 +80,7 @@ const outcomeFor = (spec: Spec, outcome: CheckOutcome, states: number): CheckOut
 const simulateSpec = (spec: Spec, given: CheckArguments, printer: Printer): number => {
   const seed = given.seed ?? String(randomInt(2 ** 47))
   const simulated = simulateStates(spec, given, seed, printer)
-  const result = { ...simulated.result, outcome: outcomeFor(spec, simulated.result.outcome, simulated.result.behaviours) }
+  const result = { ...simulated.result, outcome: outcomeFor(spec, simulated.result.outcome, simulated.initialCount) }
   const run = { ...simulated, result }
   const cause = spec.causeOf(result)
   const isSuccess = result.outcome._tag === "Holds"

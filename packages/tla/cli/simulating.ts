@@ -18,11 +18,17 @@ export const simulationText = ({ states, behaviours, meanLength, variance }: Sim
   `Progress: ${states} states checked, ${behaviours} traces generated (trace length: mean=${Math.round(meanLength)}, var(x)=${Math.round(variance)}, sd=${Math.round(Math.sqrt(variance))})`
 
 /** A simulation, and facts that its result does not contain. */
-export type SimulationRun = { readonly result: SimulationResult; readonly isInterrupted: boolean; readonly hasInitialStates: boolean }
+export type SimulationRun = {
+  readonly result: SimulationResult
+  readonly isInterrupted: boolean
+  readonly hasInitialStates: boolean
+  readonly initialCount: number
+}
 
 /** Checks random behaviours until a limit is reached or a property is violated. */
 export const simulateStates = (spec: Spec, given: CheckArguments, seed: string, printer: Printer): SimulationRun => {
   let hasInitialStates = false
+  let initialCount = 0
   let last: SimulationProgress = { states: 0, behaviours: 0, meanLength: 0, variance: 0, seconds: 0 }
   let nextLineMs = lineMs
   const userFile = given.userFile === null ? null : openFile(given.userFile)
@@ -46,6 +52,7 @@ export const simulateStates = (spec: Spec, given: CheckArguments, seed: string, 
       onPrint: (text) => (userFile === null ? printer.line(text) : userFile.write(`${text}\n`)),
       onInitialStates: (count) => {
         hasInitialStates = true
+        initialCount = count
         const text = `Finished computing initial states: ${counted(count, "distinct state")} generated at ${timeText()}.`
         printer.message(codes.initialStates, text)
       },
@@ -64,5 +71,5 @@ export const simulateStates = (spec: Spec, given: CheckArguments, seed: string, 
     loopStep: null,
     warnings: [],
   }
-  return { result: run.isInterrupted ? interrupted : run.value, isInterrupted: run.isInterrupted, hasInitialStates }
+  return { result: run.isInterrupted ? interrupted : run.value, isInterrupted: run.isInterrupted, hasInitialStates, initialCount }
 }

@@ -5,13 +5,14 @@ import { Probes } from "../src/compile/probes.ts"
 import type { Config } from "../src/config.ts"
 import type { SourceLocation } from "../src/error.ts"
 import { Model } from "../src/model/model.ts"
+import { withoutParentheses } from "../src/resolve/nodes.ts"
 import type { Symbol } from "../src/resolve/symbol.ts"
 import { modelOf, Spec } from "../src/spec.ts"
 import type { Expr, Identifier, Source, Unit } from "../src/syntax/ast.ts"
 import { sourceText } from "../src/syntax/print.ts"
 
-/** Ranges of lines by module name. If lines were only removed, `first` is the line after them and `last` the line before them. */
-export type ChangedLines = Readonly<Record<string, readonly { readonly first: number; readonly last: number }[]>>
+/** Ranges of lines by module name. If lines were only removed, `first` is the line after them, `last` the line before them, and `column` their start. */
+export type ChangedLines = Readonly<Record<string, readonly { readonly first: number; readonly last: number; readonly column?: number }[]>>
 
 export type ChangedExpression = { readonly at: SourceLocation; readonly text: string; readonly isEvaluated: boolean }
 
@@ -37,6 +38,10 @@ const expressionsIn = (unit: Unit): readonly Expr[] => {
   if (unit.kind === "instance") return unit.substitutions.map(({ value }) => (value.kind === "lambda" ? value.body : value))
   return unit.kind === "operator" || unit.kind === "function" || unit.kind === "assume" ? [unit.body] : []
 }
+
+/** The operand of `[]`, or the action of `[A]_v`. */
+const actionIn = (expr: Expr): Expr | undefined =>
+  "action" in expr ? expr.action : expr.kind === "apply" && expr.name === "[]" ? children(expr)[0] : undefined
 
 /** The bodies of the definitions that these formulas of a model refer to, directly or not. */
 const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)[]): ReadonlySet<Expr> => {
@@ -78,17 +83,37 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
   const model = modelOf(plain)
   const modules = [...new Set([model.spec.root.module, ...Array.from(model.spec.modules.values(), ({ module }) => module)])]
   const ranges = new Map(modules.map(({ name, source }) => [source.file, changed[name] ?? []]))
-  const isChanged = ({ at }: Expr): boolean =>
-    ranges.get(at.file)?.some(({ first, last }) => at.line <= last && first <= at.endLine) === true
+  // The first or last item of a list lay outside of the remaining list, but in its column.
+  const isChanged = ({ at, kind }: Expr): boolean =>
+    ranges
+      .get(at.file)
+      ?.some(({ first, last, column }) =>
+        (kind === "and" || kind === "or") && column === at.column
+          ? at.line <= first && last <= at.endLine
+          : at.line <= last && first <= at.endLine,
+      ) === true
   const probes = new Probes(isChanged)
   const spec = new Spec(new Model(model.spec, model.config, {}, undefined, model.context.host, probes))
   const { specification, init, next, invariants, properties } = model.config
   const used = usedBodies(model, [specification, init, next, ...invariants, ...properties])
 
+  // The search evaluates the conjuncts of a check one by one, so the code of the conjunctions around them never runs.
+  const split = new Set<Expr>()
+  const bodyOf = (symbol: Symbol | undefined): Expr | undefined => (symbol?.kind === "definition" ? symbol.body?.expr : undefined)
+  const isSplit = (expr: Expr | undefined): boolean => {
+    if (expr === undefined) return false
+    const node = withoutParentheses(expr)
+    if (node.kind === "and") node.items.forEach(isSplit)
+    else if (node.kind === "name" ? !isSplit(bodyOf(model.spec.resolution.reference(node)?.symbol)) : !isSplit(actionIn(node))) return false
+    split.add(expr).add(node)
+    return true
+  }
+  for (const { name } of [...invariants, ...properties]) isSplit(bodyOf(model.spec.root.entries.get(name)?.reference.symbol))
+
   // An expression without code of its own, such as a temporal formula, counts as evaluated together with its context.
   const list = (expr: Expr, source: Source, isContextEvaluated: boolean): readonly ChangedExpression[] => {
     if (!isChanged(expr)) return []
-    const hasRun = probes.hasRun(expr) ?? isContextEvaluated
+    const hasRun = split.has(expr) || (probes.hasRun(expr) ?? isContextEvaluated)
     const parts = [
       ...(expr.kind === "let" ? expr.units.flatMap(expressionsIn) : []).flatMap((body) => list(body, source, hasRun && used.has(body))),
       ...children(expr).flatMap((child) => list(child, source, hasRun)),

@@ -82,6 +82,17 @@ describe("check:model --changed", () => {
     expect(json("--changed")).toMatchObject({ edit: { unevaluated: [{ line: 11, text: "(x' = x)" }, { text: "7" }] } })
   })
 
+  it.each(["  /\\ crashes < 5\n", "  /\\ x < 7\n"])("names an unreached list whose first or last item %j was removed", (line) => {
+    const { path, json, edit } = repository()
+    edit(
+      "Crash == crashes < Budget.crash",
+      "Allowed ==\n  /\\ crashes < 5\n  /\\ x >= 0\n  /\\ x < 7\nCrash == crashes < Budget.crash /\\ Allowed",
+    )
+    commitAll(path("."))
+    edit(line, "")
+    expect(json("--changed")).toMatchObject({ run: { verdict: "undecided" }, edit: { unevaluated: [{ line: 12 }] } })
+  })
+
   it("compares with the former configuration, and names a module that no model uses", () => {
     const { path, json, edit } = repository()
     edit("MaxWrites = 2", "MaxWrites = 3", "counter.cfg")
@@ -189,7 +200,7 @@ describe("check:model --changed", () => {
     edit(line, "")
     expect(json("--changed")).toMatchObject({ edit: { changedProperties: ["Small"] } })
     const run = check("--changed")
-    expect([run.code, run.stdout.includes("Weakened: Small")]).toEqual([code, code === 2])
+    expect([run.code, run.stdout.includes("Weakened: Small")], run.stdout).toEqual([code, code === 2])
   })
 
   it("makes no claim about the graphs if the former specification fails", () => {
