@@ -1,5 +1,4 @@
 /** Finds the expressions in the changed lines of a specification, and observes which of them a search evaluates, and which actions it takes. */
-import { hash } from "node:crypto"
 import { children } from "../src/compile/children.ts"
 import { Probes } from "../src/compile/probes.ts"
 import type { Config } from "../src/config.ts"
@@ -10,6 +9,7 @@ import type { Symbol } from "../src/resolve/symbol.ts"
 import { modelOf, Spec } from "../src/spec.ts"
 import type { Expr, Identifier, Source, Unit } from "../src/syntax/ast.ts"
 import { sourceText } from "../src/syntax/print.ts"
+import { digestOf } from "./graph-digest.ts"
 
 /** Ranges of lines by module name. If lines were only removed, `first` is the line after them, `last` the line before them, and `column` their start. */
 export type ChangedLines = Readonly<Record<string, readonly { readonly first: number; readonly last: number; readonly column?: number }[]>>
@@ -41,7 +41,11 @@ const expressionsIn = (unit: Unit): readonly Expr[] => {
 
 /** The operand of `[]`, or the action of `[A]_v`. */
 const actionIn = (expr: Expr): Expr | undefined =>
-  "action" in expr ? expr.action : expr.kind === "apply" && expr.name === "[]" ? children(expr)[0] : undefined
+  expr.kind === "actionSubscript" && expr.stutter
+    ? expr.action
+    : expr.kind === "apply" && expr.name === "[]"
+      ? children(expr)[0]
+      : undefined
 
 /** The bodies of the definitions that these formulas of a model refer to, directly or not. */
 const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)[]): ReadonlySet<Expr> => {
@@ -67,14 +71,11 @@ const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)
  * replace it, because a removed conjunct or a replacement in the configuration leaves none in the formula.
  */
 export const checkDigests = (spec: Spec, { invariants, properties, checkDeadlock }: Config): Readonly<Record<string, string>> => {
-  const digestOf = (check: Identifier): string => {
+  const checkDigest = (check: Identifier): string => {
     const bodies = [...usedBodies(modelOf(spec), [check])]
-    return hash(
-      "sha1",
-      JSON.stringify(bodies, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)),
-    )
+    return digestOf(JSON.stringify(bodies, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)))
   }
-  const digests = Object.fromEntries([...invariants, ...properties].map((check) => [check.name, digestOf(check)]))
+  const digests = Object.fromEntries([...invariants, ...properties].map((check) => [check.name, checkDigest(check)]))
   return checkDeadlock === false ? digests : { ...digests, Deadlock: "" }
 }
 

@@ -16,7 +16,7 @@ const hashOf = (text: string): readonly [number, number] => {
   return [high, low]
 }
 
-const digestOf = (text: string): string => hashOf(text).join()
+export const digestOf = (text: string): string => hashOf(text).join()
 
 /** The parts are sorted, because the engine orders strings by their first use in the modules, which an edit can change. */
 const sortedText = (value: Value): string => {
