@@ -191,7 +191,7 @@ it("restores the version of a node whose data is the same in the backup", () => 
   expect(tree.table.rows[findText(tree, "/a") + Row.version]).toBe(3)
 })
 
-const treeWith = (text: string): Tree => {
+const treeWithData = (text: string): Tree => {
   const { tree, connect } = alone()
   const client = connect()
   client.say(connecting())
@@ -201,12 +201,12 @@ const treeWith = (text: string): Tree => {
 }
 
 it("compares large data in many steps, so that a server can end its turn", () => {
-  const stepsFor = (text: string): number => [...restoringSteps(treeWith(text), treeWith(text))].length
+  const stepsFor = (text: string): number => [...restoringSteps(treeWithData(text), treeWithData(text))].length
   expect(stepsFor("a".repeat(500_000)) - stepsFor("a")).toBeGreaterThan(100)
 })
 
 it("restores data that has the length and the CRC of the present data", () => {
-  const [tree, backup] = [treeWith("plumless"), treeWith("buckeroo")]
+  const [tree, backup] = [treeWithData("plumless"), treeWithData("buckeroo")]
   const crcIn = (one: Tree): number | undefined => one.table.rows[findText(one, "/a") + Row.dataCrc]
   expect(crcIn(tree)).toBe(crcIn(backup))
   restore(tree, backup)
