@@ -84,7 +84,7 @@ const mutants = {
   })),
   ProposeToAckedOnly: server(
     "a learner does not receive new proposals during its synchronization",
-    ["PacketsAreLegal", "sync"],
+    ["LearnersAreSynchronized", "sync"],
     ({ forwarded }) => ({ forwarded: (place) => place !== "SYNCING" && forwarded(place) }),
   ),
   RangeMeansMember: server(
@@ -98,7 +98,7 @@ const mutants = {
   ),
   EmptyWindowFromZero: server(
     "a leader without recent commits sends an empty DIFF",
-    ["SynchronizedHoldsInitial", "snap"],
+    ["LearnersAreSynchronized", "snap"],
     deciding((correct, leaders) => {
       const isWrong = correct.header === "SNAP" && leaders.window.length === 0
       return isWrong ? { header: "DIFF", zxid: lastCommitted(leaders), txns: [] } : correct
@@ -167,7 +167,7 @@ const mutants = {
   ),
   ClearAllOnNewLeader: step(
     "at NEWLEADER, a learner discards the proposals that wait for their commits",
-    ["PacketsAreLegal", "sync", 4394],
+    ["LearnersAreSynchronized", "sync", 4394],
     steps.pendingDiscarded,
   ),
   LoggerAcksInSync: step(
