@@ -64,6 +64,11 @@ describe("check:trace", () => {
     expect(out).toHaveLength(1)
   })
 
+  it("is undecided for a trace in which the servers only start", async () => {
+    const started = file("started.ndjson", textOf(newcomer().slice(0, 2)))
+    expect(await run(started)).toEqual({ code: 2, out: [], errors: [expect.stringContaining("the servers only start")] })
+  })
+
   it("is undecided for a trace without events, unless another one is rejected", async () => {
     const empty = file("empty.ndjson", textOf(newcomer().slice(0, 1)))
     expect(await run(empty)).toEqual({ code: 2, out: [], errors: [expect.stringContaining("the trace ends with its header")] })

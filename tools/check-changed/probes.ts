@@ -30,7 +30,7 @@ const visit = (node: Node, enter: (child: Node, parent: Node, field: string) => 
 
 const isStatement = ({ type }: Node): boolean => /(?:Statement|Declaration)$/.test(type)
 
-const regionOf = (node: Node, parent: Node, field: string, code: string): Region | undefined => {
+const regionOf = (node: Node, parent: Node, field: string): Region | undefined => {
   const { start, end } = node
   const region = (open: Region["open"], close = "", at = start): Region => ({ start, end, at, open, close })
   if (node.type === "BlockStatement") return region((call) => `${call};`, "", start + 1)
@@ -39,12 +39,10 @@ const regionOf = (node: Node, parent: Node, field: string, code: string): Region
     const isBranch = /^(?:If|For|While|DoWhile)/.test(parent.type) && ["body", "consequent", "alternate"].includes(field)
     return isBranch ? region((call) => `{${call};`, "}") : undefined
   }
-  // The measure is the line, so an operand that shares its line with the one before it has no region of its own.
-  const isOwnLine =
-    parent.type === "LogicalExpression" && field === "right" && code.slice((parent["left"] as Node).end, start).includes("\n")
+  const isOperand = parent.type === "LogicalExpression" && field === "right"
   const isBody = parent.type === "ArrowFunctionExpression" && field === "body"
   const isBranch = parent.type === "ConditionalExpression" && field !== "test"
-  return isOwnLine || isBody || isBranch ? region((call) => `(${call},`, ")") : undefined
+  return isOperand || isBody || isBranch ? region((call) => `(${call},`, ")") : undefined
 }
 
 /** The parameters of a function belong to its body, because only a call uses them. */
@@ -61,7 +59,7 @@ const parse = (source: string): Parsed => {
   const ends: Token[] = []
   visit(program as unknown as Node, (node, parent, field) => {
     const { start, end } = node
-    const region = regionOf(node, parent, field, code)
+    const region = regionOf(node, parent, field)
     if (region !== undefined) regions.push(withParameters(region, parent, field))
     if (node.type === "Literal" || node.type === "TemplateElement") literals.push({ start, end, text: code.slice(start, end) })
     // A line break can end a statement.

@@ -35,7 +35,7 @@ const help = helpOf({
   about: "Checks if the specification allows the recorded events of each trace. spec/traces/README.md describes the format.",
   options,
   notes:
-    "Exit codes: 0 all traces are allowed; 1 some are rejected; 2 some could not be checked or have no events, the engines disagree, or invalid usage.",
+    "Exit codes: 0 all traces are allowed; 1 some are rejected; 2 some could not be checked or have no steps, the engines disagree, or invalid usage.",
 })
 
 type EngineName = Verdict["engine"]
@@ -112,13 +112,21 @@ const open = (file: string): TraceFile => {
   return (protocol === "zab" ? openZabTrace : protocol === "sessions" ? openSessionTrace : openTrace)(file, bytes)
 }
 
+const hasStep = (trace: TraceFile): boolean => {
+  for (const { text } of trace.events()) if ((JSON.parse(text) as { readonly action?: string }).action !== "Start") return true
+  return false
+}
+
 const check = async (file: string, engine: EngineName, missing: number): Promise<Result> => {
   const trace = open(file)
   if (missing > 0 && trace.protocol !== "election")
     throw new TraceError(file, 1, `--missing only works for traces of elections, but this is a trace of ${titles[trace.protocol]}`)
   if (missing > 0 && trace.observed !== null)
     throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
-  return engine === "tlc" ? withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
+  const result = engine === "tlc" ? await withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
+  return result.verdict === "allowed" && !hasStep(trace)
+    ? refused(`${file}: the servers only start, and take no step of the protocol`)
+    : result
 }
 
 /** Checks a file with all engines. An unreadable file is reported once. */

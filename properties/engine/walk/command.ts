@@ -79,6 +79,8 @@ export const walkOptionsIn = <Event, Constants>(
   if (accepted !== undefined && subject === undefined)
     throw new UsageError("--accepted needs --subject, because zoocheck must keep all its rules")
   if (equalSteps && validate === 0) throw new UsageError("--validate 0 excludes --equal-steps, because no step would be compared")
+  if (equalSteps && ![undefined, anySafety, notNext].includes(others.property))
+    throw new UsageError(`--property ${others.property} excludes --equal-steps, because no step would be compared`)
   return {
     ...campaignOptionsIn({ ...others, subject, validate: validateShareOf(subject, validate, others.property) }),
     mutant: mutant ?? stored?.mutant,

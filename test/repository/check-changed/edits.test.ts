@@ -40,6 +40,7 @@ it.each([
   ["a default value", '"small"', '"tiny"', "kindOf(1)", '"tiny"', "isOdd(1)", 2],
   ["an inner function", "{ n, m }", "{ m }", "pairOf(1)(2)", '{"m":2}', "pairOf(1)", 11],
   ["an operand on its own line", "=== -1", "< 0", "isOdd(-1)", "true", "isOdd(1)", 14],
+  ["an operand beside another", "n > limit ?", "n > limit && n !== 12 ?", "kindOf(12)", '"small"', "kindOf(1)", 9],
   ["a constant", "= 10", "= 2", "kindOf(3)", '"large"', "kindOf(0)", 1],
   ["a deletion", '      return "seven"\n', "", "kindOf(7)", '"small"', "kindOf(0)", 7],
 ])("an edit of %s counts only if it runs", (_, from, to, reaching, value, other, line) => {

@@ -30,6 +30,7 @@ const bad: readonly (readonly [args: readonly string[], message: string])[] = [
   [["--replay", "one"], `--replay must be an integer from 0, not "one"`],
   [["--pairs", "--mutant", "AckBeforeFlush"], "--pairs runs all mutants, so it excludes --mutant"],
   [["--what"], "unknown option --what"],
+  [["--equal-steps", "--property", "NoGaps"], "excludes --equal-steps"],
 ]
 
 describe("the command line", () => {
