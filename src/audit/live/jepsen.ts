@@ -1,4 +1,5 @@
 /** Judges histories of Jepsen with registers (`:read`, `:write`, `:cas`) or sets (`:add`, `:read`). */
+import { counted } from "../../base/plural.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Edn, textOf } from "./edn.ts"
 import { type Exercise, notForJepsen } from "./exercise.ts"
@@ -119,9 +120,10 @@ const judgeSet = (path: string, name: string, all: readonly JepsenOperation[]): 
         addition,
         last,
       )
-  const acknowledged = [...additions.values()].filter(hasSucceeded)
-  const isTooEarly = acknowledged.length > 0 && acknowledged.every(({ to }) => to > last.from)
-  return { violations, undecided: isTooEarly ? [`${name} was never read successfully after an acknowledged addition`] : [] }
+  // No read can reveal the loss of these additions, for example because the final read has failed.
+  const unread = [...additions].filter(([element, one]) => hasSucceeded(one) && one.to > last.from && !seen.has(element)).length
+  const gap = `${name} was not read successfully after ${counted(unread, "acknowledged addition")}; end the test with a read, and retry it until it succeeds`
+  return { violations, undecided: unread > 0 ? [gap] : [] }
 }
 
 type JepsenJudgement = Judgement & { readonly exercised: Exercise; readonly inapplicable: readonly Guarantee[] }

@@ -168,7 +168,20 @@ describe("a history without violations", () => {
     ["a read after only one addition", "undecided", [...done("ok", "add", -1), ...done("ok", "read", "#{-1}"), ...additions]],
     ["a read after each write", "holds", each((value) => [...done("ok", "write", value), ...done("ok", "read", value)]).slice(0, 200)],
     ["a chain of :cas", "holds", [...done("ok", "write", 0), ...each((value) => done("ok", "cas", `[${value} ${value + 1}]`))]],
-    ["an addition after the last read", "holds", [...additions, ...wholeSet, ...done("ok", "add", 120)]],
+    ["an addition after the last read", "undecided", [...additions, ...wholeSet, ...done("ok", "add", 120)]],
+    ["a failed final read", "undecided", [...additions, ...wholeSet, ...done("ok", "add", 120), ...done("fail", "read", "nil")]],
+    ["a failed read after the final one", "holds", [...additions, ...wholeSet, ...done("fail", "read", "nil")]],
+    ["an unacknowledged addition after the last read", "holds", [...additions, ...wholeSet, ...done("info", "add", 120)]],
+    [
+      "an addition that a concurrent read shows",
+      "holds",
+      [
+        ...additions,
+        ...lines([1, "invoke", "add", "0.5"]),
+        ...done("ok", "read", `#{0.5 ${values.join(" ")}}`),
+        ...lines([1, "ok", "add", "0.5"]),
+      ],
+    ],
   ])("with %s has the verdict %s", async (_, verdict, history) => {
     expect(liveVerdict(await judged(history.join("\n")))).toBe(verdict)
   })
