@@ -21,13 +21,10 @@ const fieldsInRow = [
   ["cversion", Row.cversion, 1],
   ["aversion", Row.aversion, 1],
   ["ephemeralOwner", Row.owner, 2],
-  // The state of a CRC over path and data, which almost always differs for different data of the same length.
-  ["data", Row.dataCrc, 1],
-  ["data", Row.dataLength, 1],
 ] as const
 
 /** The parts of a node that are compared. */
-export type NodeField = (typeof fieldsInRow)[number][0] | "acl"
+export type NodeField = (typeof fieldsInRow)[number][0] | "data" | "acl"
 
 /** A node that is not the same in both trees. */
 export type NodeDifference = {
@@ -56,11 +53,10 @@ export type AclComparison = (one: readonly Acl[], other: readonly Acl[]) => bool
 /** True if two lists have the same entries in the same order. */
 export const isEqualAcl: AclComparison = (one, other) => JSON.stringify(one) === JSON.stringify(other)
 
-/** The settings of a comparison that compares data and undecodable access control lists byte by byte. */
-type Exactness = {
-  readonly isSameList: AclComparison
-  /** Called for a node whose list a snapshot uses without defining it. */
-  readonly onUnknownAcl: (path: string) => void
+type DifferenceOptions = {
+  readonly isSameList?: AclComparison
+  /** Called for a node whose list a snapshot uses without defining it. Such a list is no difference. */
+  readonly onUnknownAcl?: (path: string) => void
 }
 
 export const isSameBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean => {
@@ -76,13 +72,17 @@ const isUndefinedAt = (cache: AclCache, index: number): boolean =>
  * Compares the access control lists of two trees, and remembers the results, because many nodes use the same list. The result is null if the
  * lists cannot be compared.
  */
-const aclComparison = (one: AclCache, other: AclCache, exact?: Exactness): ((index: number, otherIndex: number) => boolean | null) => {
+const aclComparison = (
+  one: AclCache,
+  other: AclCache,
+  isSameList: AclComparison,
+): ((index: number, otherIndex: number) => boolean | null) => {
   const known = new Map<string, boolean | null>()
   const compare = (index: number, otherIndex: number): boolean | null => {
     const [list, otherList] = [parsedAt(one, index).list, parsedAt(other, otherIndex).list]
-    if (list !== null && otherList !== null) return (exact?.isSameList ?? isEqualAcl)(list, otherList)
+    if (list !== null && otherList !== null) return isSameList(list, otherList)
     // A list is null if a snapshot uses it without defining it, or if it contains text that is not UTF-8.
-    if (exact === undefined || isUndefinedAt(one, index) || isUndefinedAt(other, otherIndex)) return null
+    if (isUndefinedAt(one, index) || isUndefinedAt(other, otherIndex)) return null
     return list === otherList && isSameBytes(bytesAt(one, index), bytesAt(other, otherIndex))
   }
   return (index, otherIndex) => {
@@ -99,12 +99,13 @@ const aclComparison = (one: AclCache, other: AclCache, exact?: Exactness): ((ind
 const counterpart = (tree: Tree, path: Uint8Array, other: Tree, row: number): number =>
   path.length === 0 ? other.root : find(other.table, other.heap, tree.table.rows[row + Row.pathCrc] as number, path, 0, path.length)
 
-/**
- * The nodes that differ. Parents come before their children; otherwise the order is arbitrary. Without `exact`, data is compared by its
- * length and CRC, and a list that cannot be decoded is no difference.
- */
-export function* differencesOf(one: Tree, other: Tree, exact?: Exactness): Generator<NodeDifference, void, undefined> {
-  const sameAcl = aclComparison(one.acls, other.acls, exact)
+/** The nodes that differ. Parents come before their children; otherwise the order is arbitrary. */
+export function* differencesOf(
+  one: Tree,
+  other: Tree,
+  { isSameList = isEqualAcl, onUnknownAcl }: DifferenceOptions = {},
+): Generator<NodeDifference, void, undefined> {
+  const sameAcl = aclComparison(one.acls, other.acls, isSameList)
   const { rows } = one.table
   for (let row = one.root; row !== Row.none; row = nextBelow(rows, one.root, row)) {
     const path = pathView(one, row)
@@ -118,10 +119,10 @@ export function* differencesOf(one: Tree, other: Tree, exact?: Exactness): Gener
     const fields = new Set<NodeField>()
     for (const [name, at, count] of fieldsInRow)
       for (let index = at; index < at + count; index += 1) if (rows[row + index] !== others[found + index]) fields.add(name)
-    if (exact !== undefined && !isSameBytes(dataView(one, row), dataView(other, found))) fields.add("data")
+    if (!isSameBytes(dataView(one, row), dataView(other, found))) fields.add("data")
     const isSameAcl = sameAcl(rows[row + Row.acl] as number, others[found + Row.acl] as number)
     if (isSameAcl === false) fields.add("acl")
-    else if (isSameAcl === null) exact?.onUnknownAcl(pathTextAt(one, row))
+    else if (isSameAcl === null) onUnknownAcl?.(pathTextAt(one, row))
     if (fields.size > 0) yield { path: pathTextAt(one, row), kind: "changed", fields: [...fields] }
   }
   const { rows: others } = other.table

@@ -33,6 +33,11 @@ it("a fingerprint includes the limits of quotas, which ZooKeeper's digest exclud
   expect(compared(treeWith(5), treeWith(6))).toEqual([false, 1])
 })
 
+it("data with the same length and CRC is a difference", () => {
+  const withData = (hex: string): Tree => treeOf([["/a", Buffer.from(hex, "hex"), openAcl]])
+  expect([...differencesOf(withData("0000000000"), withData("410671db01"))]).toEqual([{ path: "/a", kind: "changed", fields: ["data"] }])
+})
+
 it("a fingerprint excludes the configuration, which each server writes itself", () => {
   const [one, other] = [treeWith(5), treeWith(5)]
   setConfiguration(one, Buffer.from("version=0"), { epoch: 0, counter: 0 }, 7n)
