@@ -1,6 +1,9 @@
 /** Access to the files of a server, which may be running. Never writes to these files. */
 import { type Ensemble } from "../base/ensemble.ts"
-import { type FileNames, type FileReading } from "../store/storage/directory.ts"
+import * as Zxid from "../base/zxid.ts"
+import { type FileNames, type FileReading, logsIn, snapshotsIn } from "../store/storage/directory.ts"
+import { epochRecordsIn } from "../store/storage/epoch-record.ts"
+import { recordsIn } from "../store/storage/log-record.ts"
 import type { ServerFacts } from "./server-facts.ts"
 
 /** The members in the configuration of a server. */
@@ -27,6 +30,8 @@ export type Source = {
   readonly repairs?: boolean
   /** Undefined if only the data directory is known. */
   readonly configuration?: ConfigurationFacts | undefined
+  /** True if neither a zoo.cfg nor the user has named dataLogDir, so that the audit looks for logs in dataDir. */
+  readonly isLogFolderAssumed?: boolean
   /** Lists the files in version-2 of dataDir and of dataLogDir. */
   readonly list: () => FileNames
   /** Returns a text that changes whenever the server writes, creates or removes a file. */
@@ -51,3 +56,34 @@ export const mayHaveLogFolder = ({ logs: { logs }, names }: ServerFacts, { confi
 
 /** True if a recorded log is missing, but probably only because nobody has named its folder. */
 export const lacksLogFolder = (server: ServerFacts, source: Source): boolean => server.isRecorded && mayHaveLogFolder(server, source)
+
+export const nameLogFolder = "If zoo.cfg sets dataLogDir, name this folder with --log."
+
+/** The number of zxids after 0 that have a snapshot among these files. */
+export const laterSnapshotCount = (names: readonly string[]): number =>
+  new Set(snapshotsIn(names).flatMap(({ zxid }) => (Zxid.equal(zxid, Zxid.zero) ? [] : [Zxid.format(zxid)]))).size
+
+/**
+ * True if a directory has snapshots but no logs, and nothing shows that its server has no separate dataLogDir with logs. `all` are the servers
+ * that are audited together. `isNew` is true for a member that has never had a leader.
+ */
+export const mayLackLogs = (source: Source, all: readonly Source[], isNew = false): boolean => {
+  if (source.isLogFolderAssumed !== true) return false
+  const { names } = source.list().data
+  const [snapshots, later] = [snapshotsIn(names).length, laterSnapshotCount(names)]
+  if (snapshots === 0 || logsIn(names).length > 0) return false
+  if (recordsIn(names).length > 0) return true
+  // zoocheck records its newest log beside its epochs.
+  if (epochRecordsIn(names).length > 0) return false
+  const isBackup = snapshots === 1 && later === 1 && !names.includes("currentEpoch")
+  // A member has no logs directly after it has received a snapshot. The others then show where the ensemble keeps its logs.
+  return !isBackup && !((later === 1 || isNew) && all.some((other) => logsIn(other.list().data.names).length > 0))
+}
+
+/** Applies `mayLackLogs` to servers whose files have been read. */
+export const mayServerLackLogs = ({ source, facts: { epochs } }: Server, all: readonly Server[]): boolean =>
+  mayLackLogs(
+    source,
+    all.map((one) => one.source),
+    epochs.current?._tag === "Number" && epochs.current.value === 0,
+  )

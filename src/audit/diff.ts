@@ -3,7 +3,9 @@ import { type Verdict, verdictOf } from "../base/verdict.ts"
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { maskedAcl } from "../request/prepare/access.ts"
-import { nodeCount } from "../store/tree/content.ts"
+import { logsIn, snapshotsIn } from "../store/storage/directory.ts"
+import { recordsIn } from "../store/storage/log-record.ts"
+import { clientStat, nodeCount, type Znode, znodeAt } from "../store/tree/content.ts"
 import {
   type AclComparison,
   differencesOf,
@@ -13,8 +15,10 @@ import {
   sessionDifferences,
 } from "../store/tree/difference.ts"
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
+import { laterSnapshotCount, mayLackLogs, nameLogFolder, type Source } from "./data-folders.ts"
 import { checkLogPaths } from "./find-servers.ts"
 import { findTree, type FoundTree, isServer, type TreeOptions } from "./found-tree.ts"
+import { NotAudited } from "./not-audited.ts"
 import { sessionText } from "./transactions.ts"
 
 /** The difference of a node and of the nodes below it. */
@@ -120,15 +124,27 @@ export const diffReportOf = (first: Side, second: Side, { nodes, causes, session
 export const isSameToClients: AclComparison = (one, other) =>
   isEqualAcl(one, other) || isEqualAcl(maskedAcl(one), other) || isEqualAcl(one, maskedAcl(other))
 
+/** True if a server can report this ephemeralOwner for a node: the stored one, or 0 for a container or TTL node. */
+export const isOwnerOf = (node: Znode, reported: bigint): boolean =>
+  reported === node.stat.ephemeralOwner || reported === clientStat(node).ephemeralOwner
+
+/** True if `live` is a running ensemble that reports the ephemeralOwner that the node has in `other`. */
+const reportsOwner = (live: FoundTree, other: FoundTree, path: string): boolean => {
+  const [reported, node] = [znodeAt(live.tree, path), znodeAt(other.tree, path)]
+  return live.isLive && reported !== undefined && node !== undefined && isOwnerOf(node, reported.stat.ephemeralOwner)
+}
+
 /** Compares two trees. */
 export const compareFound = async (first: FoundTree, second: FoundTree): Promise<DiffReport> => {
   const isLive = first.isLive || second.isLive
   const hidden = [...first.hidden, ...second.hidden]
   const isHidden = (path: string): boolean => hidden.some((one) => path === one || path.startsWith(`${one}/`))
   const unknownAcls: string[] = []
-  const exact = { isSameList: isLive ? isSameToClients : isEqualAcl, onUnknownAcl: (path: string) => void unknownAcls.push(path) }
-  const nodes = [...differencesOf(first.tree, second.tree, exact)].flatMap((node): readonly NodeDifference[] => {
-    const fields = isLive ? node.fields.filter((field) => field !== "ephemeralOwner") : node.fields
+  const options = { isSameList: isLive ? isSameToClients : isEqualAcl, onUnknownAcl: (path: string) => void unknownAcls.push(path) }
+  const nodes = [...differencesOf(first.tree, second.tree, options)].flatMap((node): readonly NodeDifference[] => {
+    const fields = node.fields.filter(
+      (field) => field !== "ephemeralOwner" || !(reportsOwner(first, second, node.path) || reportsOwner(second, first, node.path)),
+    )
     return isHidden(node.path) || (node.kind === "changed" && fields.length === 0) ? [] : [{ ...node, fields }]
   })
   const sessions = isLive ? [] : sessionDifferences(first.tree, second.tree).map(sessionText)
@@ -145,6 +161,17 @@ export type DiffOptions = {
   readonly progress?: (step: string) => void
 }
 
+/** @throws NotAudited if a directory has no logs, although they may contain a part of its tree after `at` */
+const checkLogs = (source: Source, all: readonly Source[], at: Zxid.Zxid | undefined): void => {
+  const { data, log } = source.list()
+  const labels = snapshotsIn(data.names).map(({ zxid }) => zxid)
+  if (logsIn(log.names).length > 0 || (at !== undefined && labels.some((label) => Zxid.equal(label, at)))) return
+  if (recordsIn(data.names).length > 0 || laterSnapshotCount(data.names) > 1 || mayLackLogs(source, all))
+    throw new NotAudited(
+      `${source.name}: there are no logs, so the tree may lack transactions. ${nameLogFolder} Otherwise name the zoo.cfg or a snapshot instead of the directory.`,
+    )
+}
+
 /**
  * Compares the trees of two data directories, snapshots or running ensembles.
  * @throws NotAudited if a tree cannot be read
@@ -157,5 +184,8 @@ export const auditDiff = async (first: string, second: string, { at, logPaths = 
     logPath: isServer(target) ? logPaths[index] : undefined,
     progress,
   })
-  return compareFound(await findTree(first, optionsFor(first, 0)), await findTree(second, optionsFor(second, servers.length - 1)))
+  const trees = [await findTree(first, optionsFor(first, 0)), await findTree(second, optionsFor(second, servers.length - 1))] as const
+  const sources = trees.flatMap(({ source }) => source ?? [])
+  for (const source of sources) checkLogs(source, sources, at)
+  return compareFound(...trees)
 }

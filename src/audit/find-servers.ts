@@ -155,6 +155,7 @@ const locate = (
       id,
       isMember,
       repairs: autoRepair && hasOtherVoters,
+      isLogFolderAssumed: isFolder && logPath === undefined,
       list,
       fileVersions: () => attempt(folders.data, () => fileVersionsOf(folders)),
       pathOf: (name, folder = name.startsWith("log.") ? "log" : "data") => join(name === "myid" ? dataDir : folders[folder], name),

@@ -2,6 +2,7 @@
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
 import { logsIn, snapshotsIn } from "../store/storage/directory.ts"
+import { mayLackLogs } from "./data-folders.ts"
 import { findServer } from "./find-servers.ts"
 import { type HistorySummary, nodeSummary, sessionSummary } from "./history-summary.ts"
 import { type Filter, matches, readTransactions, sessionText, type Transaction } from "./transactions.ts"
@@ -71,7 +72,8 @@ export const readHistory = async (path: string, { logPath, filter = {}, visit, p
     last === undefined
       ? `there are no transactions in the logs, but there is ${newest?.name}`
       : `the logs end with ${Zxid.format(last)}, and ${newest?.name} is newer`
-  const missing = isBehind ? [...gaps, behindText] : gaps
+  const unnamed = mayLackLogs(source, []) ? ["the data directory has no logs; name the dataLogDir with --log"] : []
+  const missing = [...gaps, ...(isBehind ? [behindText] : unnamed)]
   const found = `${counted(transactions, "transaction")}.`
   const sentence = await summary?.sentence(missing.length === 0)
   const mayBeOutdated = isMember && !isFound && last !== undefined

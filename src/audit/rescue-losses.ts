@@ -1,6 +1,7 @@
 /** Lists the transactions that a rescue could not save. */
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
+import { mayServerLackLogs, type Server } from "./data-folders.ts"
 import type { Facts } from "./facts.ts"
 import { endsBefore } from "./history-comparison.ts"
 import type { LogFacts } from "./log-facts.ts"
@@ -63,7 +64,11 @@ const unknownIn = ({ logs, snapshots, missingLog }: ServerFacts, last: Zxid.Zxid
 
 /** Describes the transactions after `last` that exist in the files, but could not be saved. */
 export const lostAfter = ({ servers, ids }: Facts, last: Zxid.Zxid): Lost => {
-  const forAll = (find: (facts: ServerFacts, last: Zxid.Zxid) => readonly string[]): readonly string[] =>
-    servers.flatMap(({ facts }, position) => find(facts, last).map((text) => `server ${ids[position] ?? position + 1} has ${text}`))
-  return { lost: forAll(lostIn), possible: forAll(unknownIn) }
+  const forAll = (find: (server: Server) => readonly string[]): readonly string[] =>
+    servers.flatMap((server, position) => find(server).map((text) => `server ${ids[position] ?? position + 1} has ${text}`))
+  const unnamed = "no logs in its data directory (name its dataLogDir with --log)"
+  return {
+    lost: forAll(({ facts }) => lostIn(facts, last)),
+    possible: forAll((server) => (mayServerLackLogs(server, servers) ? [unnamed] : unknownIn(server.facts, last))),
+  }
 }

@@ -261,7 +261,7 @@ export const rescue = async (
     const accepted = facts.servers.flatMap(({ facts: { epochs } }) => (epochs.accepted?._tag === "Number" ? [epochs.accepted.value] : []))
     await disk.run(createEpochFiles(kept.last.epoch, Math.max(kept.last.epoch, ...accepted)))
     const snapshot = until === undefined ? undefined : await saveTree(to, disk)
-    const audit = await auditData([to], { progress })
+    const audit = await auditData([to], { logPaths: [to], progress })
     // The audit needs the first snapshot to check the digests in the logs. An operator could restore it by mistake.
     const first = join(folders.data, base.snapshot?.name ?? "snapshot.0")
     if (snapshot !== undefined && snapshot !== first) rmSync(first)

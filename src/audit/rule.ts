@@ -62,9 +62,9 @@ export const readWithPermission = "Run the audit as a user with permission to re
 
 /** Applies a check for a single server to all servers. */
 export const forEachServer =
-  (find: (server: Server["facts"], source: Server["source"]) => readonly Omit<Problem, "server">[]) =>
+  (find: (server: Server["facts"], source: Server["source"], all: readonly Server[]) => readonly Omit<Problem, "server">[]) =>
   ({ servers }: Facts): readonly Problem[] =>
-    servers.flatMap(({ facts, source }, server) => find(facts, source).map((problem) => ({ server, ...problem })))
+    servers.flatMap(({ facts, source }, server) => find(facts, source, servers).map((problem) => ({ server, ...problem })))
 
 /** Formats the ids of servers, such as "server 1" or "servers 1, 2 and 3". */
 export const serverList = (ids: readonly number[]): string =>

@@ -14,7 +14,7 @@ import { decodeTxn } from "../../store/tree/txn-codec.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
 import { type Versions, versionsOf } from "../../store/tree/versions.ts"
 import type { Cause } from "../causes.ts"
-import { isSameToClients } from "../diff.ts"
+import { isOwnerOf, isSameToClients } from "../diff.ts"
 import { NotAudited } from "../not-audited.ts"
 import { transactionOf } from "../transactions.ts"
 import type { Following } from "./following.ts"
@@ -59,6 +59,7 @@ const fieldsOf = (
 ): readonly NodeField[] => {
   const own = clientStat(expected)
   const fields = statFields.filter((field) => {
+    if (field === "ephemeralOwner") return !isOwnerOf(expected, stat.ephemeralOwner)
     const [one, other] = [own[field], stat[field]]
     return typeof one === "object" && typeof other === "object" ? !Zxid.equal(one, other) : one !== other
   })

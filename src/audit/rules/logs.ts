@@ -4,7 +4,7 @@ import * as Zxid from "../../base/zxid.ts"
 import { logName } from "../../store/storage/directory.ts"
 import { adjacent, isNextInEpoch } from "../../store/storage/log-entry.ts"
 import { capitalized, newData, repairOr } from "../advice.ts"
-import { lacksLogFolder, mayHaveLogFolder } from "../data-folders.ts"
+import { lacksLogFolder, mayHaveLogFolder, mayServerLackLogs, nameLogFolder } from "../data-folders.ts"
 import type { Jump } from "../history-hashes.ts"
 import { apacheRecordBytesMax, type LogFacts, type LogsFacts } from "../log-facts.ts"
 import { forEachServer, readWithPermission, replaceData, type Rule } from "../rule.ts"
@@ -95,8 +95,6 @@ const lacksLogs = ({ logs: { logs }, snapshots, isMember }: ServerFacts): boolea
 
 const checkDisk = (server: ServerFacts): string => `Check the disk. ${newData(server)}`
 
-const nameLogFolder = "If zoo.cfg sets dataLogDir, name this folder with --log."
-
 export const logRules: readonly Rule[] = [
   {
     id: "log-unreadable",
@@ -139,7 +137,7 @@ export const logRules: readonly Rule[] = [
     id: "log-missing",
     severity: "undecided",
     property: "NoGaps",
-    check: forEachServer((server, source) => {
+    check: forEachServer((server, source, all) => {
       if (lacksLogFolder(server, source))
         return [
           {
@@ -148,12 +146,12 @@ export const logRules: readonly Rule[] = [
             action: `${nameLogFolder} Otherwise name the zoo.cfg instead of the directory.`,
           },
         ]
-      if (!lacksLogs(server) || server.missingLog !== undefined) return []
+      if (server.missingLog !== undefined || !(lacksLogs(server) || mayServerLackLogs({ facts: server, source }, all))) return []
       return [
         {
           what: "there are snapshots, but no logs",
-          consequence: "The transactions between these snapshots and after them are unknown.",
-          action: `${nameLogFolder} Otherwise copy the missing logs into the folder.`,
+          consequence: "The transactions that only logs contain are unknown.",
+          action: `${nameLogFolder} Otherwise ${lacksLogs(server) ? "copy the missing logs into the folder" : "name the zoo.cfg, or repeat the data directory after --log"}.`,
         },
       ]
     }),
@@ -372,8 +370,12 @@ export const logRules: readonly Rule[] = [
     id: "log-none",
     severity: "note",
     property: "NoGaps",
-    check: forEachServer((server, source) =>
-      !mayHaveLogFolder(server, source) || server.snapshots.length === 0 || lacksLogs(server) || server.isRecorded
+    check: forEachServer((server, source, all) =>
+      !mayHaveLogFolder(server, source) ||
+      server.snapshots.length === 0 ||
+      lacksLogs(server) ||
+      server.isRecorded ||
+      mayServerLackLogs({ facts: server, source }, all)
         ? []
         : [
             {

@@ -149,13 +149,25 @@ describe("zoocheck audit diff", () => {
     expect({ status, stderr }).toEqual({ status: 2, stderr: expect.stringContaining("cannot be recovered from these") as unknown })
   })
 
-  it("does not compare the ephemeralOwner of a running ensemble", async () => {
+  it("accepts that a running ensemble hides the ephemeralOwner of a container", async () => {
     const created = { path: "/c", acl: openAcl, parentCVersion: 1 }
     const { differences } = await compareFound(
       treeWith({ ...created, _tag: "createContainer", data: Uint8Array.of(1) }, false),
       treeWith({ ...created, _tag: "create", ephemeral: false, data: Uint8Array.of(2) }, true),
     )
     expect(differences).toMatchObject([{ path: "/c", fields: ["data"] }])
+  })
+
+  it.each([true, false])("compares the owner of an ephemeral node with a running ensemble; both running: %s", async (isLive) => {
+    const unowned = { ...creates("/a"), parentCVersion: 1 }
+    const owned = { ...unowned, ephemeral: true }
+    const container = { _tag: "createContainer", path: "/a", data: null, acl: openAcl, parentCVersion: 1 } as const
+    for (const [one, other] of [
+      [owned, unowned],
+      [unowned, owned],
+      [container, owned],
+    ] as const)
+      expect((await compareFound(treeWith(one, isLive), treeWith(other, true))).differences).toMatchObject([{ fields: ["ephemeralOwner"] }])
   })
 
   it("names the deletion between the creation of a node and the compared zxid", async () => {
