@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto"
 import { availableParallelism } from "node:os"
 import type { Cause } from "../src/explanation/cause.ts"
+import { reportedOutcome } from "../report/early-end.ts"
 import { actionUses } from "../report/action-uses.ts"
 import type { CheckOutcome, CheckResult } from "../src/explore/result.ts"
 import { formatLocation } from "../src/error.ts"
@@ -124,7 +125,8 @@ const withIdleActions = (result: CheckResult): CheckResult => {
 /** Searches all states, and prints the result. Returns the exit code. */
 const checkSpec = (spec: Spec, given: CheckArguments, printer: Printer): number => {
   const searched = searchStates(spec, given, printer)
-  const { outcome, distinct, violations } = searched.result
+  const { distinct, violations } = searched.result
+  const outcome = reportedOutcome(searched.result)
   const run = { ...searched, result: { ...withIdleActions(searched.result), outcome: outcomeFor(spec, outcome, distinct) } }
   const { hasInitialStates } = run
   // With -continue, the outcome only tells how the search has ended, and the first violation is the verdict.

@@ -1,5 +1,6 @@
 /** The exit codes of TLC. */
 import type { TlaError } from "../src/error.ts"
+import { endedEarly } from "../report/early-end.ts"
 import type { CheckOutcome } from "../src/explore/result.ts"
 import { differentTypes } from "../src/model/binding.ts"
 import { codes } from "./output/message.ts"
@@ -8,7 +9,7 @@ export const exitCodes = {
   success: 0,
   wrongArguments: 1,
   /** TLC has no such code, and ends with 0. */
-  noState: 2,
+  undecided: 2,
   assumption: 10,
   deadlock: 11,
   safety: 12,
@@ -84,6 +85,6 @@ export const exitCodeOf = (outcome: Exclude<CheckOutcome, { readonly _tag: "Fail
     case "Deadlock":
       return exitCodes.deadlock
     case "NotFinished":
-      return outcome === noState ? exitCodes.noState : exitCodes.general
+      return outcome === noState || outcome === endedEarly ? exitCodes.undecided : exitCodes.general
   }
 }

@@ -5,9 +5,9 @@ import type { Config } from "../src/config.ts"
 import type { SourceLocation } from "../src/error.ts"
 import { Model } from "../src/model/model.ts"
 import { withoutParentheses } from "../src/resolve/nodes.ts"
-import type { Symbol } from "../src/resolve/symbol.ts"
+import type { ConstantSymbol, Instance, Reference, Substituted, Symbol, VariableSymbol } from "../src/resolve/symbol.ts"
 import { modelOf, Spec } from "../src/spec.ts"
-import type { Expr, Identifier, Source, Unit } from "../src/syntax/ast.ts"
+import type { Argument, Expr, Identifier, Source, Unit } from "../src/syntax/ast.ts"
 import { sourceText } from "../src/syntax/print.ts"
 import { digestOf } from "./graph-digest.ts"
 
@@ -15,6 +15,9 @@ import { digestOf } from "./graph-digest.ts"
 export type ChangedLines = Readonly<Record<string, readonly { readonly first: number; readonly last: number; readonly column?: number }[]>>
 
 export type ChangedExpression = { readonly at: SourceLocation; readonly text: string; readonly isEvaluated: boolean }
+
+/** A condition `WF_v(A)` or `SF_v(A)`, with a digest of `A` and `v`. */
+export type Fairness = { readonly at: SourceLocation; readonly operands: string }
 
 /** A part of an action that refers to the next state. `isTaken` is true if it occurs in a step. The effect of an assignment is a part of its own. */
 export type ActionPart = {
@@ -31,6 +34,7 @@ export type ActionPart = {
 export type Probed = {
   readonly expressions: readonly ChangedExpression[]
   readonly actionParts: readonly ActionPart[]
+  readonly fairness: readonly Fairness[]
 }
 
 const expressionsIn = (unit: Unit): readonly Expr[] => {
@@ -38,6 +42,11 @@ const expressionsIn = (unit: Unit): readonly Expr[] => {
   if (unit.kind === "instance") return unit.substitutions.map(({ value }) => (value.kind === "lambda" ? value.body : value))
   return unit.kind === "operator" || unit.kind === "function" || unit.kind === "assume" ? [unit.body] : []
 }
+
+const fairnessIn = (expr: Expr): readonly Fairness[] =>
+  expr.kind === "fairness"
+    ? [{ at: expr.at, operands: syntaxDigest(children(expr)) }]
+    : [...(expr.kind === "let" ? expr.units.flatMap(expressionsIn) : []), ...children(expr)].flatMap(fairnessIn)
 
 /** The operand of `[]`, or the action of `[A]_v`. */
 const actionIn = (expr: Expr): Expr | undefined =>
@@ -47,35 +56,54 @@ const actionIn = (expr: Expr): Expr | undefined =>
       ? children(expr)[0]
       : undefined
 
-/** The bodies of the definitions that these formulas of a model refer to, directly or not. */
+/** The bodies of the definitions that these formulas of a model refer to, directly or not, and the expressions that instances substitute. */
 const usedBodies = ({ spec, config }: Model, roots: readonly (Identifier | null)[]): ReadonlySet<Expr> => {
   const used = new Set<Expr>()
-  const named = (name: string): Symbol | undefined => spec.root.entries.get(name)?.reference.symbol
-  const replacements = new Map(config.overrides.map(({ name, definition }) => [named(name), named(definition)]))
-  const use = (given: Symbol | undefined): void => {
-    const symbol = replacements.get(given) ?? given
-    if (symbol?.kind !== "definition" || symbol.body === null || used.has(symbol.body.expr)) return
-    used.add(symbol.body.expr)
-    visit(symbol.body.expr)
+  const named = (name: string): Reference | undefined => spec.root.entries.get(name)?.reference
+  const replacements = new Map(config.overrides.map(({ name, definition }) => [named(name)?.symbol, named(definition)]))
+  const add = (given: Argument): void => {
+    const body = given.kind === "lambda" ? given.body : given
+    if (used.has(body)) return
+    used.add(body)
+    visit(body)
+  }
+  // A body is visited only once, so a later instance of its module must also meet the names that are known already.
+  const [instances, declared] = [new Set<Instance>(), new Set<ConstantSymbol | VariableSymbol>()]
+  const substitute = (by: Substituted | undefined): void => (by?.kind === "argument" ? add(by.value) : by && use(by.reference))
+  const use = (given: Reference | undefined): void => {
+    const { through = [], symbol } = replacements.get(given?.symbol) ?? given ?? {}
+    for (const { instance, args } of through) {
+      args.forEach(add)
+      if (instances.has(instance)) continue
+      instances.add(instance)
+      for (const name of declared) substitute(instance.substitutions.get(name))
+    }
+    if (symbol?.kind === "definition" && symbol.body !== null) add(symbol.body.expr)
+    if ((symbol?.kind !== "constant" && symbol?.kind !== "variable") || declared.has(symbol)) return
+    declared.add(symbol)
+    for (const { substitutions } of instances) substitute(substitutions.get(symbol))
   }
   const visit = (expr: Expr): void => {
-    use(spec.resolution.reference(expr)?.symbol)
+    use(spec.resolution.reference(expr) ?? undefined)
     children(expr).forEach(visit)
   }
   for (const root of roots) if (root !== null) use(named(root.name))
   return used
 }
 
+/** A digest that ignores the layout. */
+const syntaxDigest = (exprs: readonly Expr[]): string =>
+  digestOf(JSON.stringify(exprs, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)))
+
+/** A digest of a formula of the configuration, with all definitions that it uses. */
+export const formulaDigest = (spec: Spec, formula: Identifier | null): string => syntaxDigest([...usedBodies(modelOf(spec), [formula])])
+
 /**
  * A digest of each check of a configuration, which covers all definitions that the check uses, but not their layout. Changed lines cannot
  * replace it, because a removed conjunct or a replacement in the configuration leaves none in the formula.
  */
 export const checkDigests = (spec: Spec, { invariants, properties, checkDeadlock }: Config): Readonly<Record<string, string>> => {
-  const checkDigest = (check: Identifier): string => {
-    const bodies = [...usedBodies(modelOf(spec), [check])]
-    return digestOf(JSON.stringify(bodies, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)))
-  }
-  const digests = Object.fromEntries([...invariants, ...properties].map((check) => [check.name, checkDigest(check)]))
+  const digests = Object.fromEntries([...invariants, ...properties].map((check) => [check.name, formulaDigest(spec, check)]))
   return checkDeadlock === false ? digests : { ...digests, Deadlock: "" }
 }
 
@@ -143,6 +171,7 @@ export const withProbes = (plain: Spec, changed: ChangedLines): { readonly spec:
   const probed = (): Probed => ({
     expressions: bodies.flatMap(({ body, unit, source }) => list(body, source, unit.kind === "instance" || used.has(body))),
     actionParts: bodies.flatMap(({ body, source, definition }) => partsIn(body, source, definition)),
+    fairness: bodies.flatMap(({ body }) => fairnessIn(body)),
   })
   return { spec, probed }
 }

@@ -74,7 +74,7 @@ export const concernedAmong = (
   selected: readonly Model[],
   { used, unused, proofs, affected, concerned }: Changes,
   hasMutants: boolean,
-): { readonly chosen: readonly Model[]; readonly skipped: readonly Model[]; readonly notes: readonly string[] } => {
+): { readonly chosen: readonly Model[]; readonly notes: readonly string[] } => {
   if (used.length + unused.length === 0)
     throw new Error("no module or configuration has changed; --since COMMIT compares with an earlier commit")
   const candidates = concerned.filter((model) => selected.includes(model))
@@ -94,5 +94,5 @@ export const concernedAmong = (
         ]),
   ]
   if (chosen.length === 0) throw new Error(["the changes concern none of the selected models", ...notes].join("\n"))
-  return { chosen, skipped, notes }
+  return { chosen, notes }
 }

@@ -17,13 +17,14 @@ import { engineNames, type Engine, type EngineName, type Job } from "../engines/
 import { counterexampleLines } from "./counterexample.ts"
 import { type EditEffect, effectGaps, effectLines, examineEdit } from "./effect.ts"
 import { flags, type Input, ownManifest } from "./flags.ts"
+import { withCheckedBounds } from "./guarantees.ts"
 import { idleActions } from "./idle-actions.ts"
 import { differencesInCounts, differencesInVerdict, judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
 import { defaultMemoryMiB, defaultMemoryShare, runJob, runPlan } from "./run.ts"
-import { scopeOf } from "./scope.ts"
+import { refutingModels, scopeOf } from "./scope.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
@@ -63,6 +64,17 @@ const missingFiles = (models: readonly Model[], specDirectory: string): readonly
 
 const missingFolders = (library: readonly string[], specDirectory: string): readonly string[] =>
   library.filter((folder) => !existsSync(`${join(specDirectory, folder)}/`)).map((folder) => `library: the folder ${folder} does not exist`)
+
+const engineMakers = (reproduce: Parameters<typeof embeddedEngine>[0]): Readonly<Record<EngineName, () => Engine>> => ({
+  embedded: () => embeddedEngine(reproduce),
+  tlc: () => tlcEngine(process.env),
+  docker: () => dockerEngine(dirname(ownManifest)),
+})
+
+const unassigned = (models: readonly Model[], engines: readonly Engine[]): string[] =>
+  models
+    .filter((model) => !engines.some(({ name }) => isAssigned(model, name)))
+    .map((model) => `Not checked: ${model.model}, which needs the engine ${model.engines.join(" or ")}.`)
 
 const limitsOf = (input: Input): Job["limits"] => ({
   maxStates: Option.getOrNull(input.maxStates),
@@ -117,11 +129,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   const suffix = manifestPath === ownManifest ? "" : ` --manifest ${shellText([manifestName])}`
   const reproduce = ({ model, engine }: Pick<Job, "model" | "engine">): string =>
     reproduceCommand(model, engine, models) + option("more", input.more) + suffix
-  const make: Readonly<Record<EngineName, () => Engine>> = {
-    embedded: () => embeddedEngine(reproduce),
-    tlc: () => tlcEngine(process.env),
-    docker: () => dockerEngine(dirname(ownManifest)),
-  }
+  const make = engineMakers(reproduce)
   const named = input.engine.filter(isEngineName)
   // Only the embedded engine can tell whether the models have exercised an edit.
   const requested = [...new Set<EngineName>(edit !== undefined && named.length > 0 ? [...named, "embedded"] : named)]
@@ -140,7 +148,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
           configText: derived.get(model),
           changedLines: edit?.lines,
           limits,
-          isExplained: (isNamed && !input.json) || model.expected.verdict === "holds",
+          isExplained: (isNamed && chosen.includes(model) && !input.json) || model.expected.verdict === "holds",
         }),
       ),
     )
@@ -173,7 +181,10 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   // A wrong change often violates many models in the same way, so only the first counterexample is shown, unless the user has named models.
   const shown = new Set<Model>()
   const show = (job: Job, result: RunResult): readonly string[] => {
-    const isWanted = isNamed ? !shown.has(job.model) : shown.size === 0 && differencesInVerdict({ ...job, result }).length > 0
+    const isWanted =
+      isNamed && chosen.includes(job.model)
+        ? !shown.has(job.model)
+        : shown.size === 0 && differencesInVerdict({ ...job, result }).length > 0
     if (!isWanted || input.json || input.html) return []
     shown.add(job.model)
     return counterexampleLines(job, result, reproduce(job), styleOf(input))
@@ -203,9 +214,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     if (tlc.readiness._tag === "Ready") outcomes.push(...(yield* run([tlc], repeated)))
   }
 
-  const gaps = outcomes
-    .filter(({ model }) => isNamed && !ready.some(({ name }) => isAssigned(model, name)))
-    .map(({ model }) => `Not checked: ${model.model}, which needs the engine ${model.engines.join(" or ")}.`)
+  const gaps = unassigned(isNamed ? chosen : [], ready)
   let effect: EditEffect | undefined
   const embedded = ready.find(({ name }) => name === "embedded")
   if (edit !== undefined && embedded !== undefined && judge(outcomes, true).verdict === "holds") {
@@ -222,14 +231,13 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     remarks.push(...effectLines(effect, edit.commit, budgets))
     gaps.push(...effectGaps(effect))
 
-    // A weakened property holds in every ordinary model, but no longer finds its mutants.
-    const edited = new Set(found.changedProperties)
-    const refuting = skipped.filter(({ expected }) => expected.property !== null && edited.has(expected.property))
-    if (refuting.length > 0 && input.more.length === 0) {
+    const refuting = refutingModels(found, scope.success, input.deep)
+    gaps.push(...unassigned(refuting, ready))
+    if (refuting.length > 0) {
       screen.write(`Checking ${counted(refuting.length, "model")} that must violate a changed property.\n`)
       outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
     }
-    const weakened = yield* attempt(() => weakenedProperties(edited, { specDirectory, library }))
+    const weakened = yield* attempt(() => weakenedProperties(new Set(found.changedProperties), { specDirectory, library }))
     gaps.push(...(Result.isSuccess(weakened) ? weakened.success : [`Not checked: an example in vacuity.json: ${weakened.failure}`]))
   } else if (edit === undefined && embedded !== undefined && judge(outcomes).unexpected.length === 0) {
     const searches = new Map(jobsOf([embedded]).map((job) => [job.model, { ...job, changedLines: {}, isGraphOnly: true }]))
@@ -248,8 +256,10 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     remarks.push(...renewed.success)
   }
 
+  const reported = edit === undefined ? withCheckedBounds(outcomes) : outcomes
   if (input.json || input.html) {
-    const page = () => outcomesPage(outcomes, judgement, { isNamed, reproduce })
+    const showsExpected = isNamed && chosen.some(({ expected }) => expected.verdict === "violated")
+    const page = () => outcomesPage(reported, judgement, { isNamed: showsExpected, reproduce })
     process.stdout.write(input.html ? page() : outcomes.map((outcome) => `${jsonLine(outcome, judgement, effect)}\n`).join(""))
     for (const line of [...judgement.changed, ...judgement.unexpected, ...judgement.unchecked, ...remarks, ...gaps])
       screen.write(`${line}\n`)
@@ -262,7 +272,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
       propertiesOf: ({ config }: Model) => checkedBy(join(specDirectory, config)),
       notes: remarks,
     }
-    process.stdout.write(`${report(outcomes, judgement, options).join("\n")}\n`)
+    process.stdout.write(`${report(reported, judgement, options).join("\n")}\n`)
   }
   return exitCodes[judgement.verdict]
 })

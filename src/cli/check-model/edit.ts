@@ -5,7 +5,8 @@ import type { ChangedLines } from "../../../packages/tla/report/changed-expressi
 import { moduleCode } from "../../../packages/tla/report/module-code.ts"
 import { changedLines } from "../changed-lines.ts"
 import type { Job } from "../engines/engine.ts"
-import { configurationText } from "../spec/configuration.ts"
+import { boundsIn, configurationText, withoutComments } from "../spec/configuration.ts"
+import { modulesOf } from "../spec/dependencies.ts"
 import type { Changes } from "./changes.ts"
 import type { Unevaluated } from "./effect.ts"
 import { textAt } from "./git.ts"
@@ -18,10 +19,30 @@ export type Edit = {
   readonly unloaded: readonly Unevaluated[]
   /** The job that searches the state graph of the commit; undefined if the commit lacks the model. */
   readonly formerJob: (job: Job) => Job | undefined
+  /** True if the edit changes a constant or a constraint of a model that the commit has. */
+  readonly changesBounds: (model: Model) => boolean
+}
+
+/** The bounds of a configuration, with the definitions that they name, such as that of `Budget <- OneCrash`, and without their layout. */
+const boundsText = (configuration: string, modules: readonly string[]): string => {
+  // The root module is the first one, and its definitions take precedence.
+  const definitions = modules.toReversed().flatMap((text) => withoutComments(text).split(/^(?=\S)/m))
+  const byName = new Map(definitions.map((text) => [/^(\w+)\s*==/.exec(text)?.[1], text]))
+  const parts = new Set(boundsIn(configuration))
+  for (const part of parts) for (const [word] of part.matchAll(/\w+/g)) parts.add(byName.get(word) ?? "")
+  return Array.from(parts, (part) => part.replaceAll(/\s/g, ""))
+    .sort()
+    .join("\n")
 }
 
 /** `chosen` are the models that will be checked. @throws Error if Git fails */
-export const editSince = (commit: string, directory: string, changes: Changes, chosen: readonly Model[]): Edit => {
+export const editSince = (
+  commit: string,
+  directory: string,
+  library: readonly string[],
+  changes: Changes,
+  chosen: readonly Model[],
+): Edit => {
   const paths = [...changes.used, ...changes.unused]
   const folder = realpathSync(directory)
   const former = new Map(paths.map((path) => [path, textAt(folder, commit, path)]))
@@ -41,13 +62,26 @@ export const editSince = (commit: string, directory: string, changes: Changes, c
     if (text === undefined) throw new Error(`${path} is new`)
     return text
   }
-  const formerJob = (job: Job): Job | undefined => {
+  const formerConfiguration = ({ config }: Model): string | undefined => {
     try {
-      const configText = configurationText(join(folder, job.model.config), read)
-      return { ...job, configText, moduleTexts, changedLines: {}, isGraphOnly: true, isExplained: false }
+      return configurationText(join(folder, config), read)
     } catch {
       return undefined
     }
+  }
+  const formerJob = (job: Job): Job | undefined => {
+    const configText = formerConfiguration(job.model)
+    return configText === undefined
+      ? undefined
+      : { ...job, configText, moduleTexts, changedLines: {}, isGraphOnly: true, isExplained: false }
+  }
+  const searchPath = library.map((one) => join(folder, one))
+  const changesBounds = (model: Model): boolean => {
+    const before = formerConfiguration(model)
+    if (before === undefined) return false
+    const modules = modulesOf(join(folder, model.spec), searchPath)
+    const formerModules = Array.from(modules, ([name, text]) => moduleTexts[name] ?? text)
+    return boundsText(before, formerModules) !== boundsText(configurationText(join(folder, model.config)), [...modules.values()])
   }
   const loaded = new Set(chosen.flatMap(changes.usedBy))
   const unloaded = [...ranges]
@@ -60,5 +94,5 @@ export const editSince = (commit: string, directory: string, changes: Changes, c
         text: "(no checked model uses this file)",
       })),
     )
-  return { commit, lines: byModule(ranges), unloaded, formerJob }
+  return { commit, lines: byModule(ranges), unloaded, formerJob, changesBounds }
 }

@@ -20,6 +20,8 @@ export type EditEffect = {
   readonly dropped: readonly { readonly property: string; readonly models: readonly string[] }[]
   /** The checked invariants and properties that are new, or use a changed definition. */
   readonly changedProperties: readonly string[]
+  /** The liveness properties whose SPECIFICATION has changed. A stronger assumption weakens them, although their text stays. */
+  readonly changedLiveness: readonly string[]
   /** True if all checked models have the states and steps that they had before the edit; null if that is unknown. */
   readonly sameGraphs: boolean | null
   /** A model whose state graph has changed. */
@@ -98,8 +100,6 @@ export const examineEdit = Effect.fnUntraced(function* (
   searchFormer: (model: Model) => Effect.Effect<RunResult | undefined>,
 ): Effect.fn.Return<Omit<EditEffect, "next">> {
   const results = outcomes.map(({ result }) => result)
-  const expressions = results.flatMap(({ edit }) => edit?.expressions ?? [])
-  const unevaluated = outermost(missedByAll(expressions, ({ isEvaluated }) => isEvaluated))
   const complete = outcomes.filter(({ result }) => result.verdict === "holds" && result.edit !== undefined)
   const compare = ({ model, result }: Outcome) =>
     Effect.map(searchFormer(model), (former) => ({
@@ -110,6 +110,15 @@ export const examineEdit = Effect.fnUntraced(function* (
     }))
   const pairs = yield* Effect.forEach(complete, compare, { concurrency: workers })
   const changedModel = pairs.find(({ isSame }) => isSame === false)?.name ?? null
+
+  // The liveness check evaluates a fairness condition only as far as needed, so an unchanged one in a changed line is no gap.
+  const keptFairness = pairs.flatMap(({ now, before }) =>
+    now.fairness.filter(({ at, operands }) => before?.fairness.some((old) => old.at.file === at.file && old.operands === operands)),
+  )
+  const expressions = results.flatMap(({ edit }) => edit?.expressions ?? [])
+  const unevaluated = outermost(missedByAll(expressions, ({ isEvaluated }) => isEvaluated)).filter(
+    (one) => !keptFairness.some(({ at }) => isIn(one.at, at) && !isIn(at, one.at)),
+  )
 
   const taken = partsIn(results).filter(({ isTaken }) => isTaken)
   const untaken = missedByAll(partsIn(results), ({ isTaken }) => isTaken)
@@ -142,6 +151,7 @@ export const examineEdit = Effect.fnUntraced(function* (
       models: dropped.filter((one) => one.property === property).map(({ name }) => name),
     })),
     changedProperties: [...new Set(changedProperties)],
+    changedLiveness: [...new Set(pairs.flatMap(({ now, before }) => (now.specification === before?.specification ? [] : now.liveness)))],
     sameGraphs: changedModel !== null ? false : pairs.length > 0 && pairs.every(({ isSame }) => isSame === true) ? true : null,
     changedModel,
   }

@@ -1,7 +1,14 @@
 /** Lists the properties that hold in each module, and the bounds within which they were checked. */
 import { wrapped } from "../../../packages/viewer/lines.ts"
-import type { Outcome } from "./judge.ts"
-import type { Model } from "./manifest.ts"
+import { differencesInCounts, type Outcome } from "./judge.ts"
+import { type Model, withoutDescription } from "./manifest.ts"
+
+/** Without a commit to compare with, other counts are the only sign that the manifest describes other bounds. */
+export const withCheckedBounds = (outcomes: readonly Outcome[]): readonly Outcome[] => {
+  const recounted = outcomes.filter((one) => differencesInCounts(one).length > 0)
+  const described = new Map(recounted.map(({ model }) => [model, withoutDescription(model)]))
+  return outcomes.map((one) => ({ ...one, model: described.get(one.model) ?? one.model }))
+}
 
 /** The shortest text for the difference between the properties of a model and those that its module lists. */
 const deviation = (own: readonly string[], usual: readonly string[]): string => {

@@ -52,6 +52,12 @@ export type Manifest = typeof ManifestSchema.Type
 /** True for a model that shows guarantees of the protocol. The others test the checks, or show the limits of the guarantees. */
 export const isOrdinary = ({ mutant, expected }: Model): boolean => mutant === null && expected.verdict === "holds"
 
+/** A model for reports, if its bounds may differ from their description in the manifest. The mention of `--more` stays. */
+export const withoutDescription = (model: Model): Model => ({
+  ...model,
+  bounds: `the constants in ${model.config} (the manifest's description may be outdated)${/; --more .*/.exec(model.bounds)?.[0] ?? ""}`,
+})
+
 /** Formats a manifest with one line for each model, so that a search or a diff shows a model's name together with its counts. */
 export const manifestText = (manifest: Manifest): string => {
   const lists = Object.entries(manifest).map(

@@ -4,15 +4,16 @@ import type { Job } from "../engines/engine.ts"
 import { type Budget, budgetReader, namesOf, raisedAmong, raisedJob } from "./budgets.ts"
 import { changesSince, concernedAmong } from "./changes.ts"
 import { type Edit, editSince } from "./edit.ts"
+import type { EditEffect } from "./effect.ts"
 import type { Input } from "./flags.ts"
-import { isOrdinary, type Model } from "./manifest.ts"
+import { isOrdinary, type Model, withoutDescription } from "./manifest.ts"
 import { inOrder } from "./selection.ts"
 
 type Scope = {
   /** The models to check, in the order of the manifest, and in the order of their start. */
   readonly chosen: readonly Model[]
   readonly order: readonly Model[]
-  /** The concerned models that were left out, because they are not ordinary. */
+  /** The concerned models that were left out, although they must violate a property. They need not be selected. */
   readonly skipped: readonly Model[]
   /** Notes about everything that stays unchecked. */
   readonly notes: readonly string[]
@@ -35,15 +36,16 @@ export const scopeOf = async (
   const isNamed = names.length > 0
   const commit = Option.getOrElse(since, () => (changed ? "HEAD" : null))
   const changes = commit === null ? null : changesSince(commit, all, specDirectory, library)
-  const usual =
-    changes === null ? { chosen: inOrder(selected), skipped: [], notes: [] } : concernedAmong(selected, changes, update || isNamed)
+  const usual = changes === null ? { chosen: inOrder(selected), notes: [] } : concernedAmong(selected, changes, update || isNamed)
   const budgetsOf = budgetReader(specDirectory, library)
   // With higher budgets, a mutant can violate another property than the expected one.
   const { raised, notes } =
     more.length === 0
       ? { raised: new Map(usual.chosen.map((model) => [model, model])), notes: [] }
       : await raisedAmong(isNamed ? usual.chosen : usual.chosen.filter(isOrdinary), more, budgetsOf, isNamed)
-  const chosen = selected.flatMap((model) => raised.get(model) ?? [])
+  const edit = commit === null || changes === null ? undefined : editSince(commit, specDirectory, library, changes, [...raised.keys()])
+  const checked = new Map(Array.from(raised, ([model, copy]) => [model, edit?.changesBounds(model) ? withoutDescription(copy) : copy]))
+  const chosen = selected.flatMap((model) => checked.get(model) ?? [])
   const readBudgets = async (): Promise<ReadonlyMap<Model, readonly Budget[]>> => {
     const budgets = new Map<Model, readonly Budget[]>()
     for (const model of chosen) budgets.set(model, await budgetsOf(model))
@@ -52,11 +54,26 @@ export const scopeOf = async (
   const budgets = more.length === 0 ? undefined : await readBudgets()
   return {
     chosen,
-    skipped: usual.skipped,
-    order: [...raised.values()],
+    skipped: changes?.concerned.filter((model) => model.expected.property !== null && !raised.has(model)) ?? [],
+    order: [...checked.values()],
     notes: [...usual.notes, ...notes],
-    edit: commit === null || changes === null ? undefined : editSince(commit, specDirectory, changes, chosen),
+    edit,
     raise: (job) => (budgets === undefined ? job : raisedJob(job, budgets.get(job.model) ?? [], more)),
     budgetNames: async () => namesOf([...(await readBudgets()).values()].flat()),
   }
 }
+
+/** The skipped models that must violate a changed property. A weakened property holds in every ordinary model, so only these can show it. */
+export const refutingModels = (
+  { changedProperties, changedLiveness }: Pick<EditEffect, "changedProperties" | "changedLiveness">,
+  { chosen, skipped }: Scope,
+  deep: boolean,
+): readonly Model[] =>
+  [...new Set([...changedProperties, ...changedLiveness])].flatMap((property) => {
+    const refutes = ({ expected }: Model): boolean => expected.property === property
+    const all = skipped.filter(refutes)
+    const quick = all.filter(({ profile }) => profile === "quick")
+    // Each edit of an action changes the SPECIFICATION, which is too common for a deep search.
+    const needsDeep = changedProperties.includes(property) && quick.length === 0 && !chosen.some(refutes)
+    return deep || needsDeep ? all : quick
+  })

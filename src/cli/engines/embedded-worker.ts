@@ -6,6 +6,7 @@ import { parentPort } from "node:worker_threads"
 import type { ChangedLines } from "../../../packages/tla/report/changed-expressions.ts"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { actionUses } from "../../../packages/tla/report/action-uses.ts"
+import { reportedOutcome } from "../../../packages/tla/report/early-end.ts"
 import type { CheckOptions, CheckOutcome, ExplainedResult } from "../../../packages/tla/src/index.ts"
 
 /** A message to the thread: one model to check. */
@@ -68,7 +69,7 @@ const detailsOf = (outcome: CheckOutcome): VerdictDetails => {
 }
 
 const resultOf = (check: ExplainedResult): RunResult => {
-  const finding = detailsOf(check.outcome)
+  const finding = detailsOf(reportedOutcome(check))
   const states = check.trace.map((step) => ({
     action: step.action,
     parameters: step.parameters.map(({ name, value }) => ({ name, value })),

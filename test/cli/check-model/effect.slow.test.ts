@@ -1,9 +1,11 @@
 /** `--more`, and the report of `--changed` about the effect of an edit, in a repository with a small specification. */
+import { spawnSync } from "node:child_process"
 import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { checkModel, commitAll, scratch } from "../fake-program.ts"
 import { model } from "../outcomes.ts"
+import { executable } from "../zk-server/process.ts"
 
 const counter = String.raw`---- MODULE Counter ----
 EXTENDS Naturals
@@ -37,6 +39,12 @@ const repository = () => {
   return {
     path,
     check,
+    addMutant: (property: string, replacement: string, profile = "quick") => {
+      const violated = { verdict: "violated", property, distinct: null, diameter: null }
+      const mutant = { ...entry, model: "jump", config: "jump.cfg", mutant: "Jump", profile, expected: violated }
+      writeFileSync(path("manifest.json"), JSON.stringify({ models: [entry, mutant] }))
+      writeFileSync(path("jump.cfg"), `EXTENDS counter.cfg\nCONSTANTS\n${replacement}\n`)
+    },
     json: (args: string): unknown => JSON.parse(check(`${args} --json`).stdout),
     edit: (from: string, to: string, file = "Counter.tla") => writeFileSync(path(file), readFileSync(path(file), "utf8").replace(from, to)),
   }
@@ -133,24 +141,84 @@ describe("check:model --changed", () => {
     expect(check("--changed").code).toBe(2)
   })
 
-  it("checks the mutants of a changed property", () => {
-    const { path, check, edit } = repository()
-    const { models } = JSON.parse(readFileSync(path("manifest.json"), "utf8")) as { readonly models: readonly object[] }
-    const expected = { verdict: "violated", property: "Small", distinct: null, diameter: 2 }
-    writeFileSync(
-      path("manifest.json"),
-      JSON.stringify({ models: [...models, { ...models[0], model: "jump", config: "jump.cfg", mutant: "Jump", expected }] }),
-    )
-    writeFileSync(path("jump.cfg"), "EXTENDS counter.cfg\nCONSTANTS\nWrite <- Jump\n")
+  it.each(["--changed", "--changed --more txns", "--changed --model counter"])("checks the mutants of a changed property: %s", (args) => {
+    const { path, check, edit, addMutant } = repository()
+    addMutant("Small", "Write <- Jump")
     edit("====", "Jump == x' = 3 /\\ UNCHANGED crashes\n====")
     commitAll(path("."))
     edit("x <= MaxWrites", "x < MaxWrites + 1")
-    expect(check("--changed").code).toBe(0)
+    expect(check(args)).toMatchObject({ code: 0, stdout: expect.not.stringContaining("Small is violated") })
     edit("MaxWrites + 1", "MaxWrites + 2")
-    expect(check("--changed")).toMatchObject({
+    expect(check(args)).toMatchObject({
       code: 1,
       stdout: expect.stringContaining("jump (embedded): verdict holds, expected violated"),
     })
+  })
+
+  it("checks a deep mutant if the changed property has no quick one", () => {
+    const { path, check, edit, addMutant } = repository()
+    addMutant("Small", "Write <- Jump", "deep")
+    edit("====", "Jump == x' = 3 /\\ UNCHANGED crashes\n====")
+    commitAll(path("."))
+    edit("x <= MaxWrites", "x <= MaxWrites + 1")
+    expect(check("--changed").code).toBe(1)
+  })
+
+  it("counts another mapping of an instance as a changed property", () => {
+    const { path, json, edit } = repository()
+    writeFileSync(path("Limit.tla"), "---- MODULE Limit ----\nEXTENDS Naturals\nVARIABLES a, b\nHolds == a <= b + 2\n====\n")
+    edit("Small == x <= MaxWrites", "L == INSTANCE Limit WITH a <- x, b <- crashes\nSmall == L!Holds")
+    commitAll(path("."))
+    edit("a <- x, b <- crashes", "b <- x, a <- crashes")
+    expect(json("--changed")).toMatchObject({ edit: { changedProperties: ["Small"] } })
+  })
+
+  describe("with a liveness property", () => {
+    const live = () => {
+      const made = repository()
+      made.edit("]_vars", "]_vars /\\ WF_vars(Write) /\\ WF_vars(Crash /\\ x > 0)")
+      made.edit("====", "Ends == <>(x = MaxWrites)\nJump == x < MaxWrites /\\ x' \\in {0, x + 1} /\\ UNCHANGED crashes\n====")
+      made.edit("INVARIANT", "PROPERTY Ends\nINVARIANT", "counter.cfg")
+      made.addMutant("Ends", "Write <- Jump")
+      commitAll(made.path("."))
+      return made
+    }
+
+    it("checks its mutants after an edit of the fairness", () => {
+      const { check, edit } = live()
+      edit("WF_vars(Write)", "<>[](x = MaxWrites)")
+      expect(check("--changed")).toMatchObject({ code: 1, stdout: expect.stringContaining("jump (embedded): verdict holds") })
+    })
+
+    it("is undecided if no behaviour is fair", () => {
+      const { check, edit } = live()
+      edit("WF_vars(Write)", "WF_vars(Write) /\\ []<>(x = 0)")
+      expect(check("--changed")).toMatchObject({ code: 2, stdout: expect.stringContaining("no behaviour satisfies") })
+    })
+
+    it("names the unevaluated parts of a fairness condition only if they have changed", () => {
+      const { check, edit } = live()
+      edit("WF_vars(Write)", "SF_vars(Write)")
+      expect(check("--changed").code).toBe(0)
+      edit("x > 0", "x > 1")
+      expect(check("--changed")).toMatchObject({ code: 2, stdout: expect.stringContaining("x > 1") })
+    })
+  })
+
+  it.each([
+    ["--changed", "MaxWrites = 2", "MaxWrites = 1", "counter.cfg", false],
+    ["--changed --more txns", "cut |-> 0", "cut |-> 1", "Counter.tla", false],
+    ["--more crash --changed", "x' = x + 1", "x' = MaxWrites", "Counter.tla", true],
+    ["--update", "crash |-> 0", "crash |-> 1", "Counter.tla", false],
+  ])("states the manifest's bounds only if they still apply: %s", (args, from, to, file, isStated) => {
+    const { check, edit } = repository()
+    edit(from, to, file)
+    const { code, stdout } = check(args)
+    expect([code, stdout.includes(model({}).bounds), stdout.includes("the constants in counter.cfg")], stdout).toEqual([
+      0,
+      isStated,
+      !isStated,
+    ])
   })
 
   it.each([
@@ -217,6 +285,17 @@ it("check:model is undecided if no model takes an action", () => {
     code: 2,
     stdout: expect.stringContaining("no model takes the action Crash"),
   })
+})
+
+it("a search that the specification ends early is not finished", () => {
+  const { path, json, edit } = repository()
+  edit("x <= MaxWrites", 'x = 1 => TLCSet("exit", TRUE)')
+  edit("Naturals", "Naturals, TLC")
+  expect(json("--model counter")).toMatchObject({ verdict: "not finished", run: { verdict: "undecided" } })
+  const { status, stdout } = spawnSync(executable, ["tla", "-json", "-config", path("counter.cfg"), path("Counter.tla")], {
+    encoding: "utf8",
+  })
+  expect([status, JSON.parse(stdout)]).toMatchObject([2, { verdict: "not finished" }])
 })
 
 describe("check:model --more", () => {

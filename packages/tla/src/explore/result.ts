@@ -122,6 +122,8 @@ export type CheckOptions = {
    * reported violations.
    */
   readonly onViolated?: (name: string, states: number) => void
+  /** True if temporal properties only hold when some behaviour satisfies the SPECIFICATION. This costs one more search for cycles. */
+  readonly needsFairBehavior?: boolean
   /** Called once, with the number of distinct initial states, before the search for their successors. */
   readonly onInitialStates?: (distinct: number) => void
   /** Called with each initial state and each step within the constraints, also if it leads to a known state. */

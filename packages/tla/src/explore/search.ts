@@ -195,7 +195,13 @@ export class Search implements ThreadSearch {
     const exceeded = maxStates !== undefined && counts.distinct > maxStates ? this.#guard.limitReached(this.#options, counts, false) : null
     if (exceeded !== null) return exceeded
     this.#lasso = this.#liveness?.check(found, this.#guard, counts) ?? null
-    return this.#lassoOutcome
+    const { temporal } = this.model.roles
+    if (this.#lasso !== null || this.#options.needsFairBehavior !== true || !temporal?.fairness.length) return this.#lassoOutcome
+    // Every fair behaviour violates FALSE.
+    const never = new Liveness(this.model, { ...temporal, properties: [{ name: "FALSE", formula: { kind: "or", items: [] } }] })
+    return never.check(found, this.#guard, counts) === null
+      ? { _tag: "NotFinished", reason: "no behaviour satisfies the SPECIFICATION, so every liveness property holds" }
+      : null
   }
 
   /** Checks the temporal properties in the expanded states, if it is time. With `onViolated`, they are only checked at the end. */
