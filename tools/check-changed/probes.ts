@@ -114,12 +114,11 @@ export const probed = (file: string, before: string, after: string): Probed | un
   const loading: Region = { start: 0, end: after.length, at: after.length, open: (call) => `\n;${call}`, close: "" }
   const innermost = (offset: number): Region => regions.findLast((region) => contains(region, offset)) ?? loading
   const idOf = (region: Region): string => `${file}:${regions.indexOf(region)}`
-  /** Loading a module says nothing about a constant, so one of its uses must run. */
+  /** Loading a module says nothing about a constant, so one of its uses in this module must run, if it has any. */
   const usesOf = (offset: number): readonly Region[] => {
     const names = constantsOf(statements.find((statement) => contains(statement, offset)))
     const uses = tokens.filter(({ text }) => names.includes(text)).map(({ start }) => innermost(start))
-    const isExported = statements.some((statement) => contains(statement, offset) && statement.type.startsWith("Export"))
-    return isExported || uses.filter((use) => use === loading).length > names.length ? [] : uses.filter((use) => use !== loading)
+    return uses.filter((use) => use === loading).length > names.length ? [] : uses.filter((use) => use !== loading)
   }
 
   const offsets = changed.map((index) => Math.floor(tokens[index]?.start ?? 0))

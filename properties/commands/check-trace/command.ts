@@ -112,8 +112,11 @@ const open = (file: string): TraceFile => {
   return (protocol === "zab" ? openZabTrace : protocol === "sessions" ? openSessionTrace : openTrace)(file, bytes)
 }
 
+const ofEnvironment = new Set(["Start", "Crash", "PowerLoss", "Cut", "Heal", "Lose"])
+
 const hasStep = (trace: TraceFile): boolean => {
-  for (const { text } of trace.events()) if ((JSON.parse(text) as { readonly action?: string }).action !== "Start") return true
+  for (const { text } of trace.events())
+    if (!ofEnvironment.has((JSON.parse(text) as { readonly action?: string }).action ?? "")) return true
   return false
 }
 
@@ -125,7 +128,7 @@ const check = async (file: string, engine: EngineName, missing: number): Promise
     throw new TraceError(file, 1, "--missing needs a closed trace, which contains the steps of all servers")
   const result = engine === "tlc" ? await withTlc(trace, missing) : withCore(trace, await withEmbedded(trace, missing))
   return result.verdict === "allowed" && !hasStep(trace)
-    ? refused(`${file}: the servers only start, and take no step of the protocol`)
+    ? refused(`${file}: the servers only start or fail, and take no step of the protocol`)
     : result
 }
 

@@ -239,7 +239,7 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
         tally.steps += steps
         return mutant !== undefined && mutant === stored.mutant ? [wantedViolation({ mutant, property: stored.property })] : missing
       }
-      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show))).then((finding) => {
+      return withProgress((show) => repeated(run, startTimekeeper(options.shrinkSeconds, show), options)).then((finding) => {
         tally.steps += finding?.events.length ?? 0
         return { run: file, finding, missing: finding === undefined ? missingOf() : [] }
       })

@@ -1,6 +1,7 @@
 /** The violating runs of random walks: shortened, stored, and repeated. */
 import { Random } from "../../../src/base/random.ts"
-import { notNext, shortenedDifference } from "../conformance.ts"
+import { anySafety, notNext, shortenedDifference } from "../conformance.ts"
+import { mustBeEqual } from "./results.ts"
 import { fileOfRun, keepLongRun, keepRun, type Kept, readFindings } from "../corpus.ts"
 import type { Counterexample } from "../falsify.ts"
 import type { Tested } from "../replay.ts"
@@ -146,21 +147,29 @@ export const findingsOf = <World, Event, Constants, Options extends RunOptions, 
   const violatesAgain = async (finding: Found): Promise<boolean> =>
     finding.property !== notNext && (await (await attemptFor(beginningOf(finding), finding.property))(finding.events)) !== undefined
 
-  /** The first violation of any property in a stored run. Another implementation may have violations that its user accepts. */
-  const anyViolation = async (finding: Found): Promise<Found | undefined> => {
-    if (finding.subject !== undefined) return undefined
+  /** The first violation of any safety property in a stored run, apart from the `accepted` ones. */
+  const anyViolation = async (finding: Found, accepted: readonly string[] | undefined): Promise<Found | undefined> => {
     const first = beginningOf(finding)
-    const judge = (await walk.judges(first, undefined))()
+    const judge = (await walk.judges(first, undefined, accepted))()
     let property: string | undefined
     const { events } = played(take, first, finding.events, (_, world) => (property = judge(world)) !== undefined)
     return property === undefined ? undefined : { ...finding, property, events }
   }
 
-  /** Repeats a stored run. Returns undefined if it no longer violates its property, nor another one. */
-  const repeated = async (finding: Found, timekeeper?: Timekeeper): Promise<Found | undefined> => {
-    if (finding.property !== notNext) return (await violatesAgain(finding)) ? finding : anyViolation(finding)
-    const rejection = await shortenedRejection(finding, timekeeper)
-    return rejection === undefined ? anyViolation(finding) : { ...finding, ...rejection }
+  /** Repeats a stored run. Returns undefined if it violates neither its property, nor one that the options select, nor another one. */
+  const repeated = async (finding: Found, timekeeper?: Timekeeper, options?: RunOptions): Promise<Found | undefined> => {
+    const { only, equalSteps, acceptedNames } = options ?? {}
+    const violating = async (property: string): Promise<Found | undefined> => {
+      const run = { ...finding, property }
+      if (property !== notNext) return (await violatesAgain(run)) ? run : undefined
+      const rejection = await shortenedRejection(run, timekeeper)
+      return rejection && { ...run, ...rejection }
+    }
+    if (only !== undefined && only !== anySafety) return violating(only)
+    const found = (await violating(finding.property)) ?? (await anyViolation(finding, acceptedNames))
+    if (found !== undefined || equalSteps !== true) return found
+    const different = await violating(notNext)
+    return different !== undefined && mustBeEqual(options!, different.action!) ? different : undefined
   }
 
   /** The actions, faults and coverage points of a run, as the report counts them. */

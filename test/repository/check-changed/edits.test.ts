@@ -48,6 +48,11 @@ it.each([
   expect(run(from, to, other).missed).toEqual([line])
 })
 
+it("an exported constant needs a use, too", () => {
+  const withCode = (code: number): string => `export const code = ${code}\nexport const codeOf = () => code\n`
+  expect(editOf("a.ts", withCode(3), withCode(0)).targets.flatMap(({ probes }) => probes)).toEqual(["a.ts:0"])
+})
+
 it("a new file runs as without its probes", () => {
   const { source: probed } = editOf("a.ts", "", source)
   const call = "\n;JSON.stringify([[-1, 0, 7, 11, 1].map((n) => kindOf(n)), pairOf(1)(2), isOdd(-3)])"

@@ -39,6 +39,13 @@ describe("the result for a subject", () => {
       { differences: [{ id: "elections/JoinsOnlyLeaders" }] },
     ])
 
+    // A stored run of another property still shows this one.
+    const misnamed = join(broken.folder, "misnamed.json")
+    writeFileSync(misnamed, JSON.stringify({ ...long, property: "TypeOK" }))
+    const replay = ["campaign", "--replay", misnamed, "--shrink-seconds", "0"]
+    expect(await zoocheck(...replay)).toMatchObject({ code: 1, out: expect.stringContaining("VIOLATED: JoinsOnlyLeaders") })
+    expect(await zoocheck(...replay, "--property", "Next")).toMatchObject({ code: 1, out: expect.stringContaining("VIOLATED: Next") })
+
     const again = [...campaign, .../--replay \d+ --path \d+/.exec(broken.out)![0].split(" ")]
     expect(await zoocheck(...again, "--equal-steps")).toMatchObject({ code: 1, out: expect.stringContaining("VIOLATED: Next") })
     expect(await zoocheck(...again, "--update-accepted")).toMatchObject({
