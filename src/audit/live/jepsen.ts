@@ -16,6 +16,7 @@ const pair = (value: Edn): readonly [Edn, Edn] | undefined => {
 }
 
 const unchanged = "nil"
+const readAtEnd = "end the test with a read, and retry it until it succeeds"
 
 /** Divides operations on several objects (`jepsen.independent`), whose values are `[key value]`. Reads show this: they begin with `[key nil]`. */
 const byKey = (operations: readonly JepsenOperation[]): ReadonlyMap<string, readonly JepsenOperation[]> => {
@@ -57,6 +58,17 @@ const checkedIn = (all: readonly JepsenOperation[]): number => {
   return checked.size
 }
 
+/** A random mix of operations usually ends with a few unread writes. This many show that the reads have stopped or keep failing. */
+const unreadWritesLimit = 100
+
+/** The gap of a history that ends with many acknowledged writes, whose loss no read or `:cas` can reveal. */
+const unreadEnd = (name: string, all: readonly JepsenOperation[]): readonly string[] => {
+  const succeeded = all.filter(hasSucceeded)
+  const readAt = succeeded.findLast(({ f }) => f !== "write")?.from ?? -1
+  const unread = succeeded.filter(({ f, to }) => f === "write" && to > readAt).length
+  return unread < unreadWritesLimit ? [] : [`no successful read follows the last ${unread} acknowledged writes to ${name}; ${readAtEnd}`]
+}
+
 const registerAction = (path: string, { f, value, line }: JepsenOperation): RegisterAction => {
   if (f === "read" || f === "write") return { _tag: f, value: textOf(value) }
   const [expected, next] = pair(value) ?? []
@@ -68,7 +80,7 @@ const judgeRegister = (path: string, name: string, all: readonly JepsenOperation
   const operations = all.filter(({ f, to, hasFailed }) => !hasFailed && (f !== "read" || to !== Number.POSITIVE_INFINITY))
   const actions = operations.map((one): Operation<RegisterAction> => ({ action: registerAction(path, one), from: one.from, to: one.to }))
   const found = findOrder(register, actions, steps)
-  if (found._tag === "ordered") return { violations: [], undecided: [] }
+  if (found._tag === "ordered") return { violations: [], undecided: unreadEnd(name, all) }
   if (found._tag === "undecided")
     return {
       violations: [],
@@ -87,7 +99,9 @@ const elementsOf = (path: string, { value, line }: JepsenOperation): readonly st
 
 /** Compares the last read with all additions, and looks in all reads for elements that were not added. */
 const judgeSet = (path: string, name: string, all: readonly JepsenOperation[]): Judgement => {
-  const additions = new Map(all.filter(({ f }) => f === "add").map((one) => [textOf(one.value), one]))
+  /** For each element, all attempts to add it, because a client can retry. */
+  const additions = new Map<string, readonly JepsenOperation[]>()
+  for (const one of all) if (one.f === "add") additions.set(textOf(one.value), [...(additions.get(textOf(one.value)) ?? []), one])
   const reads = all.filter((one) => one.f === "read" && hasSucceeded(one))
   const last = reads.at(-1)
   if (last === undefined) return { violations: [], undecided: [`${name} was never read successfully`] }
@@ -97,32 +111,36 @@ const judgeSet = (path: string, name: string, all: readonly JepsenOperation[]): 
   /** For each element, the read that ended first. */
   const seen = new Map<string, JepsenOperation>()
   for (const read of reads.toSorted((one, other) => one.to - other.to)) {
-    const elements = elementsOf(path, read)
-    const own = new Set<string>()
-    for (const element of elements) {
-      const addition = additions.get(element)
-      if (own.has(element)) report("WrittenOnce", `${element} is in the set twice`, addition, read)
-      own.add(element)
-      if (seen.has(element)) continue
-      seen.set(element, read)
-      if (addition === undefined || addition.from > read.to) report("ReadsReturnWrites", `${element} was read, but not added`, read)
-      else if (addition.hasFailed) report("WrittenOnce", `${element} was read, although its addition has failed`, addition, read)
+    const counts = new Map<string, number>()
+    for (const element of elementsOf(path, read)) {
+      const count = (counts.get(element) ?? 0) + 1
+      counts.set(element, count)
+      if (count === 1 && seen.has(element)) continue
+      const begun = additions.get(element)?.filter(({ from }) => from < read.to) ?? []
+      const possible = begun.filter(({ hasFailed }) => !hasFailed)
+      if (count === 1) seen.set(element, read)
+      // In a list, each attempt can add the element once.
+      if (count <= possible.length) continue
+      if (count > 1) report("WrittenOnce", `${element} is in the set ${count === 2 ? "twice" : `${count} times`}`, ...possible, read)
+      else if (begun.length === 0) report("ReadsReturnWrites", `${element} was read, but not added`, read)
+      else report("WrittenOnce", `${element} was read, although its addition has failed`, ...begun, read)
     }
   }
   const left = new Set(elementsOf(path, last))
   // A read at the same time as the last one can have the later state.
   const wasRead = (element: string): boolean => (seen.get(element)?.to ?? Number.POSITIVE_INFINITY) < last.from
-  for (const [element, addition] of additions)
-    if (!left.has(element) && !addition.hasFailed && (addition.to < last.from || wasRead(element)))
-      report(
-        "AcknowledgedIsKept",
-        `${element} was ${addition.to < last.from ? "added" : "read"}, but is missing in the last read`,
-        addition,
-        last,
-      )
-  // No read can reveal the loss of these additions, for example because the final read has failed.
-  const unread = [...additions].filter(([element, one]) => hasSucceeded(one) && one.to > last.from && !seen.has(element)).length
-  const gap = `${name} was not read successfully after ${counted(unread, "acknowledged addition")}; end the test with a read, and retry it until it succeeds`
+  /** The number of acknowledged elements whose loss no read can reveal, for example because the final read has failed. */
+  let unread = 0
+  for (const [element, attempts] of additions) {
+    if (left.has(element)) continue
+    const possible = attempts.filter(({ hasFailed }) => !hasFailed)
+    const added = possible.find(({ to }) => to < last.from)
+    if (added !== undefined) report("AcknowledgedIsKept", `${element} was added, but is missing in the last read`, added, last)
+    else if (possible.length > 0 && wasRead(element))
+      report("AcknowledgedIsKept", `${element} was read, but is missing in the last read`, possible[0], last)
+    else if (possible.some(hasSucceeded) && !seen.has(element)) unread += 1
+  }
+  const gap = `${name} was not read successfully after ${counted(unread, "acknowledged addition")}; ${readAtEnd}`
   return { violations, undecided: unread > 0 ? [gap] : [] }
 }
 
@@ -146,7 +164,8 @@ export const judgeJepsen = (path: string, operations: readonly JepsenOperation[]
   })
   return {
     violations: results.flatMap(({ violations }) => violations),
-    undecided: results.flatMap(({ undecided }) => undecided),
+    // A test that moves from key to key spreads its unread writes over many registers.
+    undecided: [...results.flatMap(({ undecided }) => undecided), ...(objects.size > 1 ? unreadEnd("the registers", operations) : [])],
     exercised: { "checked operations": [...objects.values()].reduce((sum, some) => sum + checkedIn(some), 0) },
     // The check of a set searches for no order.
     inapplicable: isSet ? [...notForJepsen, "LinearizableWrites"] : notForJepsen,

@@ -135,6 +135,36 @@ describe("a history of a set", () => {
     expect(await violated(read("#{1 4}"))).toEqual(["ReadsReturnWrites"])
   })
 
+  it.each([
+    [["ok", "fail"], "#{}", ["AcknowledgedIsKept"]],
+    [["ok", "info"], "#{}", ["AcknowledgedIsKept"]],
+    [["fail", "ok", "ok"], "#{}", ["AcknowledgedIsKept"]],
+    [["ok", "fail"], "#{1}", []],
+    [["info", "fail"], "#{1}", []],
+    [["info", "fail"], "#{}", []],
+    [["fail", "fail"], "#{1}", ["WrittenOnce"]],
+    [["info", "ok"], "[1 1]", []],
+    [["fail", "ok"], "[1 1]", ["WrittenOnce"]],
+    [["info", "ok"], "[1 1 1]", ["WrittenOnce"]],
+  ])("with the attempts %j to add an element, and the read %s, violates %j", async (types, value, expected) => {
+    const attempts = types.flatMap((type, process) => lines([process, "invoke", "add", "1"], [process, type, "add", "1"]))
+    expect(await violated([...attempts, ...lines([9, "invoke", "read", "nil"], [9, "ok", "read", value])].join("\n"))).toEqual(expected)
+  })
+
+  it("explains a read only by the attempts before its end", async () => {
+    const retried = (type: string) =>
+      lines(
+        [0, "invoke", "add", "1"],
+        [0, type, "add", "1"],
+        [1, "invoke", "read", "nil"],
+        [1, "ok", "read", "#{1}"],
+        [2, "invoke", "add", "1"],
+        [2, "ok", "add", "1"],
+      ).join("\n")
+    expect(await judged(retried("ok"))).toMatchObject({ violations: [], undecided: [] })
+    expect(await violated(retried("fail"))).toEqual(["WrittenOnce"])
+  })
+
   it("can have reads at the same time as the last one, which show a later state", async () => {
     const [add, readEarly, readLast] = [
       lines([0, "invoke", "add", "1"]),
@@ -158,8 +188,25 @@ describe("a history without violations", () => {
   const each = (operations: (value: number) => readonly string[]) => values.flatMap(operations)
   const [writes, additions] = [each((value) => done("ok", "write", value)), each((value) => done("ok", "add", value))]
   const wholeSet = done("ok", "read", `#{${values.join(" ")}}`)
+  const readWrites = each((value) => [...done("ok", "write", value), ...done("ok", "read", value)])
+  /** A write to the register with this key, and a read with this result. */
+  const keyed = (key: number, value: number, type: string) => [
+    ...done("ok", "write", `[${key} ${value}]`),
+    ...lines([0, "invoke", "read", `[${key} nil]`], [0, type, "read", `[${key} ${value}]`]),
+  ]
 
   it.each([
+    ["99 writes after the last read", "holds", [...readWrites, ...writes.slice(0, 2 * 99)]],
+    ["100 writes after the last read", "undecided", [...readWrites, ...writes.slice(0, 2 * 100), ...done("fail", "read", "nil")]],
+    ["a read after many unread writes", "holds", [...readWrites, ...writes, ...done("ok", "read", 119)]],
+    ["an unread write at the end of each register", "holds", each((key) => [...keyed(key, 1, "ok"), ...keyed(key, 2, "fail")])],
+    ["one register whose reads fail", "undecided", each((value) => [...keyed(0, value, "fail"), ...keyed(1, value, "ok")])],
+    ["many last registers whose reads fail", "undecided", [...each((at) => keyed(-1, at, "ok")), ...each((key) => keyed(key, 1, "fail"))]],
+    [
+      "an unread addition that is retried",
+      "undecided",
+      [...additions, ...wholeSet, ...done("ok", "add", 120), ...done("fail", "add", 120)],
+    ],
     ["only failed writes", "undecided", each((value) => done("fail", "write", value))],
     ["only failed reads", "undecided", each((value) => [...done("ok", "write", value), ...done("fail", "read", "nil")])],
     ["reads only before the writes", "undecided", [...each(() => done("ok", "read", "nil")), ...writes]],
