@@ -6,6 +6,8 @@ import { createReadStream, createWriteStream } from "node:fs"
 import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import { TextDecoder } from "node:util"
+import { counted } from "../../base/plural.ts"
+import { errorCode } from "../../request/error-code.ts"
 import { NotAudited } from "../not-audited.ts"
 import type { Entry, Node } from "./clients/history.ts"
 import type { Recorded } from "./judging/evidence.ts"
@@ -101,12 +103,19 @@ const checkHeader = (path: string, line: string): void => {
     )
 }
 
+/** The data that the requests of an entry write. */
+const writtenIn = (entry: Entry): readonly string[] =>
+  (entry._tag === "lost" ? entry.unanswered : "asked" in entry ? [entry.asked] : []).flatMap((asked) =>
+    asked._tag === "change" ? asked.changes.flatMap((change) => ("data" in change ? [change.data] : [])) : [],
+  )
+
 /** Reads a history from the lines of a file. @throws NotAudited if the history is invalid or incomplete */
 export const readHistory = async (path: string, lines: AsyncIterable<string>): Promise<Recorded> => {
   // Building the schema takes time, and all commands of the audit load this module.
   const { lineProblem } = await import("./history-lines.ts")
   const histories = new Map<string, Entry[]>()
   const nodes = new Map<string, Node>()
+  const written = new Set<string>()
   let tree: Extract<Line, { readonly _tag: "tree" }> | undefined
   let living: ReadonlySet<string> | undefined
   let [number, count, expected] = [0, 0, 0]
@@ -135,6 +144,12 @@ export const readHistory = async (path: string, lines: AsyncIterable<string>): P
       nodes.set(node, state)
     } else {
       const { client, ...entry } = line
+      // The checks identify a write by its data, so a second write would hide the first one.
+      for (const data of writtenIn(entry)) {
+        if (written.has(data))
+          throw new NotAudited(`${path}:${number}: the data ${JSON.stringify(data)} is written twice; every write must have unique data`)
+        written.add(data)
+      }
       const entries = histories.get(client)
       if (entries === undefined) histories.set(client, [entry])
       else entries.push(entry)
@@ -149,4 +164,30 @@ export const readHistory = async (path: string, lines: AsyncIterable<string>): P
     last: tree && { zxid: tree.zxid, nodes, sessions: new Set(tree.sessions) },
     living,
   }
+}
+
+/** True for the reply to a read that does not say what the client has read. */
+const lacksResult = (entry: Entry): boolean => {
+  if (entry._tag !== "answered" || !("watch" in entry.asked)) return false
+  const { asked, err, names, sights } = entry
+  if (err !== errorCode.ok) return err === errorCode.noNode && sights.length === 0
+  if (asked._tag === "children") return names === undefined
+  return !sights.some(({ node }) => asked._tag === "exists" || node?.data !== undefined)
+}
+
+/** Describes the optional parts that a file lacks, although a check needs them. */
+export const omissionsIn = ({ histories, last, living }: Recorded): readonly string[] => {
+  const entries = histories.flatMap((history) => history.entries)
+  const reads = entries.filter(lacksResult).length
+  const nodes = [...(last?.nodes.values() ?? [])].filter(({ data }) => data === undefined).length
+  const expiries = entries.filter((entry) => entry._tag === "expired")
+  // Single expiries have no time if the machine of the clients was suspended.
+  const isUntimed = expiries.length > 0 && expiries.every(({ atMs, silentMs }) => (atMs ?? silentMs) === undefined)
+  return [
+    // Without a final tree, the judgement already has a gap.
+    ...(last !== undefined && living === undefined ? ['the line "living" is missing, so a session can outlive its client unnoticed'] : []),
+    ...(isUntimed ? ['no line "expired" has atMs, so a session can end too early unnoticed'] : []),
+    ...(reads > 0 ? [`the result (sights, data or names) is missing in ${counted(reads, "read")}`] : []),
+    ...(nodes > 0 ? [`the data is missing in ${counted(nodes, "node")} of the final tree`] : []),
+  ]
 }

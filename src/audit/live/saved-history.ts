@@ -4,7 +4,7 @@ import { diagram, type Shown } from "./diagram.ts"
 import { textOf } from "./edn.ts"
 import { type Exercise, exerciseOf } from "./exercise.ts"
 import { evidenceOf, explain } from "./explanation.ts"
-import { isHistory, linesOf, readHistory } from "./history-file.ts"
+import { isHistory, linesOf, omissionsIn, readHistory } from "./history-file.ts"
 import { type JepsenOperation, readOperations } from "./jepsen-operations.ts"
 import { judgeJepsen } from "./jepsen.ts"
 import type { Recorded } from "./judging/evidence.ts"
@@ -75,7 +75,8 @@ const judgeLines = async (path: string, lines: AsyncGenerator<string>, options: 
   }
   if (isHistory(first)) {
     const recorded = await readHistory(path, everyLine())
-    return judgedHistory(recorded, await judgeAside(recorded, options))
+    const { violations, undecided } = await judgeAside(recorded, options)
+    return judgedHistory(recorded, { violations, undecided: [...undecided, ...omissionsIn(recorded)] })
   }
   if (first.startsWith(compressed)) throw new NotAudited(`${path} is compressed; decompress it first`)
   const all: string[] = []

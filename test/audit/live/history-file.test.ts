@@ -18,7 +18,11 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const recorded: Recorded = {
   histories: histories(
     [opened("s"), created("/a", "1", 1), set("/a", "2", 1, 3), told("created", "/ü"), lost(change(creation("/b", "3")))],
-    [read("/a", 5, node("1", 1)), answered({ _tag: "children", path: "/", watch: true }, 5, { names: ["a"] }), { _tag: "expired" }],
+    [
+      read("/a", 5, node("1", 1)),
+      answered({ _tag: "children", path: "/", watch: true }, 5, { names: ["a"] }),
+      { _tag: "expired", atMs: 60_000 },
+    ],
   ),
   last: last({ "/a": node("2", 1, 3) }, "s"),
   living: new Set(["s"]),

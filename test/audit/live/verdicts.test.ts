@@ -1,12 +1,15 @@
 // The verdicts of `zoocheck audit live` for single guarantees: violated, accepted, or undecided after a short run.
-import { writeFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { writeAccepted } from "../../../src/audit/accepted.ts"
 import { inapplicableWithout, notForJepsen } from "../../../src/audit/live/exercise.ts"
+import { saveHistory } from "../../../src/audit/live/history-file.ts"
 import { liveVerdict, summaryOf } from "../../../src/audit/live/report.ts"
+import { judgeFile } from "../../../src/audit/live/saved-history.ts"
 import { runCheck } from "../../../src/cli/audit/live.ts"
 import { newFolder } from "../../apache/servers.ts"
+import { generateHistory } from "./generated-history.ts"
 
 /** A history in which a client connects again, and receives this session. */
 const historyWith = (session: string): string => {
@@ -41,6 +44,30 @@ it("names the guarantees that a run has hardly exercised", async () => {
     expect.stringContaining("Undecided: no violations, but the run is too short for 23 of the 23 guarantees."),
   ])
   expect(text).toMatch(/^undecided: WatchBeforeState, .*: the run has 0 of 20 necessary watch events$/m)
+})
+
+/** Judges a correct history after an edit of its file. */
+const judgedWith = async (pattern: RegExp, replacement: string) => {
+  const file = join(newFolder(), "history.ndjson")
+  await saveHistory(file, generateHistory({ clients: 3, operations: 200, seed: 1 }))
+  writeFileSync(file, readFileSync(file, "utf8").replace(pattern, replacement))
+  return judgeFile(file)
+}
+
+it.each([
+  ["nothing", /^$/g, "", undefined],
+  ["the line living", /\{"_tag":"living".*/g, '{"client":"other","_tag":"lost","unanswered":[],"sentMs":[]}', '"living"'],
+  ["the names of children", /,"names":\[.*?\]/g, "", "the result"],
+  ["the data of reads", /("_tag":"data".*"node":\{)"data":"\w+",/g, "$1", "the result"],
+  ["the nodes of reads", /("_tag":"exists".*"sights":)\[.*?\]/g, "$1[]", "the result"],
+  ["the data of the final tree", /("_tag":"node".*)"data":"\w+",/g, "$1", "of the final tree"],
+  ["the time of its expiry", /"_tag":"answered","asked":\{"_tag":"sync".*/, '"_tag":"expired"}', "atMs"],
+])("names the gap of a history that lacks %s", async (_, pattern, replacement, gap) => {
+  expect((await judgedWith(pattern, replacement)).undecided).toEqual(gap === undefined ? [] : [expect.stringContaining(gap)])
+})
+
+it("refuses a history in which two writes have the same data", async () => {
+  await expect(judgedWith(/"d2"/g, '"d1"')).rejects.toThrow(/:\d+: the data "d1" is written twice/)
 })
 
 it("needs only the guarantees that apply", () => {
