@@ -1,5 +1,5 @@
 /** Finds the files of a server, from its data directory or its zoo.cfg. */
-import { existsSync, readdirSync, statSync } from "node:fs"
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs"
 import { dirname, join, resolve } from "node:path"
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import { nodeFiles } from "../platform/files.ts"
@@ -122,12 +122,12 @@ const fileVersionsOf = (folders: Folders): string =>
     )
     .join("\n")
 
-/** Finds a server, which can be without data. `problem` is then the error message. */
+/** Finds a server, which can be without data. `problem` is then the error message. `realPath` is the same for all names of its data folder. */
 const locate = (
   path: string,
   logPath: string | undefined,
   progress: (step: string) => void,
-): FoundServer & { readonly problem: string | undefined } => {
+): FoundServer & { readonly problem: string | undefined; readonly realPath: string } => {
   const isFolder = attempt(path, () => statSync(path)).isDirectory()
   const { folders, problem, dataDir, isMember, autoRepair, configuration } = isFolder
     ? { ...foldersIn(path, logPath), dataDir: path, isMember: undefined, autoRepair: true, configuration: undefined }
@@ -148,6 +148,7 @@ const locate = (
   const { data, log } = list()
   return {
     problem: problem ?? (data.names.length + log.names.length === 0 ? `${folders.data}: the folder is empty` : undefined),
+    realPath: attempt(folders.data, () => realpathSync(existsSync(folders.data) ? folders.data : dirname(folders.data))),
     ensemble: isMember === true ? ensemble : undefined,
     source: {
       configuration,
@@ -178,9 +179,9 @@ const locate = (
  * @throws NotAudited if the path contains no data of a server
  */
 export const findServer = (path: string, logPath?: string, progress: (step: string) => void = () => undefined): FoundServer => {
-  const { problem, ...found } = locate(path, logPath, progress)
+  const { problem, source, ensemble } = locate(path, logPath, progress)
   if (problem !== undefined) throw new NotAudited(problem)
-  return found
+  return { source, ensemble }
 }
 
 /**
@@ -194,7 +195,7 @@ export const checkLogPaths = (paths: readonly string[], logPaths: readonly strin
 
 /**
  * Finds several servers; see `findServer`. `logPaths` has their dataLogDirs. Some of the servers can be without data.
- * @throws NotAudited if none of the paths contains data of a server, or if one is not the data directory of a server
+ * @throws NotAudited if none of the paths contains data of a server, if one is not the data directory of a server, or if two name the same one
  */
 export const findServers = (
   paths: readonly string[],
@@ -207,6 +208,9 @@ export const findServers = (
   if (problem !== undefined && all.every((one) => one.problem !== undefined)) throw new NotAudited(problem)
   return all.map((found, index) => {
     const [path = "", logPath] = [paths[index], logPaths[index]]
+    // The directory would agree with itself, and count twice for a quorum.
+    const first = all.findIndex(({ realPath }) => realPath === found.realPath)
+    if (first < index) throw new NotAudited(`${paths[first]} and ${path} name the same data directory: name each server once`)
     if (paths.length === 1 || !isForThread(found.source)) return found
     return { ...found, source: { ...found.source, readInThread: (isMember) => readInThread({ path, logPath, isMember }, progress) } }
   })

@@ -126,7 +126,7 @@ export const ensembleRules: readonly Rule[] = [
             server,
             file: "myid",
             what: `the servers in ${servers[first]?.source.name ?? ""} and ${name} have the same id, ${id}`,
-            consequence: "Two servers with the same id disturb every election. If you have named one directory twice, ignore this finding.",
+            consequence: "Two servers with the same id disturb every election.",
             action: "Write the right id into each myid: the number N in the server's line server.N of zoo.cfg.",
           },
         ]
