@@ -22,10 +22,10 @@ export const concernedBy = (edits: readonly Edit[], commit: string): Concerned =
   const { concerned, proofs } = changesSince(commit, models, specFolder, library)
   const quick = concerned.filter(({ profile }) => profile === "quick")
   const ordinary = quick.filter(isOrdinary)
-  // `--changed` leaves out the mutants, unless their property has changed. So an edit of the mutants alone needs their names.
+  // `--changed` starts with the ordinary models, so an edit of the mutants alone needs their names.
   const selection =
     ordinary.length > 0 ? ["--changed", "--since", commit.slice(0, 12)] : ["--model", quick.map(({ model }) => model).join()]
-  const seconds = secondsOf(ordinary.length > 0 ? ordinary : quick)
+  const seconds = secondsOf(quick)
   const checks: Check[] = quick.length === 0 ? [] : [{ kind: "models", args: [...selection, "--engine", "embedded"], seconds }]
   // No quick model stands for a deep one whose own configuration has changed.
   for (const model of concerned)

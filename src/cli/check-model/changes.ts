@@ -66,7 +66,7 @@ export const changesSince = (commit: string, models: readonly Model[], directory
 
 /**
  * The selected models that the changes concern, and notes about everything that stays unchecked. Without `hasMutants`, a model that is not
- * ordinary is only checked if its own configuration has changed.
+ * ordinary is only chosen if its own configuration has changed.
  *
  * @throws Error if no model remains
  */
@@ -80,18 +80,14 @@ export const concernedAmong = (
   const candidates = concerned.filter((model) => selected.includes(model))
   const chosen = candidates.filter((model) => hasMutants || isOrdinary(model) || used.includes(normalize(model.config)))
   const deep = concerned.filter((model) => model.profile === "deep" && !selected.includes(model)).length
-  const skipped = candidates.filter((model) => !chosen.includes(model))
+  const controls = candidates.filter((model) => !chosen.includes(model) && model.expected.property === null).length
   const notes = [
     `Changed: ${[...used, ...unused].join(", ")}.`,
     ...(unused.length === 0 ? [] : [`Not checked: ${unused.join(", ")}, which no model uses.`]),
     ...(affected.length === 0 ? [] : [`Also affected, but used by no model: ${affected.join(", ")}; run the tests.`]),
     ...(proofs.length === 0 ? [] : [`Not proved again: ${proofs.join(", ")}; run npm run check:proof, or zoocheck tla -prove FILE.`]),
     ...(deep === 0 ? [] : [`Not checked: ${counted(deep, "deep model")}; add --deep.`]),
-    ...(skipped.length === 0
-      ? []
-      : [
-          `Not checked: ${counted(skipped.length, "model")} with a mutant or an expected violation, unless their property has changed; add --update, which also renews the counts.`,
-        ]),
+    ...(controls === 0 ? [] : [`Not checked: ${counted(controls, "harmless mutant")}; add --update, which also renews the counts.`]),
   ]
   if (chosen.length === 0) throw new Error(["the changes concern none of the selected models", ...notes].join("\n"))
   return { chosen, notes }

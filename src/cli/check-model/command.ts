@@ -15,7 +15,7 @@ import { tlcEngine } from "../engines/tlc.ts"
 import { embeddedEngine } from "../engines/embedded.ts"
 import { engineNames, type Engine, type EngineName, type Job } from "../engines/engine.ts"
 import { counterexampleLines } from "./counterexample.ts"
-import { type EditEffect, effectGaps, effectLines, examineEdit } from "./effect.ts"
+import { type EditEffect, effectGaps, effectLines, examineEdit, replacementGaps } from "./effect.ts"
 import { flags, type Input, ownManifest } from "./flags.ts"
 import { withCheckedBounds } from "./guarantees.ts"
 import { idleActions } from "./idle-actions.ts"
@@ -231,12 +231,13 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     remarks.push(...effectLines(effect, edit.commit, budgets))
     gaps.push(...effectGaps(effect))
 
-    const refuting = refutingModels(found, scope.success, input.deep)
+    const refuting = refutingModels(found.changedProperties, scope.success, input.deep)
     gaps.push(...unassigned(refuting, ready))
     if (refuting.length > 0) {
-      screen.write(`Checking ${counted(refuting.length, "model")} that must violate a changed property.\n`)
+      screen.write(`Checking ${counted(refuting.length, "model")} that must still violate a property.\n`)
       outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
     }
+    gaps.push(...replacementGaps(effect, outcomes))
     const weakened = yield* attempt(() => weakenedProperties(new Set(found.changedProperties), { specDirectory, library }))
     gaps.push(...(Result.isSuccess(weakened) ? weakened.success : [`Not checked: an example in vacuity.json: ${weakened.failure}`]))
   } else if (edit === undefined && embedded !== undefined && judge(outcomes).unexpected.length === 0) {

@@ -19,6 +19,8 @@ export type Edit = {
   readonly unloaded: readonly Unevaluated[]
   /** The job that searches the state graph of the commit; undefined if the commit lacks the model. */
   readonly formerJob: (job: Job) => Job | undefined
+  /** True if the edit changes more than comments in the files of a model. */
+  readonly changesCode: (model: Model) => boolean
   /** True if the edit changes a constant or a constraint of a model that the commit has. */
   readonly changesBounds: (model: Model) => boolean
 }
@@ -94,5 +96,6 @@ export const editSince = (
         text: "(no checked model uses this file)",
       })),
     )
-  return { commit, lines: byModule(ranges), unloaded, formerJob, changesBounds }
+  const changesCode = (model: Model): boolean => changes.usedBy(model).some((path) => ranges.get(path)?.length !== 0)
+  return { commit, lines: byModule(ranges), unloaded, formerJob, changesCode, changesBounds }
 }

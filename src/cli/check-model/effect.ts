@@ -1,11 +1,11 @@
 /** Tells after a pass of `--changed` if the models have exercised the edit. */
 import * as Effect from "effect/Effect"
-import type { ActionPart } from "../../../packages/tla/report/changed-expressions.ts"
+import type { ActionPart, Replacement } from "../../../packages/tla/report/changed-expressions.ts"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { SourceLocation } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
 import type { Outcome } from "./judge.ts"
-import type { Model } from "./manifest.ts"
+import { isOrdinary, type Model } from "./manifest.ts"
 
 export type Unevaluated = { readonly file: string; readonly line: number; readonly column: number; readonly text: string }
 
@@ -20,8 +20,8 @@ export type EditEffect = {
   readonly dropped: readonly { readonly property: string; readonly models: readonly string[] }[]
   /** The checked invariants and properties that are new, or use a changed definition. */
   readonly changedProperties: readonly string[]
-  /** The liveness properties whose SPECIFICATION has changed. A stronger assumption weakens them, although their text stays. */
-  readonly changedLiveness: readonly string[]
+  /** The properties of ordinary models that depend on new lines of their configuration, such as `IsLost <- Serving`. */
+  readonly replaced: readonly { readonly model: string; readonly property: string; readonly lines: readonly string[] }[]
   /** True if all checked models have the states and steps that they had before the edit; null if that is unknown. */
   readonly sameGraphs: boolean | null
   /** A model whose state graph has changed. */
@@ -90,6 +90,13 @@ const shownParts = (parts: readonly ActionPart[]): readonly Unevaluated[] =>
     )
     .map(({ at, definition, text }) => shown(at, `${definition}: ${text}`))
 
+/** `before` is undefined for a new model, whose SPECIFICATION replaces no other one. */
+const addedReplacements = (now: readonly Replacement[], before: readonly Replacement[] | undefined): readonly Replacement[] => {
+  if (before === undefined) return now.filter(({ text }) => !text.startsWith("SPECIFICATION "))
+  const renamed = before.filter((old) => !now.some(({ text }) => text === old.text))
+  return now.filter(({ text, digest }) => !before.some((old) => old.text === text) && !renamed.some((old) => old.digest === digest))
+}
+
 /**
  * Finds the parts of the edit that the models have missed. It also searches each model as it was before the edit, because only that shows
  * the actions and checks that the edit has disabled or removed. `searchFormer` returns undefined for a new model.
@@ -104,6 +111,7 @@ export const examineEdit = Effect.fnUntraced(function* (
   const compare = ({ model, result }: Outcome) =>
     Effect.map(searchFormer(model), (former) => ({
       name: model.model,
+      isOrdinary: isOrdinary(model),
       now: result.edit!,
       before: former?.edit,
       isSame: former?.verdict === "holds" ? former.edit?.graph === result.edit?.graph : null,
@@ -142,6 +150,14 @@ export const examineEdit = Effect.fnUntraced(function* (
   const changedProperties = pairs.flatMap(({ now, before }) =>
     Object.keys(now.checks).filter((name) => now.checks[name] !== before?.checks[name]),
   )
+  const replaced = pairs.flatMap(({ name, now, before, ...model }) => {
+    const added = model.isOrdinary ? addedReplacements(now.replacements, before?.replacements) : []
+    return Array.from(new Set(added.flatMap(({ checks }) => checks)), (property) => ({
+      model: name,
+      property,
+      lines: added.filter(({ checks }) => checks.includes(property)).map(({ text }) => text),
+    }))
+  })
   return {
     unevaluated: unevaluated.map(({ at, text }) => shown(at, text)),
     neverEnabled: shownParts(disabled),
@@ -151,7 +167,7 @@ export const examineEdit = Effect.fnUntraced(function* (
       models: dropped.filter((one) => one.property === property).map(({ name }) => name),
     })),
     changedProperties: [...new Set(changedProperties)],
-    changedLiveness: [...new Set(pairs.flatMap(({ now, before }) => (now.specification === before?.specification ? [] : now.liveness)))],
+    replaced,
     sameGraphs: changedModel !== null ? false : pairs.length > 0 && pairs.every(({ isSame }) => isSame === true) ? true : null,
     changedModel,
   }
@@ -167,6 +183,21 @@ export const effectGaps = ({ unevaluated, neverEnabled, removed, dropped }: Edit
   ...listed("Never enabled: no checked model takes a step with these actions, which the edit has changed or disabled:", neverEnabled),
   ...listed(`Not exercised: no checked model evaluated ${counted(unevaluated.length, "changed expression")}:`, unevaluated),
 ]
+
+/** A mutant only shows that a replaced property can still fail if its configuration has the same lines. */
+export const replacementGaps = ({ replaced }: EditEffect, outcomes: readonly Outcome[]): readonly string[] =>
+  replaced
+    .filter(
+      ({ property, lines }) =>
+        !outcomes.some(
+          ({ result }) =>
+            result.property === property && lines.every((line) => result.edit?.replacements.some(({ text }) => text === line)),
+        ),
+    )
+    .map(
+      ({ model, property, lines }) =>
+        `Replaced: ${lines.join(", ")} changes ${property} in ${model}, and no mutant with this replacement violates ${property}.`,
+    )
 
 /** `budgets` are the names that `--more` accepts for the checked models. */
 export const effectLines = (effect: EditEffect, commit: string, budgets: readonly string[]): readonly string[] => {

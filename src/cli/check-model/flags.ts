@@ -28,7 +28,7 @@ export const flags = {
   ),
   changed: Flag.Boolean("changed").pipe(
     Flag.withDescription(
-      "Check only the properties of the models that depend on uncommitted changes, stop at the first violation, and name the changes without effect (default engine: embedded)",
+      "Check only the properties and mutants of the models that depend on uncommitted changes, stop at the first violation, and name the changes without effect (default engine: embedded)",
     ),
     Flag.withDefault(false),
   ),

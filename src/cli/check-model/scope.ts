@@ -4,7 +4,6 @@ import type { Job } from "../engines/engine.ts"
 import { type Budget, budgetReader, namesOf, raisedAmong, raisedJob } from "./budgets.ts"
 import { changesSince, concernedAmong } from "./changes.ts"
 import { type Edit, editSince } from "./edit.ts"
-import type { EditEffect } from "./effect.ts"
 import type { Input } from "./flags.ts"
 import { isOrdinary, type Model, withoutDescription } from "./manifest.ts"
 import { inOrder } from "./selection.ts"
@@ -13,7 +12,7 @@ type Scope = {
   /** The models to check, in the order of the manifest, and in the order of their start. */
   readonly chosen: readonly Model[]
   readonly order: readonly Model[]
-  /** The concerned models that were left out, although they must violate a property. They need not be selected. */
+  /** The models with changed code that were left out, although they must violate a property. They need not be selected. */
   readonly skipped: readonly Model[]
   /** Notes about everything that stays unchecked. */
   readonly notes: readonly string[]
@@ -54,7 +53,7 @@ export const scopeOf = async (
   const budgets = more.length === 0 ? undefined : await readBudgets()
   return {
     chosen,
-    skipped: changes?.concerned.filter((model) => model.expected.property !== null && !raised.has(model)) ?? [],
+    skipped: changes?.concerned.filter((model) => model.expected.property !== null && !raised.has(model) && edit?.changesCode(model)) ?? [],
     order: [...checked.values()],
     notes: [...usual.notes, ...notes],
     edit,
@@ -63,17 +62,13 @@ export const scopeOf = async (
   }
 }
 
-/** The skipped models that must violate a changed property. A weakened property holds in every ordinary model, so only these can show it. */
-export const refutingModels = (
-  { changedProperties, changedLiveness }: Pick<EditEffect, "changedProperties" | "changedLiveness">,
-  { chosen, skipped }: Scope,
-  deep: boolean,
-): readonly Model[] =>
-  [...new Set([...changedProperties, ...changedLiveness])].flatMap((property) => {
-    const refutes = ({ expected }: Model): boolean => expected.property === property
-    const all = skipped.filter(refutes)
-    const quick = all.filter(({ profile }) => profile === "quick")
-    // Each edit of an action changes the SPECIFICATION, which is too common for a deep search.
-    const needsDeep = changedProperties.includes(property) && quick.length === 0 && !chosen.some(refutes)
-    return deep || needsDeep ? all : quick
-  })
+/**
+ * The skipped models that show that the checks can still fail. An edit can weaken a property without touching it, as through a ghost
+ * variable or a fairness condition, so all quick ones run. A deep one takes minutes, so it only stands in for a changed property.
+ */
+export const refutingModels = (changedProperties: readonly string[], { chosen, skipped }: Scope, deep: boolean): readonly Model[] => {
+  const usual = skipped.filter(({ profile }) => deep || profile === "quick")
+  const refuted = new Set([...chosen, ...usual].map(({ expected }) => expected.property))
+  const open = changedProperties.filter((property) => !refuted.has(property))
+  return [...usual, ...skipped.filter(({ expected }) => open.some((property) => property === expected.property))]
+}

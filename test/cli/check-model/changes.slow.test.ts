@@ -26,7 +26,7 @@ describe("check:model --changed", () => {
     appendFileSync(path("Roles.tla"), "\n")
     writeFileSync(path("Other.tla"), "")
     const { code, stdout } = check("--changed")
-    expect(stdout).toMatch(/: 1 model, [^]*Other.tla, which no model uses.\nNot checked: 4 models with a mutant/)
+    expect(stdout).toMatch(/: 1 model, [^]*Other.tla, which no model uses/)
     expect([code, counts()]).toEqual([0, ["170", "170"]])
   })
 

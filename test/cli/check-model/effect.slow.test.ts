@@ -155,6 +155,69 @@ describe("check:model --changed", () => {
     })
   })
 
+  it.each(["--changed", "--changed --model counter"])("checks the mutants after an edit of a ghost variable: %s", (args) => {
+    const { path, check, edit, addMutant } = repository()
+    edit("x, crashes\n", "x, crashes, seen\n")
+    edit("<<x, crashes>>", "<<x, crashes, seen>>")
+    edit("x = 0 /\\", "x = 0 /\\ seen = 0 /\\")
+    edit("x' = x + 1", "x' = x + Step\n  /\\ seen' = x'")
+    edit("Write ==", "Step == 1\nJump == 3\nWrite ==")
+    edit("x <= MaxWrites", "seen <= MaxWrites")
+    addMutant("Small", "Step <- Jump")
+    commitAll(path("."))
+    edit("seen' = x'", "seen' = x + Step")
+    expect(check(args)).toMatchObject({ code: 0, stdout: expect.stringContaining("expected property: 1 of 1") })
+    edit("seen' = x + Step", "seen' = x + 1")
+    expect(check(args)).toMatchObject({ code: 1, stdout: expect.stringContaining("jump (embedded): verdict holds, expected violated") })
+  })
+
+  describe("with a configuration that replaces a definition", () => {
+    const replacing = () => {
+      const made = repository()
+      made.edit("Small == x <= MaxWrites", "Exempt == FALSE\nSmall == Exempt \\/ x <= MaxWrites")
+      made.edit("====", "Always == x >= 0\nNever == x < 0\nTwo == 2\nJump == x' = 3 /\\ UNCHANGED crashes\n====")
+      commitAll(made.path("."))
+      return { ...made, add: (line: string) => made.edit("INVARIANT", `${line}\nINVARIANT`, "counter.cfg") }
+    }
+
+    it.each(["Small <- Always", "Exempt <- Always", "Exempt = TRUE", "Exempt <- [Counter] Always"])("is undecided after %s", (line) => {
+      const { check, add } = replacing()
+      add(line)
+      const { code, stdout } = check("--changed")
+      expect([code, stdout]).toEqual([2, expect.stringContaining(`Replaced: ${line} changes Small in counter`)])
+      expect(stdout).not.toContain("keeps")
+    })
+
+    it("passes only if a mutant with the same replacement violates the property", () => {
+      const { path, check, add, addMutant } = replacing()
+      addMutant("Small", "Write <- Jump")
+      commitAll(path("."))
+      add("Exempt <- Never")
+      expect(check("--changed").code).toBe(0)
+      addMutant("Small", "Write <- Jump\nWITHOUT Exempt")
+      expect(check("--changed")).toMatchObject({ code: 2, stdout: expect.stringContaining("Replaced: Exempt <- Never") })
+    })
+
+    it("accepts another value of a constant definition that the actions use too", () => {
+      const { path, check, edit, add } = replacing()
+      edit("Write ==\n  /\\ x < MaxWrites", "Limit == MaxWrites + 1\nWrite ==\n  /\\ x < Limit")
+      edit("x <= MaxWrites", "x <= Limit")
+      commitAll(path("."))
+      add("Limit <- Two")
+      expect(check("--changed").code).toBe(0)
+    })
+
+    it("accepts another constant, and a renamed replacement", () => {
+      const { path, check, edit, add } = replacing()
+      add("Exempt <- Never")
+      commitAll(path("."))
+      edit("MaxWrites = 2", "MaxWrites <- Two", "counter.cfg")
+      edit("Never", "Negative")
+      edit("Never", "Negative", "counter.cfg")
+      expect(check("--changed").code).toBe(0)
+    })
+  })
+
   it("checks a deep mutant if the changed property has no quick one", () => {
     const { path, check, edit, addMutant } = repository()
     addMutant("Small", "Write <- Jump", "deep")
@@ -188,6 +251,19 @@ describe("check:model --changed", () => {
       const { check, edit } = live()
       edit("WF_vars(Write)", "<>[](x = MaxWrites)")
       expect(check("--changed")).toMatchObject({ code: 1, stdout: expect.stringContaining("jump (embedded): verdict holds") })
+    })
+
+    it.each([
+      ["SPECIFICATION Spec", "SPECIFICATION Assumed"],
+      ["MaxWrites = 2", "MaxWrites = 2\nFair <- Ends"],
+    ])("is undecided if a configuration without a mutant assumes the property: %s", (from, to) => {
+      const { path, check, edit } = repository()
+      edit("Spec ==", "Ends == <>(x = MaxWrites)\nFair == WF_vars(Write)\nSpec ==")
+      edit("]_vars", "]_vars /\\ Fair\nAssumed == Spec /\\ Ends")
+      edit("INVARIANT", "PROPERTY Ends\nINVARIANT", "counter.cfg")
+      commitAll(path("."))
+      edit(from, to, "counter.cfg")
+      expect(check("--changed")).toMatchObject({ code: 2, stdout: expect.stringContaining("changes Ends in counter") })
     })
 
     it("is undecided if no behaviour is fair", () => {
