@@ -14,14 +14,16 @@ export const replayCommandOf = (campaign: string, replay: Origin | string, { mut
     ...(only === undefined ? [] : [`--property ${only}`]),
   ].join(" ")
 
-export const pathOption = option("PATH", "fast-check's path of the run of --replay, such as 17:0:3", (given) => {
-  if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
-  throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
-})
+export const pathOption = option(
+  "PATH",
+  "fast-check's path of the run of --replay, such as 17:0:3; without it, all runs of the seed are repeated",
+  (given) => {
+    if (given === undefined || /^\d{1,5}(?::\d{1,5})*$/.test(given)) return given
+    throw new UsageError(`--path must be numbers with colons between them, as in the report of a violation, not ${JSON.stringify(given)}`)
+  },
+)
 
-/** A campaign takes many runs from one seed, so another one could pass in place of the violating run. @throws UsageError if one option is missing */
+/** @throws UsageError for a path without its seed */
 export const requireSeedWithPath = (replay: unknown, path: string | undefined): void => {
   if (path !== undefined && typeof replay !== "number") throw new UsageError("--path needs the seed of the run: add --replay SEED")
-  if (path === undefined && typeof replay === "number")
-    throw new UsageError(`--replay ${replay} needs --path, because a seed has many runs; use the complete command from the report`)
 }

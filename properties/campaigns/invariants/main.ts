@@ -11,7 +11,17 @@ import type { World } from "../../worlds/machine/world.ts"
 import { machineWalk } from "../machine/walk.ts"
 import { hasClock } from "./ensemble.ts"
 import { type Options, options, optionsIn } from "./options.ts"
-import { commandOf, counters, type Finding, hasSiblings, openInvariants, pointsOf, type Tally, withPresentReason } from "./search.ts"
+import {
+  commandOf,
+  counters,
+  type Finding,
+  hasSiblings,
+  openInvariants,
+  pointsOf,
+  runsOfSeed,
+  type Tally,
+  withPresentReason,
+} from "./search.ts"
 import { type SiblingFinding, siblingNames, siblings } from "./siblings.ts"
 import { withShortZxids } from "../../../src/cli/report/words.ts"
 
@@ -50,9 +60,12 @@ const repeat = async (given: Options, replay: NonNullable<Options["replay"]>, ta
     const wanted = stored.mutant === undefined ? missing : [wantedViolation({ mutant: stored.mutant, property: stored.property })]
     return { run: file, missing: finding === undefined ? wanted : [], finding: finding && { invariant: stored.invariant, ...finding } }
   }
-  const { names, of = names[0]!, path = "0" } = given
+  const { names, of = names[0]!, path } = given
   const { check, close } = openInvariants(given, () => tally)
-  return { run: String(replay), finding: await check(of, { seed: replay, path, runs: 1 }).finally(close) }
+  return {
+    run: String(replay),
+    finding: await check(of, { seed: replay, path, runs: path === undefined ? runsOfSeed[of] : 1 }).finally(close),
+  }
 }
 
 export const invariantsCampaign = campaignCommand<Options, Tally, Finding | SiblingFinding>({

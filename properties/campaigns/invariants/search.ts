@@ -178,8 +178,12 @@ export const openInvariants = ({ mutant, only }: Tested, tallyOf: () => Tally) =
 }
 
 /** The runs that a property takes from a seed. Those of recovery take longest. */
-const runsOfSeed: Readonly<Partial<Record<InvariantName, number>>> = { RecoveryIsPrefix: 3, Progress: 94 }
-const usualRuns = 16
+export const runsOfSeed: Readonly<Record<InvariantName, number>> = {
+  OneLeaderPerEpoch: 16,
+  PrefixAgreement: 16,
+  Progress: 94,
+  RecoveryIsPrefix: 3,
+}
 
 /** The further runs of recovery in a turn, while an operation is missing. They cost less than a wait for the next turn. */
 const furtherRunsMax = 6
@@ -225,7 +229,7 @@ export const searchInvariants = async ({
       for (const [at, name] of options.names.entries()) {
         const onViolation: Batch["onViolation"] = (property, origin) => violated(property, commandOf(name, origin, options))
         const batch = { ...batchOf(first + at), onViolation }
-        let finding = await check(name, { ...batch, runs: runsOfSeed[name] ?? usualRuns })
+        let finding = await check(name, { ...batch, runs: runsOfSeed[name] })
         const further = name === recovery ? furtherRunsMax : 0
         for (let more = 1; more <= further && finding === undefined && lacksOperations(); more++)
           finding = await check(name, { ...batch, seed: batch.seed + more, runs: 1 })

@@ -21,7 +21,7 @@ import { flag, integer, mutantOption, option, seedOption, text, UsageError, type
 import { progressOn } from "../report/progress.ts"
 import { count, rate } from "../report/table.ts"
 import { type Finding, findingsOf } from "./finding.ts"
-import { commandOf, playRuns } from "./play.ts"
+import { commandOf, playRuns, runsOfSeed } from "./play.ts"
 import { accept, acceptedNamesIn, kindOf, kindText, nameOf } from "./results.ts"
 import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 import { drawn } from "../../../packages/viewer/diagram.ts"
@@ -59,7 +59,7 @@ export const walkOptions = <Event, Constants>(format: RunFormat<Event, Constants
   mutant: mutantOption("injects a bug", format.mutants),
   replay: option(
     "SEED",
-    "repeats the run with this seed and --path; the report of a violation contains the complete command; or the file with the run",
+    "repeats the runs with this seed; the report of a violation contains the complete command; or the file with the run",
     (given, name): Replay<Event, Constants> | undefined => {
       if (given !== undefined && isRunFile(given)) return { file: given, stored: storedIn(given, (stored) => readRun(format, stored)) }
       return seedOption.read(given === undefined ? [] : [given], name)
@@ -171,12 +171,19 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
   const { beginningOf, extentOf, keep, repeated } = findingsOf(walk)
 
   /** Repeats the run of a seed, and compares it with the specification. */
+  /** A campaign takes many runs from one seed, so without a path, any of them can be the violating one. */
   const repeatSeed = (options: Options, seed: number, tally: Tally, noted: Finding<Event, Constants>[]) =>
     withProgress((onShortening) =>
       playRuns(
         walk,
-        { ...options, validate: 1 },
-        { seed, path: options.path, runs: 1, onShortening, onDifference: (one) => noted.push(one) },
+        options.path === undefined ? options : { ...options, validate: 1 },
+        {
+          seed,
+          path: options.path,
+          runs: options.path === undefined ? runsOfSeed(walk, options) : 1,
+          onShortening,
+          onDifference: (one) => noted.push(one),
+        },
         () => tally,
       ),
     )

@@ -31,7 +31,7 @@ export const commandOf = <Options extends RunOptions>(
   ].join(" ")
 
 /** The number of runs that campaigns take from a seed. */
-const runsOfSeed = <Options extends RunOptions>(
+export const runsOfSeed = <Options extends RunOptions>(
   walk: Pick<Walk<never, never, never, Options, never>, "runsOfSeed">,
   options: Options,
 ): number => walk.runsOfSeed?.(options) ?? 100

@@ -79,7 +79,6 @@ describe("the options", () => {
     [["--property", "Nothing"], /unknown --property "Nothing"; choose from safety, TypeOK/],
     [["--replay", "1", "--path", "0:x"], /--path must be numbers with colons between them/],
     [["--path", "0"], /--path needs the seed of the run/],
-    [["--replay", "1"], /--replay 1 needs --path/],
     [["--replay", "first"], /--replay must be an integer from 0, not "first"/],
     [["--seconds", "1", "--minutes", "1"], /--seconds and --minutes exclude each other/],
   ] as const)("refuse %j", (args, message) => {

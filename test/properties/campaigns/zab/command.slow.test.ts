@@ -121,6 +121,13 @@ describe("npm run campaign", () => {
     expect(code).toBe(0)
   })
 
+  it("repeats all runs of a seed without a path", async () => {
+    const statusOf = async (...path: readonly string[]) =>
+      (await run("zab", "--replay", "506952114", "--mutant", "NeverRefuses", ...path)).code
+    expect(await statusOf("--path", "0")).not.toBe(1)
+    expect(await statusOf()).toBe(1)
+  })
+
   it("prints its usage, and refuses unknown options", async () => {
     const { code, out } = await run("recovery", "--help")
     expect(code).toBe(0)
