@@ -210,5 +210,5 @@ it("restores data that has the length and the CRC of the present data", () => {
   const crcIn = (one: Tree): number | undefined => one.table.rows[findText(one, "/a") + Row.dataCrc]
   expect(crcIn(tree)).toBe(crcIn(backup))
   restore(tree, backup)
-  expect(new TextDecoder().decode(dataView(tree, findText(tree, "/a"))!)).toBe("buckeroo")
+  expect(new TextDecoder().decode(dataView(tree, findText(tree, "/a")))).toBe("buckeroo")
 })
