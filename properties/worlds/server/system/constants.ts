@@ -127,6 +127,7 @@ export const notLowered: Readonly<Record<string, RegExp>> = {
     /^(?:client\/emptyMin|storage\/(?:initialCapacity|partMax|stepBytes)|tree\/nativeFrom|zab\/(?:copied|filtered)Max)$/,
   "it belongs to the flush thread of Node.js, whose test has flushes of both sizes": /^server\/(?:thread|polled)BytesMax$/,
   "it follows from the buffers of Node's TLS, and tests with real sockets reach it": /^server\/(?:slice|readAhead)Bytes$/,
+  "it only weighs large data for restoredTurnNodes, which runs lower; a test of the restore reaches it": /^prepare\/stepBytes$/,
   "it is a default for tools, which servers do not use": /^tree\/chunkBytesDefault$/,
   "a format or the system defines it":
     /\/(?:counterMax|idMax|numberMax|successorMax|usedEpochMax|xidMax|timerMax|backlogMax|sectorBytes|preAllocSizeMax|largeMax|pagesMax)$/,
