@@ -85,13 +85,14 @@ EstablishedIsAdopted ==
 (* its epoch.                                                              *)
 (***************************************************************************)
 WasProposed(txn) ==
-    \/ \E i \in 1..Len(initial) : initial[i].epoch = EpochOf(txn.zxid) /\ initial[i].leader = txn.by
+    \/ LET own == EpochOf(txn.zxid) IN \E i \in 1..Len(initial) : initial[i].epoch = own /\ initial[i].leader = txn.by
     \/ \E s \in Server : \E i \in 1..Len(InitialLog(s)) : InitialLog(s)[i] = txn
 
+AllProposed(history) == \A i \in 1..Len(history) : WasProposed(history[i])
+
 Integrity ==
-    \A s \in Server : ~IsForeign(s) =>
-        /\ \A i \in 1..Len(tree[s]) : WasProposed(tree[s][i])
-        /\ \A i \in 1..Len(History(s)) : WasProposed(History(s)[i])
+    /\ \A s \in Server : IsForeign(s) \/ AllProposed(tree[s])
+    /\ \A s \in Server : IsForeign(s) \/ AllProposed(History(s))
 
 \* I4. The committed transactions known to servers are prefixes of one history.
 PrefixAgreement ==
@@ -180,8 +181,8 @@ RecoveryIsPrefixInMemory == \A s \in Server : role[s] = "LOOKING" => tree[s] = H
 (* I13. A window is the end of the committed history, and has no gap.      *)
 (***************************************************************************)
 NoGaps ==
-    \A s \in Server :
-        /\ Gapless(History(s)) /\ (History(s) # <<>> => Follows(0, History(s)[1].zxid))
+    /\ \A s \in Server : Gapless(History(s)) /\ (History(s) # <<>> => Follows(0, History(s)[1].zxid))
+    /\ \A s \in Server :
         /\ Gapless(tree[s])
         /\ Gapless(window[s])
         /\ LET ends == IF role[s] = "LEADING" THEN Known(s) ELSE tree[s]
@@ -198,9 +199,9 @@ Restartable ==
 
 \* I15.
 EqualZxidEqualTree ==
-    \A s, t \in Server : (~IsForeign(s) /\ ~IsForeign(t)) =>
-        /\ processed[s] = processed[t] => tree[s] = tree[t]
-        /\ LastZxid(History(s)) = LastZxid(History(t)) => History(s) = History(t)
+    /\ \A s, t \in Server : (processed[s] = processed[t] /\ ~IsForeign(s) /\ ~IsForeign(t)) => tree[s] = tree[t]
+    /\ \A s, t \in Server :
+          (LastZxid(History(s)) = LastZxid(History(t)) /\ ~IsForeign(s) /\ ~IsForeign(t)) => History(s) = History(t)
 
 (***************************************************************************)
 (* I17. Acknowledged transactions are on disk.                             *)

@@ -100,7 +100,7 @@ Silent == [s \in Server |-> <<>>]
 (***************************************************************************)
 (* Disk and recovery.                                                      *)
 (***************************************************************************)
-Recovered(base, entries) == base \o Above(entries, LastZxid(base))
+Recovered(base, entries) == IF base = <<>> THEN entries ELSE base \o Above(entries, LastZxid(base))
 
 \* An installed snapshot is synced, so it survives a power loss.
 DurableSnap(s) == snap[s]

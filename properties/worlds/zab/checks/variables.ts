@@ -1,6 +1,7 @@
 /** The variables that the formulas of module SyncProperties read in a run of the code: those of the models, and the facts that these lack. */
+import type { PlainData } from "../../../../packages/tla/src/index.ts"
 import type { Ensemble } from "../../../../src/base/ensemble.ts"
-import type { Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
+import type { Packet, Txn } from "../../../../src/protocol/zookeeper/zab/packet.ts"
 import type { Variable, Variables } from "../../../engine/formula-judge.ts"
 import { once, overServers } from "../../../engine/plain.ts"
 import { quorumsOf, setOf, votersOf } from "../../elections/checks/specification.ts"
@@ -51,16 +52,38 @@ const serverSources: Readonly<Record<string, Variable<Server>["source"]>> = {
 }
 
 const worldSources: Readonly<Record<string, Variable<World>["source"]>> = {
-  channel: ({ channels }) => channels,
   cut: ({ cut }) => cut,
   faults: ({ faults }) => faults,
   initial: ({ initial }) => initial,
   committed: ({ committed }) => committed,
 }
 
+/** The variable `channel`. A step changes the packets of few senders, and the evaluator decodes the row of each other one only once. */
+const channelIn = (stage: Stage, plainPacket: (packet: Packet) => PlainData): Variable<World> => {
+  const { count } = stage
+  let last: World["channels"] = []
+  const cells: PlainData[] = []
+  const rows: PlainData[] = []
+  const value = ({ channels }: World): PlainData => {
+    for (let from = 0; from < count; from++) {
+      let isChanged = false
+      for (let pair = from * count; pair < (from + 1) * count; pair++) {
+        if (cells[pair] !== undefined && listed(channels[pair]) === listed(last[pair])) continue
+        cells[pair] = channels[pair]!.map(plainPacket)
+        isChanged = true
+      }
+      if (isChanged) rows[from] = Object.freeze(overServers(stage, cells.slice(from * count, (from + 1) * count)))
+    }
+    last = channels
+    return overServers(stage, [...rows])
+  }
+  return { source: ({ channels }) => channels, value }
+}
+
 export const variablesOf = once((stage: Stage): Variables<World, Server> => {
   const { ensemble, membersAfter } = stage
-  const { ofServer, variables } = membersAfter === undefined ? withFixedMembers : abstractionWith(counterLimit, fieldsIn(membersAfter))
+  const { ofServer, variables, plainPacket } =
+    membersAfter === undefined ? withFixedMembers : abstractionWith(counterLimit, fieldsIn(membersAfter))
   const membersOf = ({ peer }: Server): Ensemble => (membersAfter === undefined ? ensemble : (peer?.settings.ensemble ?? ensemble))
   return {
     serversOf: ({ servers }) => servers,
@@ -82,6 +105,9 @@ export const variablesOf = once((stage: Stage): Variables<World, Server> => {
       voters: { source: membersOf, value: (server) => votersOf(membersOf(server)) },
     },
     overServers: (values) => overServers(stage, values),
-    ofWorld: Object.fromEntries(Object.entries(worldSources).map(([name, source]) => [name, { source, value: variables[name]! }])),
+    ofWorld: {
+      ...Object.fromEntries(Object.entries(worldSources).map(([name, source]) => [name, { source, value: variables[name]! }])),
+      channel: channelIn(stage, plainPacket),
+    },
   }
 })

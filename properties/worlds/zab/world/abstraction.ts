@@ -12,9 +12,6 @@ import type { Task } from "./machine.ts"
 import type { Server, Stage, World } from "./world.ts"
 import { arrayOf } from "../../../../src/protocol/zookeeper/zab/txn-list.ts"
 
-/** Most connections are empty, and need only one conversion together. */
-const silent: readonly Packet[] = []
-
 /** `limit` is the constant CounterLimit. `fieldsOf` returns the fields of a transaction beside its zxid. */
 export const abstractionWith = (limit: number, fieldsOf = ({ payload }: Txn): object => ({ by: payload })) => {
   const zxidNumber = zxidNumbers(limit)
@@ -58,8 +55,6 @@ export const abstractionWith = (limit: number, fieldsOf = ({ payload }: Txn): ob
   }
 
   const plainPacket = once(recordOf)
-
-  const plainChannel = once((packets: readonly Packet[]) => packets.map(plainPacket))
 
   const plainTask = (task: Task): PlainData => {
     switch (task._tag) {
@@ -106,9 +101,9 @@ export const abstractionWith = (limit: number, fieldsOf = ({ payload }: Txn): ob
     barred: ({ peer }) => peer?.barred ?? 0,
     processed: ({ peer }) => zxidNumber(peer?.processed ?? Zxid.zero),
     tree: ({ tree }) => plainHistory(tree),
-    window: ({ peer }) => plainHistory(arrayOf(peer?.window ?? [])),
-    pending: ({ peer }) => plainHistory(arrayOf(peer?.pending ?? [])),
-    commitQueue: ({ peer }) => plainHistory([...(peer?.commitQueue ?? [])]),
+    window: ({ peer }) => arrayOf(peer?.window ?? []).map(plainTxn),
+    pending: ({ peer }) => arrayOf(peer?.pending ?? []).map(plainTxn),
+    commitQueue: ({ peer }) => arrayOf(peer?.commitQueue ?? []).map(plainTxn),
     todo: ({ todo }) => todo.map(plainTask),
     at: ({ peer }, stage) => ofLearners(stage, peer?.learners, (learner) => learner?.progress ?? "NONE"),
     told: ({ peer }, stage) => ofLearners(stage, peer?.learners, toldBy),
@@ -116,7 +111,7 @@ export const abstractionWith = (limit: number, fieldsOf = ({ payload }: Txn): ob
 
   const variables: Readonly<Record<string, (world: World) => PlainData>> = {
     ...ofEachServer(ofServer),
-    channel: ({ stage, channels }) => overPairs(stage, (pair) => plainChannel(channels[pair]?.length ? channels[pair] : silent)),
+    channel: ({ stage, channels }) => overPairs(stage, (pair) => (channels[pair] ?? []).map(plainPacket)),
     cut: cutPairs,
     faults: ({ faults }) => ({ ...faults }),
     initial: ({ initial }) => initial.map(({ epoch, leader, history }) => ({ epoch, leader, history: plainHistory(history) })),
