@@ -18,9 +18,11 @@ const areas = allAreas.filter((area) => area !== "expiry")
 export const expectNoDifference = async (role: Role, context: TestContext): Promise<void> => {
   apacheFor(context)
   const servers = await started(role)
-  const { rows, generated, undecided, left } = await compare(servers, { seed: 20261218, conversationsMax, areas })
+  const { rows, generated, undecided, unrepeated, left } = await compare(servers, { seed: 20261218, conversationsMax, areas })
   expect(rows.filter(({ verdict }) => verdict !== "supported")).toEqual([])
-  expect([generated.conversations, undecided, left]).toEqual([conversationsMax, [], []])
+  expect([generated.conversations, left]).toEqual([conversationsMax, []])
+  // A race in Apache's server would fail this test by chance. `campaign answers` reports differences that do not occur again.
+  expect(undecided).toEqual(unrepeated.length === 0 ? [] : ["the server has given different answers to the same conversation"])
   expect(rows.length).toBeGreaterThan(100)
   expect(servers.readDisk()).toBeUndefined()
 }

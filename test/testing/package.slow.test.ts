@@ -193,7 +193,8 @@ describe("the published package", () => {
     // Messages of the client, of code that client and shell share, and of the server.
     for (const message of ["another reconfiguration is in progress", "names no server: write host:port", "clients are served with TLS at"])
       expect(code.filter((file) => textOf(file).includes(message))).toHaveLength(1)
-    expect(files().filter((file) => file.endsWith(".ts") && !file.endsWith(".d.ts"))).toEqual([])
+    // The README links to this example.
+    expect(files().filter((file) => file.endsWith(".ts") && !file.endsWith(".d.ts"))).toEqual(["test/guarantees.test.ts"])
   })
 
   it("contains the files that its code loads", () => {

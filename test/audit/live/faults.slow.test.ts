@@ -138,7 +138,6 @@ describe("disturb", () => {
     const folder = newFolder()
     const down = join(folder, "down")
     const ending = new AbortController()
-    const begun: string[] = []
     // The command fails if another server is down.
     const faults = faultsOf({ kill: `[ ! -e ${down} ] && echo {id} > ${down}` })
     let asked = 0
@@ -147,13 +146,10 @@ describe("disturb", () => {
       asked += 1
       // The server still replies for a moment after the command, and returns later.
       if (asked % 4 === 0) await runShell(`rm ${down}`, 10_000)
+      if (asked === 3 * 4) ending.abort()
       return asked % 4 === 1
     }
-    const report = (line: string): void => {
-      begun.push(line)
-      if (begun.length === 3) ending.abort()
-    }
-    const { counts } = await disturb({ ...options, faults: faults as [], serves, report, signal: ending.signal })
+    const { counts } = await disturb({ ...options, faults: faults as [], serves, signal: ending.signal })
     expect(counts).toEqual(new Map([["kill", 3]]))
   })
 
