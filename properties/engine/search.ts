@@ -106,8 +106,9 @@ export const search = async <Options extends SearchOptions, Tally extends { cpuM
   }
   process.once("SIGINT", interrupt)
   // A pass needs the end of each run, because an endless run is a violation. Without a pass, long runs need not delay the end.
+  // Worker threads have their own clocks, which omit their start.
   const clock = setInterval(() => {
-    if (seconds() > secondsMax + graceSeconds && !isDecided(tally)) giveUp()
+    if (!(program instanceof URL) && seconds() > secondsMax + graceSeconds && !isDecided(tally)) giveUp()
   }, reportEveryMs)
   const ofThreads = { ...options, seconds: secondsMax }
   const run = (index: number): Promise<void> =>
