@@ -2,13 +2,15 @@
 import { parseConfig } from "../src/config.ts"
 import { configSource } from "../src/files.ts"
 import { type CheckOptions, type ExplainedResult, loadFiles, type SpecFiles } from "../src/index.ts"
-import { type ChangedLines, checkDigests, type Probed, type Replacement, replacementsIn, withProbes } from "./changed-expressions.ts"
+import { type ChangedLines, type Probed, withProbes } from "./changed-expressions.ts"
+import { checkDigests, type Claim, claimsIn, type Replacement, replacementsIn } from "./check-digests.ts"
 import { graphDigest } from "./graph-digest.ts"
 
 export type EditFacts = Probed & {
   /** Digests of the state graph and of each check of the configuration, even if the search has skipped it. */
   readonly graph: string
   readonly checks: Readonly<Record<string, string>>
+  readonly claims: readonly Claim[]
   readonly replacements: readonly Replacement[]
 }
 
@@ -22,6 +24,12 @@ export const checkEdit = async (
   const { onTransition, digest } = graphDigest(spec)
   const result = spec.check({ ...options, onTransition, needsFairBehavior: true })
   const config = parseConfig(configSource(files))
-  const edit = { graph: digest(), checks: checkDigests(spec, config), replacements: replacementsIn(spec, config), ...probed() }
+  const edit = {
+    graph: digest(),
+    checks: checkDigests(spec, config),
+    claims: claimsIn(spec, config),
+    replacements: replacementsIn(spec, config),
+    ...probed(),
+  }
   return { ...result, edit, cause: spec.causeOf(result) }
 }

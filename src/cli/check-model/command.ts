@@ -28,7 +28,6 @@ import { refutingModels, scopeOf } from "./scope.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
-import { weakenedProperties } from "./violating-states.ts"
 import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
 import { editedCopies, hasCopies, refreshCopies } from "../spec/copies.ts"
 import { styleOf } from "../report/layout.ts"
@@ -238,8 +237,6 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
       outcomes.push(...(yield* run(ready, jobsOf(ready, refuting))))
     }
     gaps.push(...replacementGaps(effect, outcomes))
-    const weakened = yield* attempt(() => weakenedProperties(new Set(found.changedProperties), { specDirectory, library }))
-    gaps.push(...(Result.isSuccess(weakened) ? weakened.success : [`Not checked: an example in vacuity.json: ${weakened.failure}`]))
   } else if (edit === undefined && embedded !== undefined && judge(outcomes).unexpected.length === 0) {
     const searches = new Map(jobsOf([embedded]).map((job) => [job.model, { ...job, changedLines: {}, isGraphOnly: true }]))
     const idle = yield* idleActions(outcomes, models, { specDirectory, library }, (model) =>

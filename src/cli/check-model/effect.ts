@@ -1,6 +1,7 @@
 /** Tells after a pass of `--changed` if the models have exercised the edit. */
 import * as Effect from "effect/Effect"
-import type { ActionPart, Replacement } from "../../../packages/tla/report/changed-expressions.ts"
+import type { ActionPart } from "../../../packages/tla/report/changed-expressions.ts"
+import type { Replacement } from "../../../packages/tla/report/check-digests.ts"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { SourceLocation } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
@@ -18,6 +19,8 @@ export type EditEffect = {
   readonly removed: readonly Unevaluated[]
   /** The invariants and properties that models no longer check. `Deadlock` is the check for deadlocks. */
   readonly dropped: readonly { readonly property: string; readonly models: readonly string[] }[]
+  /** The former conjuncts of the remaining checks that the edit has removed, or whose meaning it has changed. */
+  readonly lostClaims: readonly { readonly property: string; readonly text: string }[]
   /** The checked invariants and properties that are new, or use a changed definition. */
   readonly changedProperties: readonly string[]
   /** The properties of ordinary models that depend on new lines of their configuration, such as `IsLost <- Serving`. */
@@ -147,6 +150,9 @@ export const examineEdit = Effect.fnUntraced(function* (
       .filter(([property, digest]) => !(property in now.checks) && !Object.values(now.checks).includes(digest))
       .map(([property]) => ({ property, name })),
   )
+  const lostClaims = pairs.flatMap(({ now, before }) =>
+    (before?.claims ?? []).filter(({ check, digest }) => check in now.checks && !now.claims.some((claim) => claim.digest === digest)),
+  )
   const changedProperties = pairs.flatMap(({ now, before }) =>
     Object.keys(now.checks).filter((name) => now.checks[name] !== before?.checks[name]),
   )
@@ -166,6 +172,7 @@ export const examineEdit = Effect.fnUntraced(function* (
       property,
       models: dropped.filter((one) => one.property === property).map(({ name }) => name),
     })),
+    lostClaims: [...new Map(lostClaims.map(({ check, text }) => [`${check} ${text}`, { property: check, text }])).values()],
     changedProperties: [...new Set(changedProperties)],
     replaced,
     sameGraphs: changedModel !== null ? false : pairs.length > 0 && pairs.every(({ isSame }) => isSame === true) ? true : null,
@@ -177,8 +184,11 @@ const listed = (title: string, all: readonly Unevaluated[]): readonly string[] =
   all.length === 0 ? [] : [[title, ...all.map(({ file, line, column, text }) => `  ${file}:${line}:${column}  ${text}`)].join("\n")]
 
 /** The reasons why the models say nothing about a part of the edit. */
-export const effectGaps = ({ unevaluated, neverEnabled, removed, dropped }: EditEffect): readonly string[] => [
+export const effectGaps = ({ unevaluated, neverEnabled, removed, dropped, lostClaims }: EditEffect): readonly string[] => [
   ...dropped.map(({ property, models }) => `Dropped: ${property} is no longer checked in ${models.join(", ")}.`),
+  ...lostClaims.map(
+    ({ property, text }) => `Possibly weakened: ${property} has lost this conjunct, or a definition in it has changed: ${text}`,
+  ),
   ...listed("Removed: the models took these actions before the edit. The positions are the former ones:", removed),
   ...listed("Never enabled: no checked model takes a step with these actions, which the edit has changed or disabled:", neverEnabled),
   ...listed(`Not exercised: no checked model evaluated ${counted(unevaluated.length, "changed expression")}:`, unevaluated),

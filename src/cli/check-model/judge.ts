@@ -4,6 +4,7 @@
  * the run is undecided.
  */
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
+import { isAboutWeakProperty } from "../../../packages/tla/src/model/weak-checks.ts"
 import { type Verdict, verdictOf } from "../../base/verdict.ts"
 import type { EngineName } from "../engines/engine.ts"
 import type { Model } from "./manifest.ts"
@@ -99,7 +100,7 @@ export type Judgement = {
    * models to other engines, a single message says so.
    */
   readonly unchecked: readonly string[]
-  /** The actions and the parts of an edit that the models have missed. A message can have several lines. */
+  /** The actions, properties and parts of an edit that the models have missed. A message can have several lines. */
   readonly gaps: readonly string[]
 }
 
@@ -118,7 +119,10 @@ export const judge = (outcomes: readonly Outcome[], acceptsCounts = false, gaps:
   const empty = outcomes
     .filter(({ model, result }) => result.verdict === "holds" && result.distinct === 0 && model.expected.distinct !== 0)
     .map((outcome) => `${labelOf(outcome)}: the model has no state`)
+  const weak = outcomes
+    .filter(({ result }) => result.verdict === "holds")
+    .flatMap((outcome) => outcome.result.warnings.filter(isAboutWeakProperty).map((warning) => `${labelOf(outcome)}: ${warning}`))
   const missed = [...unchecked, ...empty, ...nothing]
-  const verdict = verdictOf({ violations: unexpected.length + (acceptsCounts ? 0 : changed.length), gaps: [...missed, ...gaps] })
-  return { verdict, changed, unexpected, unchecked: missed, gaps }
+  const verdict = verdictOf({ violations: unexpected.length + (acceptsCounts ? 0 : changed.length), gaps: [...missed, ...weak, ...gaps] })
+  return { verdict, changed, unexpected, unchecked: missed, gaps: [...weak, ...gaps] }
 }

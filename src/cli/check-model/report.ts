@@ -76,7 +76,9 @@ export const report = (outcomes: readonly Outcome[], judgement: Judgement, optio
     ...(options.tableWidth === undefined ? [] : [...table(outcomes, options.tableWidth), ""]),
     ...errorLines(outcomes, options),
     ...faultLines(decided),
-    ...outcomes.flatMap((outcome) => outcome.result.warnings.map((warning) => `warning     ${labelOf(outcome)}: ${warning}`)),
+    ...outcomes
+      .flatMap((outcome) => outcome.result.warnings.map((warning) => `${labelOf(outcome)}: ${warning}`))
+      .flatMap((warning) => (judgement.gaps.includes(warning) ? [] : `warning     ${warning}`)),
     ...judgement.changed.map((line) => `changed     ${line}`),
     ...judgement.unexpected.map((line) => `unexpected  ${line}`),
     ...judgement.unchecked.map((line) => `unchecked   ${line.split("\n")[0] ?? ""}`),

@@ -147,7 +147,7 @@ describe("check:model --changed", () => {
     edit("====", "Jump == x' = 3 /\\ UNCHANGED crashes\n====")
     commitAll(path("."))
     edit("x <= MaxWrites", "x < MaxWrites + 1")
-    expect(check(args)).toMatchObject({ code: 0, stdout: expect.not.stringContaining("Small is violated") })
+    expect(check(args)).toMatchObject({ code: 2, stdout: expect.not.stringContaining("Small is violated") })
     edit("MaxWrites + 1", "MaxWrites + 2")
     expect(check(args)).toMatchObject({
       code: 1,
@@ -207,6 +207,14 @@ describe("check:model --changed", () => {
       expect(check("--changed").code).toBe(0)
     })
 
+    it("is undecided after an edit of the replacement", () => {
+      const { path, check, edit, add } = replacing()
+      add("Exempt <- Never")
+      commitAll(path("."))
+      edit("x < 0", "x < 2")
+      expect(check("--changed")).toMatchObject({ code: 2, stdout: expect.stringContaining("has changed: Exempt <- Never") })
+    })
+
     it("accepts another constant, and a renamed replacement", () => {
       const { path, check, edit, add } = replacing()
       add("Exempt <- Never")
@@ -255,11 +263,11 @@ describe("check:model --changed", () => {
 
     it.each([
       ["SPECIFICATION Spec", "SPECIFICATION Assumed"],
-      ["MaxWrites = 2", "MaxWrites = 2\nFair <- Ends"],
+      ["MaxWrites = 2", "MaxWrites = 2\nFair <- Soon"],
     ])("is undecided if a configuration without a mutant assumes the property: %s", (from, to) => {
       const { path, check, edit } = repository()
-      edit("Spec ==", "Ends == <>(x = MaxWrites)\nFair == WF_vars(Write)\nSpec ==")
-      edit("]_vars", "]_vars /\\ Fair\nAssumed == Spec /\\ Ends")
+      edit("Spec ==", "Ends == <>(x = MaxWrites)\nSoon == <>(x >= MaxWrites)\nFair == WF_vars(Write)\nSpec ==")
+      edit("]_vars", "]_vars /\\ Fair\nAssumed == Spec /\\ Soon")
       edit("INVARIANT", "PROPERTY Ends\nINVARIANT", "counter.cfg")
       commitAll(path("."))
       edit(from, to, "counter.cfg")
@@ -333,18 +341,33 @@ describe("check:model --changed", () => {
   })
 
   it.each([
-    ["first", "  /\\ x >= 0\n", 0],
-    ["last", "  /\\ x <= MaxWrites\n", 2],
-  ])("tries the violating state of a property that has lost its %s conjunct", (_, line, code) => {
-    const { path, json, check, edit } = repository()
-    edit("Small == x <= MaxWrites", "Small ==\n  /\\ x >= 0\n  /\\ crashes = 0\n  /\\ x <= MaxWrites")
-    const entry = { invariant: "Small", spec: "Counter.tla", config: "counter.cfg", why: "x is 3", state: { x: 3, crashes: 0 } }
-    writeFileSync(path("vacuity.json"), JSON.stringify({ invariants: [entry], steps: [] }))
+    ["a removed conjunct", "  /\\ Calm\n", "", "crashes = 0"],
+    ["a removed conjunct in a quantifier", " /\\ x >= 0", "", "x >= 0"],
+    ["a smaller range", "{3, 4}", "{3}", "x # n"],
+    ["another definition", "n > 2", "n > 3", "Large(n) => x < n"],
+    ["a new conjunct", "x >= 0", "x >= 0 /\\ x < 9", undefined],
+    ["a conjunct without its name", "  /\\ Calm", "  /\\ crashes = 0", undefined],
+  ])("is undecided if a property may have become weaker: %s", (_, from, to, lost) => {
+    const { path, json, edit } = repository()
+    const definitions = "Calm == crashes = 0\nLarge(n) == n > 2\n"
+    edit(
+      "Small == x <= MaxWrites",
+      `${definitions}Small ==\n  /\\ x < 8\n  /\\ Calm\n  /\\ \\A n \\in {3, 4} : x # n /\\ x >= 0 /\\ (Large(n) => x < n)`,
+    )
     commitAll(path("."))
-    edit(line, "")
-    expect(json("--changed")).toMatchObject({ edit: { changedProperties: ["Small"] } })
-    const run = check("--changed")
-    expect([run.code, run.stdout.includes("Weakened: Small")], run.stdout).toEqual([code, code === 2])
+    edit(from, to)
+    expect(json("--changed")).toMatchObject({
+      run: { verdict: lost === undefined ? "holds" : "undecided" },
+      edit: { lostClaims: lost === undefined ? [] : expect.arrayContaining([{ property: "Small", text: lost }]) },
+    })
+  })
+
+  it("is undecided about a state predicate under PROPERTY, which holds only initially", () => {
+    const { check, edit } = repository()
+    edit("====", "Zero == x = 0\n====")
+    edit("INVARIANT", "PROPERTY Zero\nINVARIANT", "counter.cfg")
+    const { code, stdout } = check("--changed")
+    expect([code, stdout.split("give it under INVARIANT").length, stdout.includes("keeps")], stdout).toEqual([2, 2, false])
   })
 
   it("makes no claim about the graphs if the former specification fails", () => {
