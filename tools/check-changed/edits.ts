@@ -19,8 +19,9 @@ export type Edit = {
   readonly targets: readonly Target[]
   /** The text that tells which checks are near. */
   readonly context: string
-  /** The source with probes. */
+  /** The source with probes, and the former one with probes in the removed code. */
   readonly source?: string
+  readonly formerSource?: string
   /** The reason why no check can decide about the edit. */
   readonly problem?: string
 }

@@ -45,8 +45,8 @@ export const checkOut = (root: string, commit: string, folder: string): void => 
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "junction")
 }
 
-/** The indexes of the words in `after` that are new. A deletion counts for the word that follows it, or for the last one. */
-export const changedIndexes = (before: readonly string[], after: readonly string[]): readonly number[] => {
+/** The indexes of the words that only one of two texts has. In `added`, a deletion counts for the word that follows it, or for the last one. */
+export const changedIndexes = (before: readonly string[], after: readonly string[]): Record<"added" | "removed", readonly number[]> => {
   const folder = mkdtempSync(join(tmpdir(), "zoocheck-diff-"))
   try {
     for (const [name, words] of Object.entries({ before, after }))
@@ -54,11 +54,12 @@ export const changedIndexes = (before: readonly string[], after: readonly string
     const options = ["--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv"]
     const { stdout, status } = run(folder, ["diff", "--no-index", ...options, "before", "after"])
     if (status !== 0 && status !== 1) throw new UsageError("git diff has failed")
-    return [...stdout.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, first, count = "1"]) =>
-      count === "0"
-        ? [Math.min(Number(first), after.length - 1)]
-        : Array.from({ length: Number(count) }, (_, at) => Number(first) - 1 + at),
-    )
+    const hunks = [...stdout.matchAll(/^@@ -(\d+)(?:,(\d+))? \+(\d+)(?:,(\d+))? @@/gm)]
+    const range = (first = "", count = "1"): number[] => Array.from({ length: Number(count) }, (_, at) => Number(first) - 1 + at)
+    return {
+      added: hunks.flatMap(([, , , first, count]) => (count === "0" ? Math.min(Number(first), after.length - 1) : range(first, count))),
+      removed: hunks.flatMap(([, first, count]) => range(first, count)),
+    }
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -4,9 +4,14 @@ import { type Conditions, type Failure, idOf, type Outcome, silenceSeconds } fro
 import { type Check, commandOf } from "./checks.ts"
 import type { Edit } from "./edits.ts"
 import { isProduct, testsOf } from "./plan.ts"
+import { formerPrefix } from "./probes.ts"
 
-/** Runs a check on the edited files with or without probes, or on the files before the edit. */
-export type Run = (check: Check, files: "probed" | "edited" | "former", stopsAt?: Conditions["stopsAt"]) => Promise<Outcome & Reached>
+/** Runs a check on the edited files with or without probes, on the files before the edit, or on the edited tests with the former code. */
+export type Run = (
+  check: Check,
+  files: "probed" | "edited" | "former" | "reverted",
+  stopsAt?: Conditions["stopsAt"],
+) => Promise<Outcome & Reached>
 
 /** The IDs of the probes that have run. */
 export type Reached = { readonly reached: readonly string[] }
@@ -117,5 +122,15 @@ export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: str
       : { ...judged, verdict: "violated", report }
   }
 
-  return (check: Check): Promise<Judged> => (check.kind === "tests" ? judgeTests(check) : judgeCommand(check))
+  const removed = new Set(
+    edits.flatMap(({ targets }) => targets.flatMap(({ probes }) => probes)).filter((id) => id.startsWith(formerPrefix)),
+  )
+
+  return async (check: Check): Promise<Judged> => {
+    const judged = await (check.kind === "tests" ? judgeTests(check) : judgeCommand(check))
+    if (removed.size === 0 || judged.reached.length === 0 || isRecorded(check)) return judged
+    // A check that passes with the edit covers the removed code that it would have run.
+    const { reached } = await run(check, "reverted")
+    return { ...judged, reached: [...judged.reached, ...reached.filter((id) => removed.delete(id))] }
+  }
 }

@@ -42,9 +42,9 @@ const checkChanged = (args: readonly string[]): Promise<number> =>
     const edits = editsSince(root, commit)
     const modules = allFiles(root).filter((file) => file.endsWith(".ts") && existsSync(join(root, file)))
     const sources = new Map(modules.map((file) => [file, readFileSync(join(root, file), "utf8")]))
-    const specification = edits.filter(({ kind }) => kind === "specification")
     const isInvalid = edits.some(({ file, kind }) => file.endsWith(".ts") && kind === "unmeasured")
-    const plan = await planFor(isInvalid ? [] : edits, sources, concernedBy(isInvalid ? [] : specification, commit), 60 * minutes)
+    const valid = isInvalid ? [] : edits
+    const plan = await planFor(valid, sources, concernedBy(valid, commit), 60 * minutes)
     if (list) {
       const commands = [plan.opening ?? [], plan.required].flat().map(commandOf)
       say(json ? JSON.stringify({ verdict: "undecided", notRun: commands }, undefined, 2) : commands.join("\n"))

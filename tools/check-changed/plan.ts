@@ -18,6 +18,8 @@ export type Plan = {
   readonly reserve: readonly Check[]
   /** The checks that could also reach the edit, but do not fit into the time. */
   readonly distant: readonly Check[]
+  /** The parts of the edits about which no check can decide. */
+  readonly gaps: readonly string[]
 }
 
 export const tierOf = (test: string): string => /\.(slow|nightly)\.test\.ts$/.exec(test)?.[1] ?? "quick"
@@ -198,5 +200,6 @@ export const planFor = async (edits: readonly Edit[], sources: Sources, concerne
     ],
     reserve: later.slice(first, second),
     distant: later.slice(second),
+    gaps: concerned.gaps,
   }
 }

@@ -87,7 +87,12 @@ export type Probed = {
   readonly targets: readonly Target[]
   /** The file's first comment, and the top-level declarations that contain edits, with the comments before them. */
   readonly context: string
+  /** The former source, with probes in the code that the edit has removed; undefined if there is none. */
+  readonly formerSource?: string
 }
+
+/** The IDs of the probes in a former source begin with this. */
+export const formerPrefix = "former "
 
 const contains = ({ start, end }: Span, offset: number): boolean => start <= offset && offset < end
 
@@ -97,17 +102,57 @@ const constantsOf = (statement: Node | undefined): readonly unknown[] => {
   return (declarators ?? []).filter(({ init }) => !(isNode(init) && init.type.includes("Function"))).map(({ id }) => (id as Node)["name"])
 }
 
+/** `regions` must have the outer ones first. They open first, and close last. */
+const withProbes = (source: string, regions: readonly Region[], idOf: (region: Region) => string): string => {
+  const insertions = [
+    ...regions.toReversed().map(({ end, close }) => ({ at: end, text: close })),
+    ...regions.map((region) => ({ at: region.at, text: region.open(`globalThis.zoocheckProbe?.(${JSON.stringify(idOf(region))})`) })),
+  ].toSorted((one, other) => one.at - other.at)
+  const pieces = insertions.map(({ at, text }, index) => source.slice(insertions[index - 1]?.at ?? 0, at) + text)
+  return pieces.join("") + source.slice(insertions.at(-1)?.at)
+}
+
+const lineAt = (source: string, offset: number): Pick<Target, "line" | "text"> => {
+  const line = source.slice(0, offset).split("\n").length
+  return { line, text: source.split("\n")[line - 1]!.trim() }
+}
+
+/**
+ * The removed statements and branches. The code around them runs anyway, so only the former source shows if a check would have taken them.
+ * A removed declaration needs only the compiler.
+ */
+const removedIn = (file: string, before: string, former: Parsed, indexes: readonly number[], words: ReadonlySet<string>) => {
+  const removed = new Set(indexes)
+  const isDeclared = ({ start }: Span): boolean => {
+    const statement = (former.program["body"] as readonly Node[]).find((one) => contains(one, start))
+    const name = /\b(?:const|class|function\*?) ([\w$]+)/.exec(before.slice(statement?.start, statement?.end))?.[1]
+    return name === undefined || words.has(name)
+  }
+  // The diff can match some words of removed code, such as its punctuation, with those of its neighbours.
+  const isRemoved = (region: Region): boolean => {
+    const own = former.tokens.flatMap(({ start }, index) => (contains(region, Math.floor(start)) ? removed.has(index) : []))
+    return own.filter(Boolean).length > own.length / 2
+  }
+  const regions = former.regions.filter((region) => isRemoved(region) && isDeclared(region))
+  const idOf = (region: Region): string => `${formerPrefix}${file}:${regions.indexOf(region)}`
+  const targets = regions.map((region): Target => {
+    const { line, text } = lineAt(before, region.start)
+    return { line, text: `(removed) ${text}`, probes: [idOf(region)] }
+  })
+  return { targets, ...(regions.length > 0 && { formerSource: withProbes(before, regions, idOf) }) }
+}
+
 /** Returns undefined if the edit only changes comments, types or the layout. @throws SyntaxError if `after` is invalid */
 export const probed = (file: string, before: string, after: string): Probed | undefined => {
   const { tokens, regions, program } = parse(after)
   const textsOf = (some: readonly Token[]): readonly string[] => some.map(({ text }) => text)
-  let former: readonly Token[] = []
+  let former = parse("")
   try {
-    former = parse(before).tokens
+    former = parse(before)
   } catch {
     // The edit has repaired the file, so all of its code is new.
   }
-  const changed = changedIndexes(textsOf(former), textsOf(tokens))
+  const { added: changed, removed } = changedIndexes(textsOf(former.tokens), textsOf(tokens))
   if (changed.length === 0) return undefined
 
   const statements = program["body"] as readonly Node[]
@@ -129,24 +174,22 @@ export const probed = (file: string, before: string, after: string): Probed | un
     const needed = uses.length > 0 ? uses : [own]
     const probes = needed.map(idOf)
     if (targets.has(probes.join())) continue
-    const line = after.slice(0, offset).split("\n").length
-    targets.set(probes.join(), { line, text: after.split("\n")[line - 1]!.trim(), probes })
+    targets.set(probes.join(), { ...lineAt(after, offset), probes })
     for (const region of needed) used.add(region)
   }
 
-  // `regions` has the outer ones first. They open first, and close last.
-  const ordered = [...regions, loading].filter((region) => used.has(region))
-  const insertions = [
-    ...ordered.toReversed().map(({ end, close }) => ({ at: end, text: close })),
-    ...ordered.map((region) => ({ at: region.at, text: region.open(`globalThis.zoocheckProbe?.(${JSON.stringify(idOf(region))})`) })),
-  ].toSorted((one, other) => one.at - other.at)
-  const pieces = insertions.map(({ at, text }, index) => after.slice(insertions[index - 1]?.at ?? 0, at) + text)
   const context = statements.flatMap((statement, at) =>
     offsets.some((offset) => contains(statement, offset)) ? after.slice(statements[at - 1]?.end ?? 0, statement.end) : [],
   )
+  const gone = removedIn(file, before, former, file.startsWith("test/") ? [] : removed, new Set(textsOf(tokens)))
   return {
-    source: pieces.join("") + after.slice(insertions.at(-1)?.at),
-    targets: [...targets.values()],
+    ...gone,
+    source: withProbes(
+      after,
+      [...regions, loading].filter((region) => used.has(region)),
+      idOf,
+    ),
+    targets: [...targets.values(), ...gone.targets],
     context: [/^\/\*[^]*?\*\//.exec(after), ...context].join("\n"),
   }
 }

@@ -88,6 +88,7 @@ export const runPlan = async (
     ...(edits.length === 0 ? ["no file has changed; --since COMMIT compares with an earlier commit"] : []),
     ...(stop.signal.aborted ? ["the command was interrupted"] : []),
     ...edits.flatMap(({ file, problem }) => (problem === undefined ? [] : `${file}: ${problem}`)),
+    ...plan.gaps,
     ...unreached(edits, reached),
     ...done.flatMap(({ check, judged }) => (judged.verdict === "undecided" ? `${commandOf(check)} has decided nothing` : [])),
     ...(edits.length > 0 && done.length === 0 && !stop.signal.aborted ? ["no check concerns the edit"] : []),

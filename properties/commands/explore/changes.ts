@@ -46,20 +46,29 @@ export const editedLines = (before: string, after: string): readonly number[] =>
     last < first ? [first] : Array.from({ length: last - first + 1 }, (_, at) => first + at),
   )
 
-/** The differences between a commit and the working tree, with untracked files. @throws UsageError outside a clone */
-export const editsSince = (commit: string): Edits => {
+const branchesIn = (source: string): number => runnable(source).match(/\b(?:if|case|catch)\b|&&|\|\||\?\??(?!\.)/g)?.length ?? 0
+
+export const hasLostBranch = (before: string, after: string): boolean => branchesIn(after) < branchesIn(before)
+
+/**
+ * The differences between a commit and the working tree, with untracked files. `pruned` are the files that have lost a branch.
+ *
+ * @throws UsageError outside a clone
+ */
+export const editsSince = (commit: string): { readonly edits: Edits; readonly pruned: readonly string[] } => {
   const tree = treeOf(commit)
   const files = (...args: readonly string[]): readonly string[] =>
     git([...args, "-z", "--", "src/*.ts"])
       .split("\0")
       .filter(Boolean)
   const edited = files("diff", "--name-only", "--relative", "--no-renames", "--diff-filter=d", tree)
-  return new Map(
-    [...edited, ...files("ls-files", "--others", "--exclude-standard")].map((file) => [
-      file,
-      editedLines(textAt(root, tree, file) ?? "", sourceOf(file)),
-    ]),
+  const texts = [...edited, ...files("ls-files", "--others", "--exclude-standard")].map(
+    (file) => [file, textAt(root, tree, file) ?? "", sourceOf(file)] as const,
   )
+  return {
+    edits: new Map(texts.map(([file, before, after]) => [file, editedLines(before, after)])),
+    pruned: texts.flatMap(([file, before, after]) => (hasLostBranch(before, after) ? file : [])),
+  }
 }
 
 /** The results of a commit, from another process; undefined if it has none. They are kept for the next edit. */
@@ -152,14 +161,16 @@ const comparison = (changed: Effect["changedBounds"]): string => {
   return `The edit changes the state graphs of ${counted(changed.length, "bound")}, such as ${changed[0]}.`
 }
 
-export const gapsOf = ({ notRun, notLoaded }: Effect): readonly string[] => [
+/** A removed branch cannot run, so only another state graph shows that a bound has taken it before. */
+export const gapsOf = ({ notRun, notLoaded, changedBounds }: Effect, pruned: readonly string[]): readonly string[] => [
+  ...(changedBounds?.length ? [] : pruned.map((file) => `${file}: a removed branch, which changes no state graph`)),
   ...notRun.map(gapText),
   ...notLoaded.map((file) => `${file}: no bound loads this file`),
 ]
 
-export const effectLines = (effect: Effect): readonly string[] => {
+export const effectLines = (effect: Effect, pruned: readonly string[] = []): readonly string[] => {
   const { isOnDisk, changedBounds, next } = effect
-  const missed = gapsOf(effect)
+  const missed = gapsOf(effect, pruned)
   return [
     ...(missed.length === 0 ? [] : ["NOT EXERCISED: no bound has run this part of the edit:", ...missed.map((line) => `  ${line}`)]),
     ...(isOnDisk ? ["The bounds of explore disk have run changed lines. They have no state graphs that would show an effect."] : []),

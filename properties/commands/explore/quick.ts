@@ -76,7 +76,7 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   const { print } = output
   if (commit !== undefined && coverage === undefined)
     throw new UsageError("--changed needs the source files, so it only works with the npm script explore of a clone")
-  const edits = commit === undefined ? undefined : editsSince(commit)
+  const { edits, pruned = [] } = commit === undefined ? {} : editsSince(commit)
   if (edits?.size === 0) throw new UsageError(`no file in src differs from ${commit}; check:model --changed checks edits of spec`)
   const end = new AbortController()
   const before = commit === undefined ? undefined : committedResults(commit, end.signal)
@@ -103,10 +103,10 @@ export const quickCommand = async (args: readonly string[], coverage: Coverage |
   }
   const states = bounds.reduce((sum, one) => sum + one.states, 0)
   const effect = edits && effectOf(edits, coverage!.total(), bounds, await before, near, isOnDisk)
-  const verdict = verdictOf({ violations: 0, gaps: effect === undefined ? [] : gapsOf(effect) })
+  const verdict = verdictOf({ violations: 0, gaps: effect === undefined ? [] : gapsOf(effect, pruned) })
   const scope = `the ${count(states)} states of ${counted(bounds.length, "bound")}`
   print("")
-  for (const line of effect === undefined ? [] : effectLines(effect)) print(line)
+  for (const line of effect === undefined ? [] : effectLines(effect, pruned)) print(line)
   print(
     verdict === "holds"
       ? `All properties hold in ${scope}.`

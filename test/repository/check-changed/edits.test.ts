@@ -26,10 +26,12 @@ const isOdd = (n: number) =>
 const run = (from: string, to: string, call: string) => {
   const edit = editOf("a.ts", source, source.replace(from, to))
   const reached = new Set<string>()
-  const value: unknown = runInNewContext(`${stripTypes(edit.source!)}\n;JSON.stringify(${call})`, {
-    zoocheckProbe: (id: string) => reached.add(id),
-  })
-  return { value, missed: edit.targets.filter(({ probes }) => !probes.some((id) => reached.has(id))).map(({ line }) => line) }
+  const valueIn = (code: string): unknown =>
+    runInNewContext(`${stripTypes(code)}\n;JSON.stringify(${call})`, { zoocheckProbe: (id: string) => reached.add(id) })
+  const value = valueIn(edit.source!)
+  valueIn(edit.formerSource ?? source)
+  const missed = edit.targets.filter(({ probes }) => !probes.some((id) => reached.has(id)))
+  return { value, missed: [...new Set(missed.map(({ line }) => line))] }
 }
 
 it.each([
@@ -43,9 +45,15 @@ it.each([
   ["an operand beside another", "n > limit ?", "n > limit && n !== 12 ?", "kindOf(12)", '"small"', "kindOf(1)", 9],
   ["a constant", "= 10", "= 2", "kindOf(3)", '"large"', "kindOf(0)", 1],
   ["a deletion", '      return "seven"\n', "", "kindOf(7)", '"small"', "kindOf(0)", 7],
+  ["a removed guard", '  if (n < 0) return "negative"\n  else ', "  ", "kindOf(-1)", '"small"', "kindOf(1)", 3],
+  ["a removed side of a conditional", 'n > limit ? "large" : label', "label", "kindOf(11)", '"small"', "kindOf(1)", 9],
 ])("an edit of %s counts only if it runs", (_, from, to, reaching, value, other, line) => {
   expect(run(from, to, reaching)).toEqual({ value, missed: [] })
   expect(run(from, to, other).missed).toEqual([line])
+})
+
+it("a removed function needs no run", () => {
+  expect(editOf("a.ts", source, source.replace(/const pairOf.*\n/, "")).formerSource).toBeUndefined()
 })
 
 it("an exported constant needs a use, too", () => {

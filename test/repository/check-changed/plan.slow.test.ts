@@ -11,7 +11,7 @@ const sources = new Map(modules.map((file) => [file, readFileSync(file, "utf8")]
 
 const selectedFor = async (file: string, addition: string): Promise<string> => {
   const before = readFileSync(file, "utf8")
-  const { required } = await planFor([editOf(file, before, before + addition)], sources, { checks: [], names: [] }, 420)
+  const { required } = await planFor([editOf(file, before, before + addition)], sources, { checks: [], names: [], gaps: [] }, 420)
   return required.map(commandOf).join("\n")
 }
 

@@ -8,7 +8,7 @@ import { testsOf } from "../../../tools/check-changed/plan.ts"
 import { resultJson, resultLines } from "../../../tools/check-changed/report.ts"
 import { runPlan } from "../../../tools/check-changed/schedule.ts"
 
-const edit = editOf("src/service/a.ts", "export const a = () => 1", "export const a = () => 2")
+const edit = editOf("src/service/a.ts", "export const a = () => b + 1", "export const a = () => b + 2")
 const reached = edit.targets.flatMap(({ probes }) => probes)
 
 type Answer = Partial<Awaited<ReturnType<Run>>>
@@ -34,7 +34,7 @@ const resultOf = async (
   }
   const observer = { threads: 1, stop, onDone: () => undefined, onProgress: () => undefined }
   return runPlan(
-    { required, reserve: [spare], distant: [] },
+    { required, reserve: [spare], distant: [], gaps: [] },
     edits,
     judgeWith(run, edits, () => ""),
     observer,
@@ -64,7 +64,7 @@ it.each(falseAlarms)("a test that %s is named, and counts neither as a violation
   const covered = await resultOf((check, files) => (isOfSuspect(check) ? answer(files) : { reached }))
   expect([covered.verdict, resultLines(covered).join("\n")]).toEqual(["holds", expect.stringContaining(reason)])
   const alone = await resultOf((check, files) => (isOfSuspect(check) ? answer(files) : {}))
-  expect([alone.verdict, alone.gaps]).toEqual(["undecided", ["src/service/a.ts:1: export const a = () => 2"]])
+  expect([alone.verdict, alone.gaps]).toEqual(["undecided", ["src/service/a.ts:1: export const a = () => b + 2"]])
 })
 
 it("a surviving mutant is a violation if a check was edited", async () => {
@@ -74,6 +74,16 @@ it("a surviving mutant is a violation if a check was edited", async () => {
 
 it("the failure of an edited test needs no comparison", async () => {
   expect((await resultOf(() => failing(), [suspect], [{ ...edit, file: "test/properties/a.test.ts" }])).verdict).toBe("violated")
+})
+
+it("a removed guard is safe only if a passing check would have taken it", async () => {
+  const guard = '  if (n < 0) throw new Error("negative")\n'
+  const removal = editOf("src/a.ts", `export const a = (n) => {\n${guard}  return n\n}`, "export const a = (n) => {\n  return n\n}")
+  const [around = "", ...removed] = removal.targets.flatMap(({ probes }) => probes)
+  const resultWith = (former: readonly string[]) =>
+    resultOf((_, files) => ({ reached: files === "reverted" ? former : [around] }), [other], [removal])
+  expect((await resultWith(removed.slice(0, -1))).gaps).toEqual([`src/a.ts:2: (removed) ${guard.trim()}`])
+  expect((await resultWith(removed)).verdict).toBe("holds")
 })
 
 it("the reserve runs only if the edit has not been reached", async () => {

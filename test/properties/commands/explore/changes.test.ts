@@ -1,5 +1,13 @@
 import { expect, it } from "vitest"
-import { editedLines, effectLines, effectOf, type Passed, touches } from "../../../../properties/commands/explore/changes.ts"
+import {
+  editedLines,
+  effectLines,
+  effectOf,
+  gapsOf,
+  hasLostBranch,
+  type Passed,
+  touches,
+} from "../../../../properties/commands/explore/changes.ts"
 import { sourceOf } from "../../../../properties/commands/explore/coverage.ts"
 import { withMore } from "../../../../properties/engine/explorer/budgets.ts"
 
@@ -45,6 +53,12 @@ it("names changed code that has not run, and files that no bound loads", () => {
     expect.stringMatching(/^NO EFFECT: /),
     "Go further with: npm run campaign -- server",
   ])
+})
+
+it("a removed branch counts as exercised only if a state graph changes", () => {
+  expect(["if (a) f()\ng()", "a?.f()\ng()"].map((former) => hasLostBranch(former, "g()"))).toEqual([true, false])
+  const gapsWith = (now: readonly Passed[]) => gapsOf(effectOf(editOf("export const slowBeats"), executed, now, before, []), [file])
+  expect([gapsWith(before), gapsWith([bound("small", 1, "other")])]).toEqual([[expect.stringContaining("a removed branch")], []])
 })
 
 it("compares no state graphs for an edit that the bounds of the disk have run", () => {

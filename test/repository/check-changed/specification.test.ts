@@ -1,0 +1,32 @@
+/** The edits of proofs and of the manifest about which a passing check says nothing. */
+import { readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { commandOf } from "../../../tools/check-changed/checks.ts"
+import { editOf } from "../../../tools/check-changed/edits.ts"
+import { concernedByManifest, weakenedProofs } from "../../../tools/check-changed/specification.ts"
+
+const edited = (file: string, from: string | RegExp, to: string) => {
+  const before = readFileSync(file, "utf8")
+  return editOf(file, before, before.replace(from, to))
+}
+
+it.each([
+  ["\\* THEOREM Inv => Safety", ["no longer proves THEOREM Inv => Safety"]],
+  ["THEOREM Inv => TRUE", ["no longer proves THEOREM Inv => Safety"]],
+  ["ASSUME Server = {1}\nTHEOREM Inv => Safety", ["the proofs now need ASSUME Server = {1}"]],
+  ["THEOREM Inv =>\n  Safety\nTHEOREM Inv => TRUE", []],
+])("a proof with %j has the gaps %j", (to, gaps) => {
+  const file = "spec/proofs/ZabCoreProof.tla"
+  expect(weakenedProofs(edited(file, "THEOREM Inv => Safety", to))).toEqual(gaps.map((gap) => `${file}: ${gap}`))
+})
+
+it("an edit of the manifest checks its changed entries, and names the removed ones", () => {
+  const concerned = (from: RegExp, to: string) => {
+    const { checks, gaps } = concernedByManifest(edited("spec/manifest.json", from, to))
+    return [...checks.map(commandOf), ...gaps]
+  }
+  expect(concerned(/("model":"sync","spec":")/, "$1other/")).toEqual(["npm run check:model -- --model sync --engine embedded"])
+  expect(concerned(/"seconds":/, '"seconds":1')).toEqual([])
+  expect(concerned(/.*"model":"sync",.*\n/, "")).toEqual(['spec/manifest.json: no longer expects "holds" of the model sync'])
+  expect(concerned(/"models"/, '"model"')).toEqual([expect.stringContaining("models")])
+})
