@@ -62,16 +62,19 @@ export const readHistory = async (path: string, { logPath, filter = {}, visit, p
     transactions += 1
     visit(transaction)
   }
-  const { gaps, last } = await source.read(readTransactions(logsIn(log.names), summarized, receive), pause)
+  const { gaps, last, end } = await source.read(readTransactions(logsIn(log.names), summarized, receive), pause)
   const [newest] = snapshotsIn(data.names)
-  const isPart = summarized.from !== undefined || summarized.to !== undefined
-  const isKnown = last !== undefined || gaps.length === 0
+  const hasNone = end === undefined || Zxid.equal(end, Zxid.zero)
   const isBehind =
-    isKnown && !isPart && newest !== undefined && !Zxid.isMarker(newest.zxid) && Zxid.compare(last ?? Zxid.zero, newest.zxid) < 0
-  const behindText =
-    last === undefined
-      ? `there are no transactions in the logs, but there is ${newest?.name}`
-      : `the logs end with ${Zxid.format(last)}, and ${newest?.name} is newer`
+    end !== undefined &&
+    (!hasNone || gaps.length === 0) &&
+    newest !== undefined &&
+    !Zxid.isMarker(newest.zxid) &&
+    Zxid.compare(end, newest.zxid) < 0 &&
+    Zxid.compare(summarized.from ?? Zxid.zero, newest.zxid) <= 0
+  const behindText = hasNone
+    ? `there are no transactions in the logs, but there is ${newest?.name}`
+    : `the logs end with ${Zxid.format(end)}, and ${newest?.name} is newer`
   const unnamed = mayLackLogs(source, []) ? ["the data directory has no logs; name the dataLogDir with --log"] : []
   const missing = [...gaps, ...(isBehind ? [behindText] : unnamed)]
   const found = `${counted(transactions, "transaction")}.`

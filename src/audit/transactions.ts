@@ -177,6 +177,8 @@ export function* readTransactions(
   readonly gaps: readonly Gap[]
   /** The last transaction in the logs between `filter.from` and `filter.to`; undefined if there is none. */
   readonly last: Zxid.Zxid | undefined
+  /** The last transaction in the logs, or zero, if they end before `filter.to`. */
+  readonly end: Zxid.Zxid | undefined
 }> {
   const { from = Zxid.zero, to } = filter
   const gaps: Gap[] = []
@@ -192,16 +194,35 @@ export function* readTransactions(
   const unlistedBy = unlistedDeletions()
   if (filter.from !== undefined) yield* addEarlier(names, filter.from, unlistedBy)
   let last: Zxid.Zxid | undefined
+  // The neighbours of the range show the gaps at its borders.
+  let below = Zxid.zero
+  let above = to && names.find(({ zxid }) => Zxid.compare(zxid, to) > 0)
+  const noteGap = ({ name, zxid }: LogName): void => {
+    const previous = last ?? below
+    const isAsked = Zxid.compare(zxid, from) > 0 && (to === undefined || Zxid.compare(previous, to) < 0)
+    if (!isAsked || adjacent(previous, zxid)) return
+    const between = `between ${Zxid.format(previous)} and`
+    if (!Zxid.equal(previous, Zxid.zero)) gaps.push(`${name}: the transactions ${between} ${Zxid.format(zxid)} are not in the logs`)
+    // Purged logs only matter to a user who asks for their transactions.
+    else if (filter.from !== undefined || (to !== undefined && Zxid.compare(zxid, to) > 0))
+      gaps.push(`${name}: the transactions before ${Zxid.format(zxid)} are not in the logs`)
+  }
   for (const log of order.visits) {
     const { name } = log
     const input = fileInput(inLog(name))
     try {
       const { offset, why } = yield* scanEntries(input, (epoch, counter, begin, end, bytes) => {
         const zxid = { epoch, counter }
-        if (to !== undefined && Zxid.compare(zxid, to) > 0) return selection !== undefined
-        if (Zxid.compare(zxid, from) < 0 || selection?.takes(log, epoch, counter) === false) return true
-        if (last !== undefined && !adjacent(last, zxid))
-          gaps.push(`${name}: the transactions between ${Zxid.format(last)} and ${Zxid.format(zxid)} are not in the logs`)
+        if (to !== undefined && Zxid.compare(zxid, to) > 0) {
+          if (above === undefined || Zxid.compare(zxid, above.zxid) < 0) above = { name, zxid }
+          return selection !== undefined
+        }
+        if (Zxid.compare(zxid, from) < 0) {
+          if (Zxid.compare(zxid, below) > 0) below = zxid
+          return true
+        }
+        if (selection?.takes(log, epoch, counter) === false) return true
+        if (last === undefined || !adjacent(last, zxid)) noteGap({ name, zxid })
         last = zxid
         const record = decodeTxn(bytes, begin, end)
         if ("_tag" in record) gaps.push(`${name}: ${Zxid.format(zxid)} cannot be read: the field ${record.field}: ${record.what}`)
@@ -217,5 +238,8 @@ export function* readTransactions(
       gaps.push(`${name}: ${error.message}`)
     }
   }
-  return { gaps: [...new Set(gaps)], last }
+  if (above !== undefined) noteGap(above)
+  const end = last ?? below
+  const isReached = above !== undefined || (to !== undefined && Zxid.compare(end, to) >= 0)
+  return { gaps: [...new Set(gaps)], last, end: isReached ? undefined : end }
 }

@@ -192,6 +192,28 @@ describe("zoocheck audit history", () => {
     expect((await history({ directory })).stdout).not.toContain("there are no transactions")
   })
 
+  // The logs begin with 0x1, 0x26, 0x49 and 0x68, and the newest snapshot is that of 0x66.
+  it.each([
+    [["log.26"], { from: "0x26", to: "0x48" }, "between 0x25 and 0x49"],
+    [["log.26"], { from: "0x5", to: "0x26" }, "between 0x25 and 0x49"],
+    [["log.26"], { from: "0x48" }, "between 0x25 and 0x49"],
+    [["log.26"], { to: "0x25" }, undefined],
+    [["log.26"], { from: "0x49" }, undefined],
+    [["log.1"], { from: "0x25" }, "before 0x26"],
+    [["log.1"], { to: "0x25" }, "before 0x26"],
+    [["log.1"], { to: "0x26" }, undefined],
+    [["log.49", "log.68"], { from: "0x40" }, "end with 0x48"],
+    [["log.49", "log.68"], { from: "0x50", to: "0x51" }, "end with 0x48"],
+    [["log.49", "log.68"], { to: "0x48" }, undefined],
+    [[], { from: "0x1", to: "0x999" }, undefined],
+    [[], { from: "0x999" }, undefined],
+  ])("without %j, the range %j lacks the transactions %s", async (names, range, lack) => {
+    const directory = copyOf("standalone-data")
+    for (const name of names) rmSync(join(directory, "version-2", name))
+    const { status, stdout } = await history({ directory, ...range })
+    expect([status, stdout.match(/^incomplete: .*/gm)]).toEqual(lack === undefined ? [0, null] : [1, [expect.stringContaining(lack)]])
+  })
+
   it("does not claim more than incomplete logs show", async () => {
     const directory = directoryWith(
       [
