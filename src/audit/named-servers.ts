@@ -1,6 +1,7 @@
 /** The servers that a user names to audit a running ensemble. */
+import { lookup } from "node:dns/promises"
 import { type ConnectString, parseConnectString } from "../client/protocol/connect-string.ts"
-import { formatAddress } from "../wire/address.ts"
+import { type Address, formatAddress } from "../wire/address.ts"
 import { NotAudited } from "./not-audited.ts"
 
 /** Parses a connect string. @throws NotAudited if it is invalid, or names a server twice, which would then be compared with itself */
@@ -12,6 +13,23 @@ export const namedServers = (text: string): ConnectString => {
   const repeated = names.find((name, index) => names.indexOf(name) < index)
   if (repeated !== undefined) throw new NotAudited(`${text} names ${repeated} twice: name each server of the ensemble once`)
   return target
+}
+
+/** Only for connections without TLS, where no proxy can tell two names apart. @throws NotAudited if two names have the same address */
+export const refuseAliases = async (servers: readonly Address[]): Promise<void> => {
+  // The client reports an unknown name, with its remedy.
+  const found = await Promise.all(servers.map(({ host }) => lookup(host, { all: true }).catch(() => [])))
+  const owners = new Map<string, Address>()
+  for (const [index, server] of servers.entries())
+    for (const { address } of found[index]!) {
+      const resolved = formatAddress({ host: address, port: server.port })
+      const owner = owners.get(resolved) ?? server
+      if (owner !== server)
+        throw new NotAudited(
+          `${formatAddress(owner)} and ${formatAddress(server)} are both ${resolved}: name each server of the ensemble once`,
+        )
+      owners.set(resolved, server)
+    }
 }
 
 /** The remedies for a server that creates no session, by the reason in the message of the client. The first match counts. */

@@ -5,7 +5,7 @@ import { NoNode } from "../../client/error.ts"
 import { isClientError } from "../../client/failure.ts"
 import { pathProblem } from "../../client/protocol/path.ts"
 import { formatAddress } from "../../wire/address.ts"
-import { namedServers } from "../named-servers.ts"
+import { namedServers, refuseAliases } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
 import { type Access, closeSessions, connectToAll, describeReply, openSession, replyTo, type Server } from "./access.ts"
 import { auditPath, checkParent, createAuditNode, otherAudits, removeAuditNode } from "./audit-node.ts"
@@ -283,6 +283,7 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
   const given = addressesIn(hosts, root)
   const replyMaxMs = Math.min(timeoutMs, firstReplyMaxMs)
   progress("connecting")
+  if (options.access.tls === undefined) await refuseAliases(given.addresses)
   const { servers, access } = await connectToAll(given.names, options.access, replyMaxMs, signal)
   const opened = [...servers]
   let path: string | undefined

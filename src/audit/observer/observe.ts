@@ -13,7 +13,7 @@ import { askWord } from "../../server/administration/word-client.ts"
 import { nodeSystem } from "../../server/system/system.ts"
 import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
 import { type DiffReport, diffReportOf } from "../diff.ts"
-import { namedServers } from "../named-servers.ts"
+import { namedServers, refuseAliases } from "../named-servers.ts"
 import { NotAudited } from "../not-audited.ts"
 import { diffLines } from "../output/diff-text.ts"
 import { columns } from "../output/report-text.ts"
@@ -135,6 +135,7 @@ export const auditObserve = async (target: string, options: ObserveOptions = {})
   if (parsed.chroot !== "") throw new NotAudited(`${target}: remove ${parsed.chroot}, because the command compares whole trees`)
 
   progress(`connecting to ${target}`)
+  await refuseAliases(parsed.servers)
   const finder = await connectTo(target, connectWithinMs, signal)
   const listed = await readMembers(finder, target).finally(() => finder.close({ timeoutMs: 1000 }))
   // A server can list itself with a wildcard address. It is then one of the named servers that no other line lists.

@@ -168,6 +168,7 @@ describe("zoocheck audit live", () => {
 
   it.each([
     ["a:1,b:2,a:1", "a:1,b:2,a:1 names a:1 twice: name each server of the ensemble once"],
+    ["127.0.0.1:1,localhost:1", "127.0.0.1:1 and localhost:1 are both 127.0.0.1:1: name each server of the ensemble once"],
     ["a:1;b:2", "a:1;b:2: separate the servers with commas"],
     ["a:0", '"a:0" is not a server address: write host:port, with a port from 1 to 65535'],
   ])("refuses the servers %s", async (hosts, problem) => {
