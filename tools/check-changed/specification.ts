@@ -42,6 +42,29 @@ export const weakenedProofs = ({ file, before, after }: Edit): readonly string[]
   ]
 }
 
+/** The definitions of a module by their names, without their layout. */
+const definitionsIn = (text: string): readonly (readonly [name: string, text: string])[] =>
+  statementsOf(text, /^(?:LOCAL\s+)?\w+[^=\n]*==/).map((unit) => [/^(?:LOCAL )?(\w+)/.exec(unit)![1]!, unit])
+
+/**
+ * The changed definitions on which the statement of a proof depends. `modules` are its texts before the edit, with the proof first. An
+ * inductive invariant is only a means, because one theorem concludes it and the next one assumes it.
+ */
+export const changedStatements = ({ file, before, after }: Edit, modules: readonly string[]): readonly string[] => {
+  const theorems = statementsOf(modules[0] ?? "", /^THEOREM\b/).join("\n")
+  const means = Array.from(theorems.matchAll(/^THEOREM (\w+) =>/gm), ([, name]) => name).filter((name) =>
+    theorems.includes(`=> []${name}\n`),
+  )
+  const definitions = modules.flatMap(definitionsIn)
+  const used = new Set(theorems.match(/\w+/g)?.filter((word) => !means.includes(word)))
+  for (const name of used)
+    for (const [, text] of definitions.filter(([one]) => one === name)) for (const [word] of text.matchAll(/\w+/g)) used.add(word)
+  const kept = new Set(definitionsIn(after).map(([, text]) => text))
+  return definitionsIn(before).flatMap(([name, text]) =>
+    used.has(name) && !kept.has(text) ? `${file}: ${name} is a part of a theorem, which may now say less, and no model compares it` : [],
+  )
+}
+
 /** Checks the models whose entries have changed. */
 export const concernedByManifest = ({ file, before, after }: Edit): Concerned => {
   const [former, current] = [parseManifest(file, before), parseManifest(file, after)]
@@ -79,10 +102,14 @@ const concernedByModules = (edits: readonly Edit[], commit: string): Concerned =
   ]
 
   const searchPath = specSearchPath()
-  const proved = new Set(proofs.flatMap((proof) => [...modulesOf(join(specFolder, proof), searchPath).keys()]))
+  const proved = proofs.map((proof) => modulesOf(join(specFolder, proof), searchPath))
+  const formerText = ([name, text]: readonly [string, string]): string =>
+    edits.find(({ file }) => basename(file) === `${name}.tla`)?.before ?? text
   const modelled = new Set(checked.flatMap(usedBy).map((file) => `spec/${file}`))
   const gaps = edits.flatMap((edit) => {
-    if (proved.has(basename(edit.file, ".tla")) || /^THEOREM\b/m.test(edit.before)) return weakenedProofs(edit)
+    const users = proved.filter((modules) => modules.has(basename(edit.file, ".tla")))
+    const changed = modelled.has(edit.file) ? [] : users.flatMap((modules) => changedStatements(edit, Array.from(modules, formerText)))
+    if (users.length > 0 || /^THEOREM\b/m.test(edit.before)) return [...weakenedProofs(edit), ...new Set(changed)]
     return modelled.has(edit.file)
       ? []
       : `${edit.file}: no quick model uses this file, so no check measures which of its formulas it evaluates`

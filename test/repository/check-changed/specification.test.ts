@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { commandOf } from "../../../tools/check-changed/checks.ts"
 import { editOf } from "../../../tools/check-changed/edits.ts"
-import { concernedByManifest, weakenedProofs } from "../../../tools/check-changed/specification.ts"
+import { changedStatements, concernedByManifest, weakenedProofs } from "../../../tools/check-changed/specification.ts"
 
 const edited = (file: string, from: string | RegExp, to: string) => {
   const before = readFileSync(file, "utf8")
@@ -18,6 +18,19 @@ it.each([
 ])("a proof with %j has the gaps %j", (to, gaps) => {
   const file = "spec/proofs/ZabCoreProof.tla"
   expect(weakenedProofs(edited(file, "THEOREM Inv => Safety", to))).toEqual(gaps.map((gap) => `${file}: ${gap}`))
+})
+
+it.each([
+  ["x < Limit", "TRUE", ["Safety"]],
+  ["Limit == 3", "Limit == 4", ["Limit"]],
+  ["Next == Add \\/ Lose", "Next == Add", ["Next"]],
+  ["Small == x < 2", "Small == x <= 1", []],
+  ["Inv == Small", "Inv == Small /\\ x >= 0", []],
+])("an edit of %s to %s changes %j in the statement of a proof", (from, to, names) => {
+  const lines = ["Limit == 3", "Next == Add \\/ Lose", "Spec == [][Next]_x", "Small == x < 2", "Inv == Small", "Safety == x < Limit"]
+  const proof = [...lines, "THEOREM Spec => []Inv", "THEOREM Inv => Safety", ""].join("\n")
+  const gaps = changedStatements(editOf("spec/P.tla", proof, proof.replace(from, to)), [proof])
+  expect(gaps.map((gap) => gap.split(" ")[1])).toEqual(names)
 })
 
 it("an edit of the manifest checks its changed entries, and names the removed ones", () => {
