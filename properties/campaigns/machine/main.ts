@@ -10,8 +10,8 @@ import { machineWalk } from "./walk.ts"
 
 const options = walkOptions(machineFormat)
 
-/** The events that another implementation must reach. */
-const ofEveryDesign = ["Propose", "Crash"] as const
+/** The actions that every implementation must take. An event alone proves nothing, because a server can ignore it. */
+const ofWrites = ["Propose", "HearCommit"] as const
 
 export const machine = walkCommand(machineWalk, {
   name: "machine",
@@ -22,5 +22,10 @@ serve again after the last fault. Compares the steps of Zab in some runs with th
   read: (args) => walkOptionsIn(readOptions(args, options)),
   program: new URL("worker.ts", import.meta.url),
   uncheckedIn: (subject) => [...serverIn(subject).unchecked, ...repairRules],
-  missingIn: ({ events }, { subject }) => (subject === undefined ? tags : ofEveryDesign).filter((tag) => events[tag] === 0),
+  missingIn: ({ events, actions }, { subject }) => [
+    ...new Set([
+      ...(subject === undefined ? tags : (["Crash"] as const)).filter((tag) => events[tag] === 0),
+      ...ofWrites.filter((action) => actions[action] === 0),
+    ]),
+  ],
 })

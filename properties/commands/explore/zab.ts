@@ -27,9 +27,9 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
   boundOf: (mutant) => zabMutantNamed(mutant).bound,
   properties: [...invariantNames, ...coreRules],
   hasHosts: true,
-  gaps: ({ bound, subject, properties }, actions) => [
+  gaps: ({ bound, properties }, actions) => [
     ...unlessTaken(actions, ["HearNewLeaderAck", "HearUptodate"], "no server has completed its synchronization"),
-    ...missedActions(actions, subject === undefined && boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit"] : []),
+    ...missedActions(actions, boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit"] : []),
     ...(properties?.some(isRule) === false ? [] : uncomparedCores()),
   ],
   notes: () => [`not checked: ${hidden}`],

@@ -17,7 +17,7 @@ const missedFeatures = ({ features, actions: required }: DefaultBound, actions: 
     : missedActions(actions, required)
 
 export const gapsOf = (task: Task, actions: ReadonlySet<string>): readonly string[] => {
-  const { bound, subject, properties: selected } = task
+  const { bound, properties: selected } = task
   const { budget, opening = [], properties: possible } = constantsOf(task)
   const writes = budget.txns - opening.filter(({ _tag }) => _tag === "Propose").length
   const isDefault = isDefaultBoundName(bound)
@@ -26,7 +26,7 @@ export const gapsOf = (task: Task, actions: ReadonlySet<string>): readonly strin
     ...(isDefault
       ? missedFeatures(defaultBounds[bound], actions)
       : unlessTaken(actions, ["Finalize", "HearUptodate", "HearCommit"], "no server has completed an election or a transaction")),
-    ...missedActions(actions, subject === undefined && writes > 0 ? ["Propose"] : []),
+    ...missedActions(actions, writes > 0 ? ["Propose"] : []),
     ...missedProperties(selected, (name) => (possible?.includes(name) ?? true) && (isDefault || !ofExtensions.includes(name))),
     ...((selected ?? possible)?.some(isRule) === false ? [] : uncomparedCores()),
   ]

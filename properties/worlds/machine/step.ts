@@ -273,6 +273,8 @@ export const takeTurn = (turn: Turn, { _tag, other }: Event): void => {
       break
     case "Propose":
       turn.feed({ _tag: "Propose", payload: ensemble.members[at]?.id ?? 0 })
+      // A step without an action has the name of its event, so a dropped write would count as a proposal.
+      turn.action ??= "Ignore"
       counted(draft, stage, "txns")
       break
     case "Ping": {
