@@ -194,13 +194,22 @@ const receiverOf = (output: Output): number | undefined => {
   return output._tag === "Heartbeat" ? output.to : output._tag === "Call" ? output.peer : undefined
 }
 
-/** Only members are at rest. Any other server can still join, or connect again because no learner answers its heartbeats. */
+/** The server whose packet or connection has caused an input. */
+const senderOf = (input: Step["input"]): number | undefined => {
+  if (input?._tag === "LearnerConnected" || input?._tag === "LearnerLost") return input.learner
+  return input?._tag === "Received" ? input.from : undefined
+}
+
+/**
+ * Only members are at rest. Any other server can still join, which can change the leader's status, or connect again because no learner
+ * answers its heartbeats.
+ */
 const restIsQuiet: Property = {
   ofStep: (step, { after }, { rests, leader, requestedMs }) => {
     if (!rests || requestedMs === surroundingsOf(after).nowMs) return true
     const isMember = (id = step.state.zab.settings.self): boolean => Is.membersOf(after).positions.has(id)
     const { input, outputs } = step
-    if (!isMember() || (input?._tag === "Received" && !isMember(input.from))) return true
+    if (!isMember() || !isMember(senderOf(input))) return true
     return outputs.every((output) => isRoutine(output, step, leader! + 1) || !isMember(receiverOf(output)))
   },
 }
