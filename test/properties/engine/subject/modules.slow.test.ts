@@ -45,6 +45,26 @@ describe("a module as a subject", () => {
     expect(err).toMatch(/part election, server \d, input .*[^]*before this call:[^]*repeat with: .*--replay \d+/)
   })
 
+  it.each([
+    ["server", "const { start, step } = protocol.createServer(protocol.rules)", []],
+    [
+      "zab",
+      "const [start, step] = [(...given) => ({ state: protocol.initialZab(...given), outputs: [] }), protocol.createZab(protocol.rules.zab)]",
+      ["--bound", "writes"],
+    ],
+  ])("whose part %s drops every write does not pass", async (part, functions, bound) => {
+    const file = join(mkdtempSync(join(tmpdir(), "zoocheck-module-")), "dropping.mjs")
+    const dropping = '(state, input) => (input._tag === "Propose" ? { state, outputs: [] } : step(state, input))'
+    writeFileSync(
+      file,
+      `import * as protocol from ${JSON.stringify(library)}\n${functions}\nexport const ${part} = { start, step: ${dropping} }`,
+    )
+    const explored = await zoocheck("explore", "--subject", file, "--threads", "1", ...bound)
+    expect(explored).toMatchObject({ code: 2, out: expect.stringContaining("no step takes the action Propose") })
+    const { out } = await zoocheck("campaign", "--subject", file, ...options, "--validate", "0", "--seconds", "1", "--json")
+    expect(JSON.parse(out)).toMatchObject({ missing: expect.arrayContaining(["Propose"]) })
+  })
+
   it("that throws an error ends an exploration", async () => {
     const { code, err } = await zoocheck("explore", "--subject", moduleWith('throw new Error("out of ideas")'))
     expect([code, err]).toEqual([2, expect.stringContaining("threw an error: Error: out of ideas")])
