@@ -9,7 +9,7 @@ export type Accepted = {
   readonly id: string
   /** The first field that differs. Another difference in the same case is a new one. */
   readonly field?: string
-  /** A description for people. */
+  /** A description, with the wrong and the expected answer. Another wrong result is a new difference. */
   readonly what?: string
   /** The conversation of a generated difference. */
   readonly conversation?: string
@@ -20,8 +20,8 @@ export type Accepted = {
 const format = "zoocheck-accepted"
 
 const isEntry = (entry: unknown): entry is Accepted => {
-  const { id, field = "", conversation = "", guarantees = [] } = (entry ?? {}) as Readonly<Record<string, unknown>>
-  return Array.isArray(guarantees) && [id, field, conversation, ...guarantees].every((text) => typeof text === "string")
+  const { id, field = "", what = "", conversation = "", guarantees = [] } = (entry ?? {}) as Readonly<Record<string, unknown>>
+  return Array.isArray(guarantees) && [id, field, what, conversation, ...guarantees].every((text) => typeof text === "string")
 }
 
 /** The options `--accepted` and `--update-accepted`. */

@@ -103,8 +103,12 @@ export const isNew = ({ verdict, isAccepted }: Row): boolean => verdict !== "sup
 const isOver = ({ signal, stopsEarly, result }: Run): boolean =>
   signal.aborted || result.undecided.length > 0 || (stopsEarly && result.rows.some(isNew))
 
-const isAccepted = ({ accepted }: Run, id: string, { difference }: Finding): boolean =>
-  accepted.some((one) => one.id === id && one.field === difference.field)
+/** Every wrong outcome has the field `result`, so the outcome must be the recorded one too. The values of other fields vary between runs. */
+const isAccepted = ({ accepted }: Run, id: string, { difference: { field, here, expected } }: Finding): boolean =>
+  accepted.some(({ what = "", ...one }) => {
+    const hasOutcome = field === "result" && what.includes("; expected: ")
+    return one.id === id && one.field === field && (!hasOutcome || what.includes(`: ${here}; expected: ${expected}`))
+  })
 
 /** Plays a conversation. Returns its difference if this occurs twice. */
 const differenceIn = async (

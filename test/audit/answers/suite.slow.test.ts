@@ -112,6 +112,15 @@ describe("a server with several differences", () => {
     expect(exitCodeOf(await run(threefold(), { accepted: accepted.slice(1), caseIds }))).toBe(1)
     expect((await run(referenceTarget(), { accepted, caseIds })).corrected).toEqual(caseIds)
   })
+
+  it("fails if an accepted case gets another wrong result", async () => {
+    const answering = (code: number): Target =>
+      changed((reply) => (reply.readInt32BE(12) === errorCode.badVersion ? refused(reply, code) : reply))
+    const caseIds = ["errors/bad-version"]
+    const accepted = acceptedFrom(await run(answering(errorCode.badArguments), { caseIds }))
+    const codeWith = async (code: number) => exitCodeOf(await run(answering(code), { accepted, caseIds }))
+    expect([await codeWith(errorCode.badArguments), await codeWith(errorCode.noNode)]).toEqual([0, 1])
+  })
 })
 
 it("names the request that has no reply", async () => {
