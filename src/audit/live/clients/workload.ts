@@ -72,11 +72,11 @@ const watching = ({ random, signal }: Worker) => (random.chance(0.5) ? { signal,
 
 const set: Action = (worker) => worker.client.setData(oneOf(worker, "/registers", registers), worker.data(), worker)
 
-/** Writes with the version of the last read, so that the write fails if another client was faster. */
+/** Writes with the version of the last read, so that the write fails if another client was faster. That is rare, so some versions are outdated. */
 const compareAndSet: Action = async (worker) => {
   const path = oneOf(worker, "/registers", registers)
   const { stat } = await worker.client.getData(path, worker)
-  await worker.client.setData(path, worker.data(), { version: stat.version, signal: worker.signal })
+  await worker.client.setData(path, worker.data(), { version: stat.version - Number(stat.version % 4 === 3), signal: worker.signal })
 }
 
 const read: Action = (worker) => worker.client.getData(oneOf(worker, "/registers", registers), watching(worker))
