@@ -5,7 +5,7 @@ import * as Result from "effect/Result"
 import { moduleCode } from "../../packages/tla/report/module-code.ts"
 import { changesSince } from "../../src/cli/check-model/changes.ts"
 import { isOrdinary, type Model, parseManifest } from "../../src/cli/check-model/manifest.ts"
-import { modulesOf } from "../../src/cli/spec/dependencies.ts"
+import { modulesOf, modulesUsedIn } from "../../src/cli/spec/dependencies.ts"
 import { moduleFiles, specFolder, specManifest, specSearchPath } from "../../src/cli/spec/files.ts"
 import type { Check } from "./checks.ts"
 import type { Edit } from "./edits.ts"
@@ -32,13 +32,20 @@ const statementsOf = (text: string, keyword: RegExp): readonly string[] =>
     .split(/^(?=\S)/m)
     .flatMap((unit) => (keyword.test(unit) ? unit.replaceAll(/\s+/g, " ").trim() : []))
 
-/** A proof succeeds more easily with fewer theorems or more assumptions. */
-export const weakenedProofs = ({ file, before, after }: Edit): readonly string[] => {
+/** The text of a module and of all modules below it. */
+const wholeText = (root: string, textOf: (name: string) => string): string => {
+  const names = new Set([root])
+  for (const name of names) for (const used of modulesUsedIn(textOf(name))) names.add(used)
+  return Array.from(names, textOf).join("\n")
+}
+
+/** A proof succeeds more easily with fewer theorems or more assumptions. The texts are those of all its modules. */
+export const weakenedProof = (file: string, before: string, after: string): readonly string[] => {
   const missing = (from: string, to: string, keyword: RegExp): readonly string[] =>
     statementsOf(from, keyword).filter((one) => !statementsOf(to, keyword).includes(one))
   return [
     ...missing(before, after, /^(?:THEOREM|LEMMA|PROPOSITION|COROLLARY)\b/).map((one) => `${file}: no longer proves ${one}`),
-    ...(before === "" ? [] : missing(after, before, /^(?:ASSUME|ASSUMPTION|AXIOM)\b/)).map((one) => `${file}: the proofs now need ${one}`),
+    ...(before === "" ? [] : missing(after, before, /^(?:ASSUME|ASSUMPTION|AXIOM)\b/)).map((one) => `${file}: now assumes ${one}`),
   ]
 }
 
@@ -109,11 +116,18 @@ const concernedByModules = (edits: readonly Edit[], commit: string): Concerned =
   const gaps = edits.flatMap((edit) => {
     const users = proved.filter((modules) => modules.has(basename(edit.file, ".tla")))
     const changed = modelled.has(edit.file) ? [] : users.flatMap((modules) => changedStatements(edit, Array.from(modules, formerText)))
-    if (users.length > 0 || /^THEOREM\b/m.test(edit.before)) return [...weakenedProofs(edit), ...new Set(changed)]
+    if (users.length > 0) return [...new Set(changed)]
+    if (/^THEOREM\b/m.test(edit.before)) return weakenedProof(edit.file, edit.before, edit.after)
     return modelled.has(edit.file)
       ? []
       : `${edit.file}: no quick model uses this file, so no check measures which of its formulas it evaluates`
   })
+
+  for (const [at, modules] of proved.entries()) {
+    const root = basename(proofs[at]!, ".tla")
+    const former = wholeText(root, (name) => formerText([name, modules.get(name) ?? ""]))
+    gaps.push(...weakenedProof(`spec/${proofs[at]}`, former, [...modules.values()].join("\n")))
+  }
 
   const edited = edits.map(({ file }) => basename(file, ".tla"))
   const dependents = moduleFiles().filter((file) => [...modulesOf(file, searchPath).keys()].some((name) => edited.includes(name)))

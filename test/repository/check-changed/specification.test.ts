@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { commandOf } from "../../../tools/check-changed/checks.ts"
 import { editOf } from "../../../tools/check-changed/edits.ts"
-import { changedStatements, concernedByManifest, weakenedProofs } from "../../../tools/check-changed/specification.ts"
+import { changedStatements, concernedByManifest, weakenedProof } from "../../../tools/check-changed/specification.ts"
 
 const edited = (file: string, from: string | RegExp, to: string) => {
   const before = readFileSync(file, "utf8")
@@ -13,11 +13,12 @@ const edited = (file: string, from: string | RegExp, to: string) => {
 it.each([
   ["\\* THEOREM Inv => Safety", ["no longer proves THEOREM Inv => Safety"]],
   ["THEOREM Inv => TRUE", ["no longer proves THEOREM Inv => Safety"]],
-  ["ASSUME Server = {1}\nTHEOREM Inv => Safety", ["the proofs now need ASSUME Server = {1}"]],
+  ["ASSUME Server = {1}\nTHEOREM Inv => Safety", ["now assumes ASSUME Server = {1}"]],
   ["THEOREM Inv =>\n  Safety\nTHEOREM Inv => TRUE", []],
 ])("a proof with %j has the gaps %j", (to, gaps) => {
   const file = "spec/proofs/ZabCoreProof.tla"
-  expect(weakenedProofs(edited(file, "THEOREM Inv => Safety", to))).toEqual(gaps.map((gap) => `${file}: ${gap}`))
+  const { before, after } = edited(file, "THEOREM Inv => Safety", to)
+  expect(weakenedProof(file, before, after)).toEqual(gaps.map((gap) => `${file}: ${gap}`))
 })
 
 it.each([
