@@ -3,7 +3,7 @@ import type { Exploration } from "../../engine/explorer/command.ts"
 import { missedProperties, unlessTaken } from "../../engine/explorer/gaps.ts"
 import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
-import { type BoundName, boundNames } from "../../worlds/elections/bounds/bounds.ts"
+import { type BoundName, boundNamed, boundNames } from "../../worlds/elections/bounds/bounds.ts"
 import { lines } from "../../worlds/elections/report/lines.ts"
 import { causeOf } from "../../worlds/elections/checks/specification.ts"
 import { checkedText, electionIn, uncheckedIn } from "../../worlds/elections/implementation.ts"
@@ -39,8 +39,9 @@ specification in each state.`,
       compare: async () => stateDeviationOf(steps, { first: taskOf({ ...task, mutant: undefined }).first, take, view }),
     }
   },
-  gaps: ({ subject, properties }, actions) => [
+  gaps: ({ bound, subject, properties }, actions) => [
     ...unlessTaken(actions, ["Finalize", "HearDecision"], "no server has completed an election"),
+    ...(boundNamed(bound).maxEpoch > 0 ? unlessTaken(actions, ["Establish"], "no leader has got a quorum of followers") : []),
     ...missedProperties(properties, (name) => subject === undefined || !uncheckedIn(electionIn(subject)).includes(name)),
   ],
   notes: (file, only) => checkedText(electionIn(file), only),

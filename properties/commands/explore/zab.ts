@@ -4,6 +4,7 @@ import { missedActions, unlessTaken } from "../../engine/explorer/gaps.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
 import { type BoundName, boundNamed, boundNames } from "../../worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
+import { learnerApplies } from "../../worlds/zab/explorer/packing.ts"
 import { uncomparedCores } from "../../worlds/zab/checks/compared.ts"
 import { coreRules, isRule } from "../../worlds/zab/checks/core.ts"
 import { causeOf, invariantNames } from "../../worlds/zab/checks/invariants.ts"
@@ -29,7 +30,7 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
   hasHosts: true,
   gaps: ({ bound, properties }, actions) => [
     ...unlessTaken(actions, ["HearNewLeaderAck", "HearUptodate"], "no server has completed its synchronization"),
-    ...missedActions(actions, boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit"] : []),
+    ...missedActions(actions, boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit", learnerApplies] : []),
     ...(properties?.some(isRule) === false ? [] : uncomparedCores()),
   ],
   notes: () => [`not checked: ${hidden}`],

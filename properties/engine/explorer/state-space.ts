@@ -16,8 +16,9 @@ export class Counters {
     return counter
   }
 
+  /** A step with several actions, which `+` joins, counts for each of them. So an action can occur more than once. */
   all(): Iterable<Counter> {
-    return this.#all.values()
+    return [...this.#all.values()].flatMap(({ action, count }) => action.split("+").map((one) => ({ action: one, count })))
   }
 }
 

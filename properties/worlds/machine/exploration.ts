@@ -125,10 +125,7 @@ const spaceOf = (packing: Packing, delays: boolean): StateSpace<Move> => {
   }
   return {
     ...steps,
-    counters: () =>
-      [...steps.counters(), ...(inNotifications?.all() ?? [])].flatMap(({ action, count }) =>
-        action.split("+").map((one) => ({ action: one, count })),
-      ),
+    counters: () => [...steps.counters(), ...(inNotifications?.all() ?? [])],
     moves: (rows, offset) => {
       // Successive states often differ in few places, so most lists are those of the state before.
       let changed = 0

@@ -11,6 +11,9 @@ import type { Step } from "../../../engine/explorer/drafts.ts"
 import { placesOf } from "../report/words.ts"
 import { type Event, applyEvent } from "../world/step.ts"
 
+/** Counts the steps in which a learner applies a transaction. Without one, the invariants about trees say nothing about learners. */
+export const learnerApplies = "ApplyAsLearner"
+
 /** The unread packets from one server to another, the oldest first. */
 type Channel = readonly Packet[]
 
@@ -138,7 +141,9 @@ export const stepOf = (packing: Packing): ((event: Event) => Step) => {
         else if (packets.length === 0 || event._tag === "Follow") draft.write(place, packets)
         else draft.append(place, packets)
       }
-      return action
+      const role = world.servers[own]?.peer?.role
+      const isApplied = (role === "FOLLOWING" || role === "OBSERVING") && outputs.some(({ _tag }) => _tag === "Deliver")
+      return isApplied ? `${action}+${learnerApplies}` : action
     }
   }
 }
