@@ -4,7 +4,7 @@
  * the run is undecided.
  */
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
-import { isAboutWeakProperty } from "../../../packages/tla/src/model/weak-checks.ts"
+import { isAboutWeakProperty } from "../../../packages/tla/report/weak-properties.ts"
 import { type Verdict, verdictOf } from "../../base/verdict.ts"
 import type { EngineName } from "../engines/engine.ts"
 import type { Model } from "./manifest.ts"

@@ -24,10 +24,6 @@ export const weakProperty = (
   return []
 }
 
-/** True for the printed warnings of `weakProperty`. */
-export const isAboutWeakProperty = (warning: string): boolean =>
-  / the property '\w+' (?:has no temporal operator|is a part of)/.test(warning)
-
 /** Warns about variables that are missing in the subscript of `[][Next]_vars`. */
 export const weakSubscript = (config: Config, { expr, env }: Formula, { linker, usage }: FormulaBuilder): readonly Warning[] => {
   if (expr.kind !== "actionSubscript" || config.specification === null) return []
