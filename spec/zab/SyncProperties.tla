@@ -33,6 +33,9 @@ FillersOf(l) == {}
 \* TRUE while a server has closed the connections of its role, but still waits for its disk or pauses.
 IsLeaving(s) == FALSE
 
+\* TRUE while a server repairs a loss of its files, or one that it cannot rule out.
+IsUnderRepair(s) == FALSE
+
 \* A lost file does not take back a promise.
 Promised(s) == Max({accepted[s], Forgotten(s)})
 
@@ -215,13 +218,13 @@ AckIsSound ==
 
 (***************************************************************************)
 (* Progress: the leader has received, or will receive, an ACK of every     *)
-(* outstanding proposal that a serving voter has on disk. A lost server    *)
+(* outstanding proposal that a serving voter has on disk. A server         *)
 (* acknowledges nothing before the end of its repair.                      *)
 (***************************************************************************)
 Communicate(l, s) == Open(l, s) /\ ~IsLeaving(l) /\ ~IsLeaving(s)
 
 AcksAreSent ==
-    \A l \in Leaders, s \in Server : (Communicate(l, s) /\ Serving(s) /\ s \in VotersOf(l) /\ ~IsLost(s)) =>
+    \A l \in Leaders, s \in Server : (Communicate(l, s) /\ Serving(s) /\ s \in VotersOf(l) /\ ~IsUnderRepair(s)) =>
         \A i \in 1..Len(pending[l]) :
             LET zxid == pending[l][i].zxid
             IN  Contains(Durable(s), zxid) => told[l][s] >= zxid \/ Ack(zxid) \in InFlight(s, l)

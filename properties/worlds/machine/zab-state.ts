@@ -35,6 +35,7 @@ export const asZabServer = ({ zab }: Stage, position: Position, server: Server):
     ...trees,
     ...notices,
     ...(hasEnded(peer) && { isLeaving: true }),
+    ...(peer.repair?._tag === "UnderRepair" && { isUnderRepair: true }),
     todo: tasksOfZab(todo),
     ...losses,
   }
@@ -71,6 +72,7 @@ const isSameInZab = (was: Server, is: Server): boolean =>
   was.todo === is.todo &&
   was.peer?.zab === is.peer?.zab &&
   was.peer?.rolePhase._tag === is.peer?.rolePhase._tag &&
+  was.peer?.repair?._tag === is.peer?.repair?._tag &&
   was.peer?.earlyCommit?.announced === is.peer?.earlyCommit?.announced &&
   (was.unsent === undefined) === (is.unsent === undefined)
 

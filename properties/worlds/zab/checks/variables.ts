@@ -13,7 +13,7 @@ export const counterLimit = 10_000
 
 /** Definitions that replace the trivial ones of the module. */
 export const facts = {
-  variables: ["lost", "forgotten", "foreign", "voters", "fillers", "ended"],
+  variables: ["lost", "forgotten", "foreign", "voters", "fillers", "ended", "repairing"],
   definitions: {
     "IsLost(s)": "lost[s]",
     "Forgotten(s)": "forgotten[s]",
@@ -21,6 +21,7 @@ export const facts = {
     "VotersOf(l)": "voters[l]",
     "FillersOf(l)": "fillers[l]",
     "IsLeaving(s)": "ended[s]",
+    "IsUnderRepair(s)": "repairing[s]",
     "QuorumsAfter(history)": String.raw`LET changes == SelectSeq(history, LAMBDA txn : "quorums" \in DOMAIN txn)
       IN IF changes = <<>> THEN Quorums \cup Run.relisted ELSE changes[Len(changes)].quorums`,
   },
@@ -102,6 +103,7 @@ export const variablesOf = once((stage: Stage): Variables<World, Server> => {
         value: ({ peer }) => setOf(ensemble.members.flatMap(({ id }, at) => (peer?.learners[at]?.fills === true ? id : []))),
       },
       ended: { value: ({ isLeaving }) => isLeaving === true },
+      repairing: { value: ({ isUnderRepair }) => isUnderRepair === true },
       voters: { source: membersOf, value: (server) => votersOf(membersOf(server)) },
     },
     overServers: (values) => overServers(stage, values),

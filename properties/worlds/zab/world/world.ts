@@ -121,6 +121,8 @@ export type Server = {
   readonly isLost?: boolean | undefined
   /** Only for server state machines: the highest epoch that the server had promised before a loss of files. */
   readonly forgotten?: number | undefined
+  /** Only for server state machines. A server can be under repair although it has lost nothing. (Spec: IsUnderRepair in module SyncProperties.) */
+  readonly isUnderRepair?: boolean | undefined
   /** Only for server state machines: true from the end of a role until the server leaves it. (Spec: IsLeaving in module SyncProperties.) */
   readonly isLeaving?: true
 }
