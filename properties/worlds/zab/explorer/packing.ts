@@ -141,8 +141,7 @@ export const stepOf = (packing: Packing): ((event: Event) => Step) => {
         else if (packets.length === 0 || event._tag === "Follow") draft.write(place, packets)
         else draft.append(place, packets)
       }
-      const role = world.servers[own]?.peer?.role
-      const isApplied = (role === "FOLLOWING" || role === "OBSERVING") && outputs.some(({ _tag }) => _tag === "Deliver")
+      const isApplied = world.servers[own]?.peer?.role === "FOLLOWING" && outputs.some(({ _tag }) => _tag === "Deliver")
       return isApplied ? `${action}+${learnerApplies}` : action
     }
   }
