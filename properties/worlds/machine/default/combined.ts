@@ -5,7 +5,7 @@
  */
 import type { Faults } from "../../zab/world/world.ts"
 import type { Tag } from "../events.ts"
-import { crashes, cuts, type DefaultBound, first1, heals, loses, reconfigures, rest, second1, stopped, writes } from "./openings.ts"
+import { crashes, cuts, type DefaultBound, first1, heals, leaves, loses, reconfigures, rest, second1, stopped, writes } from "./openings.ts"
 import type { Constants, files } from "./world.ts"
 
 /** `free` is the server whose steps interleave. `txns` is the number of writes at any moment before the fault. */
@@ -101,7 +101,17 @@ const changes = {
   "missed-removal": {
     ...changeTo(1, 1, [1, 3]),
     victims: [1],
-    opening: [rest(), reconfigures(2, 0), rest(1, 3), ...cuts([1], [2, 3]), ...cuts([2], [3]), heals(1, 2), heals(2, 3)],
+    opening: [
+      rest(),
+      reconfigures(2, 0),
+      rest(1, 3),
+      ...cuts([1], [2, 3]),
+      ...cuts([2], [3]),
+      leaves(1),
+      leaves(3),
+      heals(1, 2),
+      heals(2, 3),
+    ],
   },
   restarts: { free: 3, recordedVoters: [1, 2], actions: ["HearUptodate"], opening: [rest(3)], allowance: {} },
 } as const satisfies Readonly<Record<string, Way>>

@@ -47,6 +47,9 @@ export const writes = (id: number): Event => ({ _tag: "Propose", server: id - 1,
 
 export const confirms = (id: number): Event => ({ _tag: "Confirm", server: id - 1, other: 0 })
 
+/** A follower must notice a broken connection before it heals. Otherwise, the connection would have lost packets and still be open. */
+export const leaves = (id: number): Event => ({ _tag: "LeaderLost", server: id - 1, other: 0 })
+
 export const heals = (one: number, other: number): Event => ({ _tag: "Heal", server: one - 1, other: other - 1 })
 
 export const reconfigures = (id: number, change: number): Event => ({ _tag: "Reconfigure", server: id - 1, other: change })
