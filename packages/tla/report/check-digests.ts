@@ -84,7 +84,7 @@ export const checkDigests = (spec: Spec, { invariants, properties, checkDeadlock
 /** A conjunct of a check, or a definition that the configuration replaces in it. `digest` covers the definitions that it uses. */
 export type Claim = { readonly check: string; readonly text: string; readonly digest: string }
 
-/** The conjuncts of the checks, also behind names and in `\\A`. A check that keeps all of its former conjuncts is at least as strong as before. */
+/** The conjuncts of the checks, also behind names and in `\A`. A check that keeps all of its former conjuncts is at least as strong as before. */
 export const claimsIn = (spec: Spec, { invariants, properties }: Config): readonly Claim[] => {
   const { spec: loaded, config } = modelOf(spec)
   const model = { spec: loaded, config: { ...config, overrides: [] } }

@@ -197,7 +197,6 @@ const receiverOf = (output: Output): number | undefined => {
 /** The server whose packet or connection has caused an input. */
 const senderOf = (input: Step["input"]): number | undefined => {
   if (input?._tag === "LearnerConnected") return input.learner
-  if (input?._tag === "ConnectionLost") return input.other
   return input?._tag === "Received" ? input.from : undefined
 }
 
