@@ -44,7 +44,7 @@ const checkChanged = (args: readonly string[]): Promise<number> =>
     const sources = new Map(modules.map((file) => [file, readFileSync(join(root, file), "utf8")]))
     const isInvalid = edits.some(({ file, kind }) => file.endsWith(".ts") && kind === "unmeasured")
     const valid = isInvalid ? [] : edits
-    const plan = await planFor(valid, sources, concernedBy(valid, commit), 60 * minutes)
+    const plan = await planFor(valid, sources, await concernedBy(valid, commit), 60 * minutes)
     if (list) {
       const commands = [plan.opening ?? [], plan.required].flat().map(commandOf)
       say(json ? JSON.stringify({ verdict: "undecided", notRun: commands }, undefined, 2) : commands.join("\n"))
