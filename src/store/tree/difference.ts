@@ -1,13 +1,10 @@
-/** Compares two trees: by a fingerprint, and node by node. */
+/** Compares two trees node by node. */
 import type { Zxid } from "../../base/zxid.ts"
 import type { Acl } from "./acl.ts"
 import { type AclCache, bytesAt, parsedAt } from "./acl-cache.ts"
-import { digestOf } from "./apply.ts"
-import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { find } from "./node-table.ts"
 import { nextBelow, pathTextAt } from "./reading.ts"
 import * as Row from "./row.ts"
-import { encodeUtf8 } from "../../wire/utf8.ts"
 import { dataView, pathView, type Tree } from "./tree.ts"
 
 /** The fields that are compared as numbers: the name of each field, its index in a row, and its length in 32-bit numbers. */
@@ -44,7 +41,7 @@ const endsWith = (path: Uint8Array, ending: Uint8Array): boolean =>
   path.length >= ending.length && ending.every((byte, index) => byte === path[path.length - ending.length + index])
 
 /** True for the nodes that every server writes for itself, without transactions: the configuration, and the usage of quotas. */
-const isOwn = ({ table: { rows } }: Tree, row: number, path: Uint8Array): boolean =>
+export const isOwn = ({ table: { rows } }: Tree, row: number, path: Uint8Array): boolean =>
   rows[row + Row.isOutsideDigest] === 1 && (endsWith(path, statsName) || (path.length === configPath.length && endsWith(path, configPath)))
 
 /** Compares two access control lists. */
@@ -149,50 +146,4 @@ export const newestZxid = (tree: Tree): Zxid => {
       if (epoch > high || (epoch === high && counter > low)) [high, low] = [epoch, counter]
     }
   return { epoch: high, counter: low }
-}
-
-/**
- * Mixes the bits of a hash before it is added to others. Without this, two nodes that have exchanged a part of their content often have the
- * same sum, because a CRC is linear. (The finalizer of MurmurHash3.)
- */
-const mixed = (hash: number): number => {
-  const once = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b)
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2_ae35)
-  return twice ^ (twice >>> 16)
-}
-
-/**
- * A text that is equal for trees with equal nodes, access control lists and sessions, and almost never for others. The nodes that every
- * server writes for itself do not count. ZooKeeper's digest alone is not enough, because it covers neither access control lists nor
- * sessions, and no nodes below /zookeeper.
- */
-export const fingerprintOf = (tree: Tree): string => {
-  const { rows } = tree.table
-  const hashes = new Map<number, number>()
-  const aclHash = (index: number): number => {
-    const known = hashes.get(index)
-    if (known !== undefined) return known
-    const bytes = encodeUtf8(JSON.stringify(parsedAt(tree.acls, index).list))
-    const hash = crcOfBytes(crcBegin, bytes, 0, bytes.length)
-    hashes.set(index, hash)
-    return hash
-  }
-  let lists = 0
-  let count = 0
-  let system = 0
-  for (let row = tree.root; row !== Row.none; row = nextBelow(rows, tree.root, row)) {
-    if (rows[row + Row.isOutsideDigest] === 1) {
-      if (isOwn(tree, row, pathView(tree, row))) continue
-      system = (system + mixed(crcOfInts(rows[row + Row.dataCrc] as number, rows, row, row + Row.statEnd))) | 0
-    }
-    lists = (lists + mixed((rows[row + Row.pathCrc] as number) ^ aclHash(rows[row + Row.acl] as number))) | 0
-    count += 1
-  }
-  let sessions = 0
-  const numbers = new Int32Array(3)
-  for (const [id, timeout] of tree.sessions) {
-    numbers.set([Number(BigInt.asIntN(32, id >> 32n)), Number(BigInt.asIntN(32, id)), timeout])
-    sessions = (sessions + mixed(crcOfInts(crcBegin, numbers, 0, numbers.length))) | 0
-  }
-  return [digestOf(tree), system >>> 0, count, lists >>> 0, tree.sessions.size, crcEnd(sessions)].join("-")
 }

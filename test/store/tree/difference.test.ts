@@ -2,7 +2,8 @@
 import { expect, it } from "vitest"
 import { type Acl, openAcl, readOnlyAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
-import { differencesOf, fingerprintOf } from "../../../src/store/tree/difference.ts"
+import { fingerprintOf } from "../../../src/audit/tree-fingerprint.ts"
+import { differencesOf } from "../../../src/store/tree/difference.ts"
 import { emptyTree, setConfiguration, type Tree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 
@@ -36,6 +37,7 @@ it("a fingerprint includes the limits of quotas, which ZooKeeper's digest exclud
 it("data with the same length and CRC is a difference", () => {
   const withData = (hex: string): Tree => treeOf([["/a", Buffer.from(hex, "hex"), openAcl]])
   expect([...differencesOf(withData("0000000000"), withData("410671db01"))]).toEqual([{ path: "/a", kind: "changed", fields: ["data"] }])
+  expect(compared(withData("0000000000"), withData("410671db01"))).toEqual([false, 1])
 })
 
 it("a fingerprint excludes the configuration, which each server writes itself", () => {
@@ -51,7 +53,7 @@ it("a fingerprint distinguishes access control lists beyond ASCII", () => {
 })
 
 it("a fingerprint distinguishes two nodes that have exchanged their access control lists", () => {
-  // The sum of the unmixed hashes is equal for these paths.
+  // The sum of the CRCs is equal for these paths.
   const treeWithLists = (one: readonly Acl[], other: readonly Acl[]) =>
     treeOf([
       ["/a", null, one],
