@@ -1,5 +1,6 @@
 /** The servers that a user names to audit a running ensemble. */
 import { lookup } from "node:dns/promises"
+import { setTimeout as sleep } from "node:timers/promises"
 import { type ConnectString, parseConnectString } from "../client/protocol/connect-string.ts"
 import { type Address, formatAddress } from "../wire/address.ts"
 import { NotAudited } from "./not-audited.ts"
@@ -16,9 +17,10 @@ export const namedServers = (text: string): ConnectString => {
 }
 
 /** Only for connections without TLS, where no proxy can tell two names apart. @throws NotAudited if two names have the same address */
-export const refuseAliases = async (servers: readonly Address[]): Promise<void> => {
-  // The client reports an unknown name, with its remedy.
-  const found = await Promise.all(servers.map(({ host }) => lookup(host, { all: true }).catch(() => [])))
+export const refuseAliases = async (servers: readonly Address[], withinMs: number, signal?: AbortSignal): Promise<void> => {
+  // The client reports an unknown name, a silent resolver and an interruption, with the remedy.
+  const unresolved = sleep(withinMs, [], { ref: false, signal })
+  const found = await Promise.all(servers.map(({ host }) => Promise.race([lookup(host, { all: true }), unresolved]).catch(() => [])))
   const owners = new Map<string, Address>()
   for (const [index, server] of servers.entries())
     for (const { address } of found[index]!) {

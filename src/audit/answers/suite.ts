@@ -105,10 +105,10 @@ const isOver = ({ signal, stopsEarly, result }: Run): boolean =>
 
 /** Every wrong outcome has the field `result`, so the outcome must be the recorded one too. The values of other fields vary between runs. */
 const isAccepted = ({ accepted }: Run, id: string, { difference: { field, here, expected } }: Finding): boolean =>
-  accepted.some(({ what = "", ...one }) => {
-    const hasOutcome = field === "result" && what.includes("; expected: ")
-    return one.id === id && one.field === field && (!hasOutcome || what.includes(`: ${here}; expected: ${expected}`))
-  })
+  accepted.some(
+    ({ what = "", ...one }) =>
+      one.id === id && one.field === field && (field !== "result" || what.includes(`: ${here}; expected: ${expected}`)),
+  )
 
 /** Plays a conversation. Returns its difference if this occurs twice. */
 const differenceIn = async (

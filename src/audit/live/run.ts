@@ -283,7 +283,7 @@ export const auditLive = async (options: LiveOptions): Promise<LiveReport> => {
   const given = addressesIn(hosts, root)
   const replyMaxMs = Math.min(timeoutMs, firstReplyMaxMs)
   progress("connecting")
-  if (options.access.tls === undefined) await refuseAliases(given.addresses)
+  if (options.access.tls === undefined) await refuseAliases(given.addresses, replyMaxMs, signal)
   const { servers, access } = await connectToAll(given.names, options.access, replyMaxMs, signal)
   const opened = [...servers]
   let path: string | undefined

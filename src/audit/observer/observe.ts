@@ -135,7 +135,7 @@ export const auditObserve = async (target: string, options: ObserveOptions = {})
   if (parsed.chroot !== "") throw new NotAudited(`${target}: remove ${parsed.chroot}, because the command compares whole trees`)
 
   progress(`connecting to ${target}`)
-  await refuseAliases(parsed.servers)
+  await refuseAliases(parsed.servers, connectWithinMs, signal)
   const finder = await connectTo(target, connectWithinMs, signal)
   const listed = await readMembers(finder, target).finally(() => finder.close({ timeoutMs: 1000 }))
   // A server can list itself with a wildcard address. It is then one of the named servers that no other line lists.

@@ -120,6 +120,8 @@ describe("a server with several differences", () => {
     const accepted = acceptedFrom(await run(answering(errorCode.badArguments), { caseIds }))
     const codeWith = async (code: number) => exitCodeOf(await run(answering(code), { accepted, caseIds }))
     expect([await codeWith(errorCode.badArguments), await codeWith(errorCode.noNode)]).toEqual([0, 1])
+    const rewritten = accepted.map((one) => ({ ...one, what: "a known bug" }))
+    expect(exitCodeOf(await run(answering(errorCode.noNode), { accepted: rewritten, caseIds }))).toBe(1)
   })
 })
 
