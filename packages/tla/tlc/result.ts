@@ -1,4 +1,5 @@
 /** Derives the verdict of a finished TLC run from its messages and exit code. */
+import { endedEarly } from "../report/early-end.ts"
 import { type Progress, type RunResult, withoutSearch } from "../report/run-result.ts"
 import type { Step } from "../report/steps.ts"
 import { countsOf, depthOf, initialStateOf, type Message, messageCodes, stepOf, type TlcOutput } from "./output.ts"
@@ -85,6 +86,8 @@ export const tlcResult = (exit: TlcExit): RunResult => {
     return { ...base, verdict: "violated", property, detail, diameter: states > 0 ? states : depth, trace }
   }
   const succeeded = output.messages.some((message) => message.code === messageCodes.success)
-  if (code === 0 && succeeded && violation === undefined) return { ...base, verdict: "holds", detail: null }
-  return { ...base, verdict: "error", detail: errorText(exit) }
+  if (code !== 0 || !succeeded || violation !== undefined) return { ...base, verdict: "error", detail: errorText(exit) }
+  return (counts?.queue ?? 0) > 0
+    ? { ...base, verdict: "not finished", detail: endedEarly.reason }
+    : { ...base, verdict: "holds", detail: null }
 }

@@ -6,7 +6,7 @@ import * as Schedule from "effect/Schedule"
 import { type Progress, type RunResult, withoutSearch } from "../../../packages/tla/report/run-result.ts"
 import { nodeMachine } from "../../platform/machine.ts"
 import { type Engine, type EngineName, type Job, leastMemoryMiB } from "../engines/engine.ts"
-import { explained } from "./counterexample.ts"
+import { explained, withWarnings } from "./counterexample.ts"
 import { differencesInVerdict, type Outcome } from "./judge.ts"
 import type { Model } from "./manifest.ts"
 import { makeProgressDisplay, type Screen } from "./progress.ts"
@@ -76,7 +76,9 @@ export const runPlan = ({ jobs, order, engines, workers, stopsEarly, show }: Pla
         const engine = engines.get(job.engine)
         if (engine === undefined) return yield* Effect.die(new Error(`no engine ${job.engine}`))
         display.started(job, performance.now())
-        const found = yield* runJob(job, engine, (progress) => display.progressed(job, progress, performance.now()))
+        const searched = yield* runJob(job, engine, (progress) => display.progressed(job, progress, performance.now()))
+        const isTlcAlone = searched.verdict === "holds" && !todo.some(({ model, engine }) => model === job.model && engine === "embedded")
+        const found = isTlcAlone ? yield* Effect.promise(() => withWarnings(job, searched)) : searched
         const isUnexpected = differencesInVerdict({ ...job, result: found }).length > 0
         const result = isUnexpected || job.isExplained === true ? yield* Effect.promise(() => explained(job, found)) : found
         results.set(job, result)

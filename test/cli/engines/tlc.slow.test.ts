@@ -29,6 +29,11 @@ describe("tlcResult", () => {
     })
   })
 
+  it("does not call a search complete that has left states on its queue", () => {
+    const text = recording("holds").replaceAll(" 0 states left", " 3 states left")
+    expect(resultOf(text, 0)).toMatchObject({ verdict: "not finished", detail: expect.stringContaining('TLCSet("exit"') })
+  })
+
   it.each([
     ["invariant", 12, "Small", 3],
     ["step", 13, "Grows", 5],
