@@ -1,5 +1,5 @@
 /** `npm run campaign -- [NAME] [options]`: starts a campaign. */
-import { exitCodes } from "../../../src/base/verdict.ts"
+import { exitCodes, verdictOfExitCode } from "../../../src/base/verdict.ts"
 import { type Campaign, campaigns } from "./campaigns.ts"
 import { withStoredCampaign } from "./stored-runs.ts"
 import { hasEditedCopies } from "../edited-copies.ts"
@@ -61,10 +61,10 @@ const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n-
 /** `--help` after the name of a campaign belongs to that campaign. */
 const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
 
-// The process can also end without a result, for example if a subject calls process.exit(0).
+// The process can also end without a result, for example if a subject calls process.exit(0), or by a crash, whose exit code is that of a violation.
 let result: number | undefined
 process.once("exit", (code) => {
-  if (code !== exitCodes.holds || result !== undefined) return
+  if (verdictOfExitCode(code) === "undecided" || result !== undefined) return
   console.error("undecided: the campaign has ended without a result")
   process.exitCode = exitCodes.undecided
 })
