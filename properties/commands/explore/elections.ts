@@ -1,7 +1,7 @@
 /** `npm run explore -- elections`: leader election. */
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { missedProperties, unlessTaken } from "../../engine/explorer/gaps.ts"
-import { explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
+import { canElect, explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { type BoundName, boundNamed, boundNames } from "../../worlds/elections/bounds/bounds.ts"
 import { lines } from "../../worlds/elections/report/lines.ts"
@@ -39,9 +39,11 @@ specification in each state.`,
       compare: async () => stateDeviationOf(steps, { first: taskOf({ ...task, mutant: undefined }).first, take, view }),
     }
   },
-  gaps: ({ bound, subject, properties }, actions) => [
+  gaps: ({ subject, properties, ...task }, actions) => [
     ...unlessTaken(actions, ["Finalize", "HearDecision"], "no server has completed an election"),
-    ...(boundNamed(bound).maxEpoch > 0 ? unlessTaken(actions, ["Establish"], "no leader has got a quorum of followers") : []),
+    ...((boundNamed(task.bound).maxEpoch > 0 ? actions.has("Establish") : canElect(taskOf({ ...task, subject, properties })))
+      ? []
+      : ["no leader has got a quorum of followers"]),
     ...missedProperties(properties, (name) => subject === undefined || !uncheckedIn(electionIn(subject)).includes(name)),
   ],
   notes: (file, only) => checkedText(electionIn(file), only),

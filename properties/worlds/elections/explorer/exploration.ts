@@ -18,7 +18,8 @@ import { known } from "../../../engine/options.ts"
 import type { ExplorationTask } from "../../../engine/explorer/options.ts"
 import { withMore } from "../../../engine/explorer/budgets.ts"
 import { Packing } from "./packing.ts"
-import { settles, Settling, withSettling } from "./settling.ts"
+import { leads, lostQuorum } from "../world/terms.ts"
+import { reaches, settles, Settling, withSettling } from "./settling.ts"
 
 /** The definition of a task, which every thread receives. Another implementation must be open in the thread. */
 export type TaskName = ExplorationTask<BoundName, MutantName>
@@ -31,6 +32,10 @@ export const taskOf = (name: TaskName): Task => {
   const first = firstWorld(withMore(boundNamed(name.bound), name.more), rulesOf(name.mutant, name.subject))
   return { name, first, packing: new Packing(first.stage) }
 }
+
+/** True if a leader can get a quorum of followers. No action shows that in a bound that establishes no epoch. */
+export const canElect = ({ first, packing }: Task): boolean =>
+  reaches(packing, first, (world) => world.servers.some((_, at) => leads(world, at) && !lostQuorum(world, at)))
 
 /**
  * True if the task checks Settles. For this, the bound's model must include the property, and `properties` must contain it or be undefined.

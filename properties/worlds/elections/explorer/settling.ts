@@ -17,6 +17,36 @@ export const settles = "Settles"
 
 const isFault = ({ _tag }: Event): boolean => _tag === "Crash" || _tag === "Cut" || _tag === "Lose"
 
+/** True if a run without faults leads from `first` to a goal. `known` keeps the answers for the visited states. */
+export const reaches = (packing: Packing, first: World, isGoal: (world: World) => boolean, known = new Map<string, boolean>()): boolean => {
+  const keyOf = (world: World): string => packing.pack(world).join()
+  const start = keyOf(first)
+  const answer = known.get(start)
+  if (answer !== undefined) return answer
+  const parents = new Map<string, string | undefined>([[start, undefined]])
+  const open: [string, World][] = [[start, first]]
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    const [key, world] = next
+    if (known.get(key) === true || isGoal(world)) {
+      // All states on the path reach the goal, too.
+      for (let at: string | undefined = key; at !== undefined; at = parents.get(at)) known.set(at, true)
+      return true
+    }
+    for (const event of enabled(world)) {
+      if (isFault(event)) continue
+      for (const variant of variantsOf(world, event)) {
+        const after = applyEvent(world, variant).world
+        const to = keyOf(after)
+        if (parents.has(to) || known.get(to) === false) continue
+        parents.set(to, key)
+        open.push([to, after])
+      }
+    }
+  }
+  for (const key of parents.keys()) known.set(key, false)
+  return false
+}
+
 /** Finds quiet states from which the ensemble can never settle. */
 export class Settling {
   readonly #packing: Packing
@@ -31,43 +61,11 @@ export class Settling {
 
   /** True if the state is quiet, and no run without faults leads from it to a settled state. */
   isStuck(world: World): boolean {
-    return this.#holds("Quiet", world) && !this.#canSettle(world)
+    return this.#holds("Quiet", world) && !reaches(this.#packing, world, (later) => this.#holds("Settled", later), this.#known)
   }
 
   #holds(name: string, world: World): boolean {
     return this.#oracle.evaluate(name, this.#oracle.state(abstraction(world))) === true
-  }
-
-  #key(world: World): string {
-    return this.#packing.pack(world).join()
-  }
-
-  #canSettle(first: World): boolean {
-    const start = this.#key(first)
-    const known = this.#known.get(start)
-    if (known !== undefined) return known
-    const parents = new Map<string, string | undefined>([[start, undefined]])
-    const open: [string, World][] = [[start, first]]
-    for (let next = open.pop(); next !== undefined; next = open.pop()) {
-      const [key, world] = next
-      if (this.#known.get(key) === true || this.#holds("Settled", world)) {
-        // All states on the path to a settled one can settle, too.
-        for (let at: string | undefined = key; at !== undefined; at = parents.get(at)) this.#known.set(at, true)
-        return true
-      }
-      for (const event of enabled(world)) {
-        if (isFault(event)) continue
-        for (const variant of variantsOf(world, event)) {
-          const after = applyEvent(world, variant).world
-          const to = this.#key(after)
-          if (parents.has(to) || this.#known.get(to) === false) continue
-          parents.set(to, key)
-          open.push([to, after])
-        }
-      }
-    }
-    for (const key of parents.keys()) this.#known.set(key, false)
-    return false
   }
 }
 

@@ -24,7 +24,7 @@ export const leaderOf = ({ stage, servers }: World, server: Position): Position 
   return peer === undefined ? undefined : stage.ensemble.positions.get(peer.election.vote.leader)
 }
 
-const leads = ({ servers }: World, server: Position): boolean => servers[server]?.peer?.election.state === "LEADING"
+export const leads = ({ servers }: World, server: Position): boolean => servers[server]?.peer?.election.state === "LEADING"
 
 const syncedOf = ({ servers }: World, server: Position): number => servers[server]?.peer?.synced ?? 0
 

@@ -104,6 +104,12 @@ export const ${part} = { start: (settings) => ({ state: ${state}, outputs: [] })
     expect([code, out]).toEqual([2, expect.stringContaining(`Undecided: ${message}`)])
   })
 
+  it.each(["send-queues", "crash"])("whose servers follow but never lead does not pass the bound %s", async (bound) => {
+    const file = moduleWith("return { state, outputs: [] }", 'elect(state, input).state.state === "LEADING"')
+    const { code, out } = await zoocheck("explore", "--subject", file, "--bound", bound)
+    expect([code, out]).toEqual([2, expect.stringContaining("Undecided: no leader has got a quorum of followers")])
+  })
+
   it("that does not return ends a campaign", async () => {
     const { code, err } = await zoocheck("campaign", "--subject", moduleWith("for (;;);"), ...options)
     expect([code, err]).toEqual([2, expect.stringContaining("has not returned within 10 s")])
