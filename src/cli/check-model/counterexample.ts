@@ -8,8 +8,7 @@ import { causeText, violatedIn } from "../spec/cause.ts"
 import { configurationText } from "../spec/configuration.ts"
 import { modulesOf } from "../spec/dependencies.ts"
 import { loadFiles, TlaError } from "../../../packages/tla/src/index.ts"
-import { modelOf } from "../../../packages/tla/src/spec.ts"
-import { isAboutWeakProperty } from "../../../packages/tla/report/weak-properties.ts"
+import { weakPropertiesOf } from "../../../packages/tla/report/weak-properties.ts"
 import { traceStory } from "../spec/story.ts"
 import { counterLimitIn, shortValues } from "../spec/short-values.ts"
 import { evidenceOf } from "../../../packages/tla/report/evidence.ts"
@@ -70,7 +69,7 @@ export const explained = async (job: Job, result: RunResult): Promise<Explained>
 /** TLC does not warn of a property that it has hardly checked, but the embedded engine does when it loads the model. */
 export const withWarnings = async (job: Job, result: RunResult): Promise<RunResult> => {
   try {
-    return { ...result, warnings: modelOf(await loadFiles(filesOf(job))).warningLines.filter(isAboutWeakProperty) }
+    return { ...result, warnings: weakPropertiesOf(await loadFiles(filesOf(job))) }
   } catch (error) {
     if (error instanceof TlaError) return result
     throw error

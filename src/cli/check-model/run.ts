@@ -77,7 +77,7 @@ export const runPlan = ({ jobs, order, engines, workers, stopsEarly, show }: Pla
         if (engine === undefined) return yield* Effect.die(new Error(`no engine ${job.engine}`))
         display.started(job, performance.now())
         const searched = yield* runJob(job, engine, (progress) => display.progressed(job, progress, performance.now()))
-        const isTlcAlone = searched.verdict === "holds" && !todo.some(({ model, engine }) => model === job.model && engine === "embedded")
+        const isTlcAlone = searched.verdict === "holds" && !todo.some((one) => one.model === job.model && one.engine === "embedded")
         const found = isTlcAlone ? yield* Effect.promise(() => withWarnings(job, searched)) : searched
         const isUnexpected = differencesInVerdict({ ...job, result: found }).length > 0
         const result = isUnexpected || job.isExplained === true ? yield* Effect.promise(() => explained(job, found)) : found
