@@ -86,8 +86,8 @@ export type WriteRequest =
       readonly newMembers: string | null
       readonly curConfigId: bigint
     }
-  /** Created only by the leader, for a container or TTL node without children. */
-  | { readonly _tag: "deleteContainer"; readonly path: string }
+  /** Created only by the leader, for a container or TTL node without children. `mzxid` is the version that it has seen. */
+  | { readonly _tag: "deleteContainer"; readonly path: string; readonly mzxid: Zxid }
   /** Created by servers to start a global session. */
   | { readonly _tag: "createSession"; readonly timeOut: number }
   | { readonly _tag: "closeSession" }

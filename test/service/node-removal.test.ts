@@ -38,3 +38,28 @@ it("with an interval below a tick, nodes go between the ticks, each by one trans
   pass(tickTimeMs)
   expect(leftOf(0)).toBe(10)
 })
+
+it.each([
+  ["renewed", [{ _tag: "setData", path: "/a", data: null, version: -1 }]],
+  [
+    "replaced",
+    [
+      { _tag: "delete", path: "/a", version: -1 },
+      { _tag: "createTTL", path: "/a", data: null, acl: openAcl, flags: 5, ttl: 3_600_000n },
+    ],
+  ],
+] as const)("an expired node stays if an outstanding transaction has %s it", (_, operations) => {
+  const containers = { checkIntervalMs: settings.tickTimeMs, perMinuteMax: 10_000, neverUsedMs: 0 }
+  const { connect, pass, flush, outstanding, tree } = alone({ settings: { containers }, holds: true })
+  const client = connect()
+  client.say(connecting())
+  flush()
+  client.say(asking(1, { _tag: "createTTL", path: "/a", data: null, acl: openAcl, flags: 5, ttl: 1n }))
+  flush()
+  client.say(asking(2, { _tag: "multi", operations }))
+  pass(settings.tickTimeMs)
+  // The search has ordered its deletion behind the multi.
+  expect(outstanding).toHaveLength(2)
+  flush()
+  expect(tree.timed).toHaveLength(1)
+})

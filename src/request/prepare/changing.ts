@@ -5,7 +5,6 @@ import type { Operation, WriteRequest } from "../request.ts"
 import { writeAcl } from "../../store/tree/acl.ts"
 import { crcOfBytes } from "../../store/tree/crc32.ts"
 import type { NodeState } from "../../store/tree/node-state.ts"
-import { kind } from "../../store/tree/owner.ts"
 import { pathTextAt } from "../../store/tree/reading.ts"
 import { writeBuffer, writeInt, writeText, writeVector } from "../../wire/jute-writer.ts"
 import { permission, requestedAcl } from "./access.ts"
@@ -46,17 +45,17 @@ export const remove = (draft: Draft, { path, version }: Request<"delete">): numb
 }
 
 /**
- * Writes the record that deletes an empty container or TTL node. Fails if a client has replaced this node with a node of another kind.
- * (ZooKeeper 3.8 deletes the new node, even a persistent one.)
+ * Writes the record that deletes an empty container or TTL node. Fails if a client has changed or replaced the node since the search.
+ * (Spec: MayRemove in module Removal. Apache deletes the new node: ZOOKEEPER-5129.)
  */
-export const removeContainer = (draft: Draft, { path }: Request<"deleteContainer">): number => {
+export const removeContainer = (draft: Draft, { path, mzxid }: Request<"deleteContainer">): number => {
   const above = parentPath(path)
   if (above === undefined || isBuiltIn(path)) return errorCode.badArguments
   const node = nodeAt(draft, path)
   const parent = nodeAt(draft, above)
   if (node === undefined || parent === undefined) return errorCode.noNode
   if (node.childCount > 0) return errorCode.notEmpty
-  if (node.kind !== kind.container && node.kind !== kind.timed) return errorCode.badVersion
+  if (node.mzxidHigh !== mzxid.epoch || node.mzxidLow >>> 0 !== mzxid.counter) return errorCode.badVersion
   writeText(draft.writer, path)
   removeNode(draft, parent, node)
   return errorCode.ok

@@ -28,22 +28,22 @@ export const containerRemoval = (ordering: Ordering): Record<"atTick" | "between
   const search = (): void => {
     if (from === undefined || pathsMax === 0) return
     const age = { nowMs: ordering.dependencies.wallClockMs(), neverUsedMs }
-    const { paths, next } = removableNodes(ordering.dependencies.tree(), age, {
+    const { nodes, next } = removableNodes(ordering.dependencies.tree(), age, {
       from,
       rowsMax: ordering.sizes.searchedRowsMax,
       pathsMax,
     })
     from = next
-    pathsMax -= paths.length
-    for (const path of paths)
+    pathsMax -= nodes.length
+    for (const node of nodes)
       orderRequest(ordering, {
         session: 0n,
         cxid: 0,
         owner: "server",
         identities: [],
-        request: { _tag: "deleteContainer", path },
+        request: { _tag: "deleteContainer", ...node },
       })
-    if (paths.length > 0) ordered = ordering.proposed
+    if (nodes.length > 0) ordered = ordering.proposed
   }
   const atTick = (): void => {
     if (!ordersTransactions(ordering.role)) return

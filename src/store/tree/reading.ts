@@ -3,6 +3,7 @@
  * its index in the tree's table, is valid until the tree changes. (Apache: DataTree.getNode, DataNode.copyStat.)
  */
 import { advance } from "../../base/progress.ts"
+import type { Zxid } from "../../base/zxid.ts"
 import * as Jute from "../../wire/jute.ts"
 import { clear, writeBytes, writeHalves, writeInt, type Writer, writerOf, writeText } from "../../wire/jute-writer.ts"
 import type { Acl } from "./acl.ts"
@@ -182,9 +183,11 @@ const isUnused = (rows: Int32Array, row: number, nowMs: number, neverUsedMs: num
 const isExpired = (rows: Int32Array, row: number, nowMs: number): boolean =>
   nowMs - modifiedAtMs(rows, row) > ttlOf(rows[row + Row.owner] as number, rows[row + Row.owner + 1] as number)
 
+type RemovableNode = { readonly path: string; readonly mzxid: Zxid }
+
 /** The result of one step of the search for removable nodes. */
 type Removable = {
-  readonly paths: readonly string[]
+  readonly nodes: readonly RemovableNode[]
   /** The start of the next step; undefined after the last one. */
   readonly next: number | undefined
 }
@@ -201,16 +204,17 @@ export const removableNodes = (
   const { containers, timed } = tree
   const { rows } = tree.table
   const count = containers.length + timed.length
-  const paths: string[] = []
+  const nodes: RemovableNode[] = []
   let at = from
-  for (; at < count && at < from + rowsMax && paths.length < pathsMax; at += 1) {
+  for (; at < count && at < from + rowsMax && nodes.length < pathsMax; at += 1) {
     advance(tree.progress)
     const isContainer = at < containers.length
     const row = (isContainer ? containers[at] : timed[at - containers.length]) as number
     if (rows[row + Row.childCount] !== 0) continue
-    if (isContainer ? isUnused(rows, row, nowMs, neverUsedMs) : isExpired(rows, row, nowMs)) paths.push(pathTextAt(tree, row))
+    if (isContainer ? isUnused(rows, row, nowMs, neverUsedMs) : isExpired(rows, row, nowMs))
+      nodes.push({ path: pathTextAt(tree, row), mzxid: { epoch: rows[row + Row.mzxid]!, counter: rows[row + Row.mzxid + 1]! >>> 0 } })
   }
-  return { paths, next: at < count ? at : undefined }
+  return { nodes, next: at < count ? at : undefined }
 }
 
 /** Totals of a tree, as `srvr` and `mntr` report them. */

@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest"
 import { preparationOf, type SubmittedRequest } from "../../../src/request/prepare/prepare.ts"
 import type { Operation, WriteRequest } from "../../../src/request/request.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
-import { emptyTree } from "../../../src/store/tree/tree.ts"
+import { stateAt } from "../../../src/store/tree/node-state.ts"
+import { emptyTree, type Tree } from "../../../src/store/tree/tree.ts"
 import { decodeTxn, encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import type { SubTxn, Txn, TxnRecord } from "../../../src/store/tree/txn.ts"
 import { isMalformed } from "../../../src/wire/jute.ts"
@@ -31,7 +32,7 @@ const operationOf = (txn: SubTxn | Txn): Operation | undefined => {
   }
 }
 
-const requestOf = (txn: Txn): SubmittedRequest["request"] | undefined => {
+const requestOf = (txn: Txn, tree: Tree): SubmittedRequest["request"] | undefined => {
   switch (txn._tag) {
     case "error":
       return { _tag: "refused", err: txn.err }
@@ -39,8 +40,10 @@ const requestOf = (txn: Txn): SubmittedRequest["request"] | undefined => {
       return { ...txn, version: txn.version - 1 }
     case "createSession":
       return txn
-    case "deleteContainer":
-      return { _tag: "deleteContainer", path: txn.path }
+    case "deleteContainer": {
+      const node = stateAt(tree, txn.path)!
+      return { _tag: "deleteContainer", path: txn.path, mzxid: { epoch: node.mzxidHigh, counter: node.mzxidLow } }
+    }
     case "closeSession":
       return { _tag: "closeSession" }
     case "multi": {
@@ -67,7 +70,7 @@ const made = (directory: Directory): Readonly<Record<string, number>> => {
     const record = decodeTxn(bytes)
     if (isMalformed(record)) throw new Error(record.what)
     const { header, txn } = record
-    const request = requestOf(txn)
+    const request = requestOf(txn, tree)
     if (request !== undefined) {
       const asked = { session: header.clientId, cxid: header.cxid, request, identities: [{ scheme: "super", id: "" }] }
       const own = preparation.prepare(asked, header.zxid, Number(header.time))

@@ -33,6 +33,11 @@ const outcomeOf = (request: SubmittedRequest["request"], isApplied: boolean, ext
 }
 
 const remove = (path: string, version = -1): SubmittedRequest["request"] => ({ _tag: "delete", path, version })
+const removal = (path: string, counter: number): SubmittedRequest["request"] => ({
+  _tag: "deleteContainer",
+  path,
+  mzxid: { epoch: 1, counter },
+})
 const setData = (path: string, version = -1): SubmittedRequest["request"] => ({ _tag: "setData", path, data: null, version })
 const setAcl = (path: string, acl = openAcl, version = -1): SubmittedRequest["request"] => ({ _tag: "setACL", path, acl, version })
 const timed = (path: string, flags: number, ttl: bigint): SubmittedRequest["request"] => creating(path, { _tag: "createTTL", flags, ttl })
@@ -73,10 +78,9 @@ const refusals: readonly (readonly [string, SubmittedRequest["request"], ErrorNa
   ["setACL of a missing node", setAcl("/nope"), "noNode"],
   ["setACL without ADMIN permission", setAcl("/guarded", openAcl, 3), "noAuth"],
   ["setACL with another version", setAcl("/open", openAcl, 1), "badVersion"],
-  ["deleteContainer of a node with children", { _tag: "deleteContainer", path: "/full" }, "notEmpty"],
-  ["deleteContainer of a persistent node", { _tag: "deleteContainer", path: "/open/child" }, "badVersion"],
-  ["deleteContainer of an ephemeral node", { _tag: "deleteContainer", path: "/mine" }, "badVersion"],
-  ["deleteContainer of a missing node", { _tag: "deleteContainer", path: "/gone" }, "noNode"],
+  ["deleteContainer of a node with children", removal("/full", 6), "notEmpty"],
+  ["deleteContainer of a node that has replaced the one of the search", removal("/container", 4), "badVersion"],
+  ["deleteContainer of a missing node", removal("/gone", 1), "noNode"],
   [
     "a reconfiguration",
     { _tag: "reconfig", joiningServers: null, leavingServers: "3", newMembers: null, curConfigId: -1n },

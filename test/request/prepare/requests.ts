@@ -76,7 +76,11 @@ const request: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 14, arbitrary: single },
   { weight: 4, arbitrary: fc.record({ _tag: fc.constant("multi"), operations: fc.array(part, { maxLength: 4, size: "max" }) }) },
   fc.record({ _tag: fc.constant("setACL"), path: anyPath, acl, version }),
-  fc.record({ _tag: fc.constant("deleteContainer"), path: anyPath }),
+  fc.record({
+    _tag: fc.constant("deleteContainer"),
+    path: anyPath,
+    mzxid: fc.nat(8).map((at) => ({ epoch: 1, counter: 0x7fff_fff0 + at })),
+  }),
   fc.record({ _tag: fc.constant("closeSession") }),
 )
 

@@ -125,7 +125,7 @@ describe("nodes that the leader may delete", () => {
       // Two nodes per step, so that the search needs several steps.
       for (let from: number | undefined = 0; from !== undefined;) {
         const part = removableNodes(tree, { nowMs, neverUsedMs }, { from, rowsMax: 2, pathsMax: 1 })
-        paths.push(...part.paths)
+        paths.push(...part.nodes.map(({ path }) => path))
         from = part.next
       }
       return paths

@@ -144,10 +144,8 @@ export const removalProblem = (node: Node | undefined, time: bigint): string | u
   if (node.owner >= 0n) return "is neither a container nor a TTL node"
   if (node.children.length > 0) return "has children"
   const ttl = ttlOf(node)
-  const { ctime, mtime } = node.stat
-  // A leader may decide before it has applied the last change of the data, so the time of the creation counts here.
-  const since = ctime < mtime ? ctime : mtime
-  return ttl !== undefined && time - since <= ttl ? `has a time to live of ${ttl} ms, and is ${time - since} ms old` : undefined
+  const age = time - node.stat.mtime
+  return ttl !== undefined && age <= ttl ? `has a time to live of ${ttl} ms, and was written ${age} ms ago` : undefined
 }
 
 /**

@@ -1,0 +1,6 @@
+--------------------------- MODULE RemovalMutants ---------------------------
+EXTENDS Removal
+
+\* The deletion names only the path. (ZOOKEEPER-5129.)
+RemovesAnyVersion(node) == TRUE
+=============================================================================
