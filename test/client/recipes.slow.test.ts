@@ -125,6 +125,17 @@ describe("a lock", () => {
 describe("a lock below a node without free sequence numbers", () => {
   const last = 2 ** 31 - 1
 
+  /** A client whose sequential nodes get the numbers that Apache's servers would give. */
+  const numbered = (client: Client, next: () => number): Client => ({
+    ...client,
+    create: ((path, data, options) =>
+      client.create(options?.sequential ? path + next() : path, data, { ...options, sequential: false })) as Client["create"],
+    multi: ((parts) =>
+      client.multi(
+        parts.map((one) => (one._tag === "create" && one.sequential ? { ...one, path: one.path + next(), sequential: false } : one)),
+      )) as Client["multi"],
+  })
+
   it.each<[string, (client: Client) => Promise<unknown>]>([
     ["lock", (client) => lock(client, "/lock")],
     ["lead", (client) => lead(client, "/lock", { name: "a" })],
@@ -138,7 +149,8 @@ describe("a lock below a node without free sequence numbers", () => {
     world.setSequence("/lock", last - 2)
     await world.until(lock(client, "/lock"))
     const { children } = await world.until(client.getChildren("/lock"))
-    await expect(world.until(acquire(other))).rejects.toThrow(/the sequence numbers below \/lock are used up/)
+    for (const one of [other, numbered(other, () => last)])
+      await expect(world.until(acquire(one))).rejects.toThrow(/the sequence numbers below \/lock are used up/)
     await world.until(world.pause(100))
     expect((await world.until(client.getChildren("/lock"))).children).toEqual(children)
   })
@@ -147,12 +159,10 @@ describe("a lock below a node without free sequence numbers", () => {
     const world = worldOf(2)
     const [client, other] = [world.client(), world.client()]
     await world.until(client.create("/lock"))
-    world.setSequence("/lock", last)
-    const acquiring = lock(client, "/lock")
-    while ((await world.until(client.getChildren("/lock"))).children.length === 0) await world.until(world.pause(1))
-    world.setSequence("/lock", -last - 1)
-    const lease = await world.until(acquiring)
-    const next = lock(other, "/lock")
+    let count = last
+    const overflowing = (): number => count++ | 0
+    const lease = await world.until(lock(numbered(client, overflowing), "/lock"))
+    const next = lock(numbered(other, overflowing), "/lock")
     await world.until(world.pause(200))
     expect((await world.until(client.getChildren("/lock"))).children).toHaveLength(4)
     await world.until(lease.release())

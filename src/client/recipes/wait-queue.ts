@@ -19,6 +19,7 @@ import type { Options } from "../ask.ts"
 import type { Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
+import { detailOf } from "../failure.ts"
 import type { CreateOptions, Data } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { isReplyLost, retryOnLoss } from "../repeat.ts"
@@ -103,11 +104,15 @@ export const contendersIn = async (
 /** True for contenders that exclude readers: all but other readers. */
 const isWriter = (name: string): boolean => !/(?:__READ__|__rlock__)-?\d{10}$/.test(name)
 
-/** The highest sequence number. After it, old servers continue with -2^31. Newer servers give the highest number to all later nodes. */
+/** The highest sequence number. After it, old servers continue with -2^31. Newer ones of Apache give the highest number to all later nodes. */
 const numberMax = 2 ** 31 - 1
 
 /** True if a node has the highest sequence number. On newer servers, the order of such nodes is undefined. */
 const hasLastNumber = (name: string): boolean => Number(/[-_](-?\d{10})$/.exec(name)?.[1]) === numberMax
+
+/** zoocheck refuses a node without a free number. The client finds all other bad arguments itself, and describes them. */
+const isRefusedByServer = (error: unknown): boolean =>
+  error instanceof BadArguments && detailOf(error) === detailOf(new BadArguments({ operation: "create", path: undefined }))
 
 /** The nodes of a client in a queue. */
 export type ContenderNodes = {
@@ -197,7 +202,10 @@ export const createContender = async (
  */
 export const join = async (client: RecipeClient, queue: string, kind: ContenderKind, data?: Data): Promise<ContenderNodes> => {
   for (let tries = 0; tries < 2; tries += 1) {
-    const contender = await createContender(client, queue, kind, data)
+    const contender = await createContender(client, queue, kind, data).catch((error: unknown) => {
+      if (!isRefusedByServer(error)) throw error
+    })
+    if (contender === undefined) break
     if (!nodesOf(contender).some(hasLastNumber)) return contender
     await leave(client, contender)
   }

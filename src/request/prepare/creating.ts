@@ -46,15 +46,14 @@ const modeError = ({ _tag, flags, ttl }: Create, isExtended: boolean): number =>
 const sequence = (cversion: number): string =>
   cversion < 0 ? `-${String(-cversion).padStart(9, "0")}` : String(cversion).padStart(10, "0")
 
-/** The highest suffix of sequential nodes, and the maximum of the parent's counter. */
-const sequenceMax = 2 ** 31 - 1
+/** The maximum of the parent's counter. Apache gives this number to every further node, so that two contenders can hold a lock. */
+const counterMax = 2 ** 31 - 1
 
-/** Logs that a parent cannot have more sequential nodes, if its counter has reached the maximum. */
-const logExhausted = ({ settings }: Draft, { flags }: Create, { path, cversion }: NodeState): void => {
-  if (isSequential(flags) && cversion === sequenceMax)
-    settings.refused(
-      `the sequence numbers below ${path} are used up: the highest is ${sequenceMax}; create further sequential nodes below another parent`,
-    )
+/** True if a parent cannot have more sequential nodes. Logs that. */
+const isExhausted = ({ settings }: Draft, { path, cversion }: NodeState): boolean => {
+  if (cversion !== counterMax) return false
+  settings.refused(`the sequence numbers below ${path} are used up: use another parent, or delete this one when no client uses it`)
+  return true
 }
 
 /** The parent with one more child. Its cversion never decreases, so it stays at 2147483647 after it has reached this maximum. */
@@ -144,12 +143,10 @@ export const create = (draft: Draft, request: Create): number => {
   const parent = nodeAt(draft, above)
   if (parent === undefined) return errorCode.noNode
   if (!isPermitted(draft, parent.acl, permission.create)) return errorCode.noAuth
+  if (isSequential(request.flags) && isExhausted(draft, parent)) return errorCode.badArguments
   const path = isSequential(request.flags) ? request.path + sequence(parent.cversion) : request.path
   if (!isPath(path) || isFatalToApache(path)) return errorCode.badArguments
-  if (nodeAt(draft, path) !== undefined) {
-    logExhausted(draft, request, parent)
-    return errorCode.nodeExists
-  }
+  if (nodeAt(draft, path) !== undefined) return errorCode.nodeExists
   if (isEphemeral(parent)) return errorCode.noChildrenForEphemerals
   if (exceedsQuota(draft, path, 1, request.data?.length ?? 0)) return errorCode.quotaExceeded
   if (isListTooLong(draft, acl)) return errorCode.marshallingError

@@ -63,17 +63,15 @@ describe("a leader with outstanding transactions", () => {
     )
   })
 
-  it("keeps the cversion of a parent at its greatest value", () => {
+  it("gives no sequence number twice at the maximum of the counter", () => {
     const reasons: string[] = []
     const leader = leaderWith({ refused: (why) => void reasons.push(why) })
     const clock = { clientId: 1n, cxid: 1, zxid: { epoch: 0, counter: 1 }, time: 1n }
-    const txn = { _tag: "create", path: "/a", data: null, acl: null, ephemeral: false, parentCVersion: 0x7fff_ffff } as const
+    const txn = { _tag: "create", path: "/a", data: null, acl: null, ephemeral: false, parentCVersion: 0x7fff_fffe } as const
     applyBytes(leader.tree, encodeTxn({ header: clock, txn, digest: null, rest: new Uint8Array(0) }))
-    expect(leader.ask(creating("/b", { flags: 2 }))).toMatchObject({ path: "/b2147483647" })
-    expect(leader.ask(creating("/b", { flags: 2 }))).toEqual({ _tag: "error", err: errorCode.nodeExists })
-    expect(reasons).toEqual([
-      "the sequence numbers below / are used up: the highest is 2147483647; create further sequential nodes below another parent",
-    ])
+    expect(leader.ask(creating("/b", { flags: 2 }))).toMatchObject({ path: "/b2147483646" })
+    expect(leader.ask(creating("/c", { flags: 2 }))).toEqual({ _tag: "error", err: errorCode.badArguments })
+    expect(reasons).toEqual(["the sequence numbers below / are used up: use another parent, or delete this one when no client uses it"])
     expect(leader.ask(creating("/b"))).toMatchObject({ path: "/b" })
     expect(leader.apply().map(({ digest }) => digest)).toEqual(["matches", "absent", "matches"])
   })
