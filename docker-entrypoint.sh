@@ -43,6 +43,17 @@ for file in "$root/opt/bitnami/zookeeper/conf/zoo.cfg" "$root/etc/kafka/zookeepe
   [ ! -f "$file" ] || [ -f "$config" ] || refuse "$file: is not read; mount it as $config"
 done
 
+# Without a mount, /datalog is an anonymous volume, which has a random name and ends with its container. The logs then belong beside the snapshots,
+# unless the volume has some already. Logs in /data are newer than those of a volume that returns later.
+case $ZOO_DATA_LOG_DIR in /datalog | "${ZOO_CONF_DIR%/conf}/datalog")
+  if [ -f "$config" ] && grep -qxF -e "dataLogDir=$ZOO_DATA_LOG_DIR" "$config"; then :
+  elif ls "$ZOO_DATA_DIR/version-2" 2>/dev/null | grep -q '^log\.'; then export ZOO_DATA_LOG_DIR="$ZOO_DATA_DIR"
+  elif [ -d "$ZOO_DATA_LOG_DIR/version-2" ] || grep -sF " $ZOO_DATA_LOG_DIR " /proc/self/mountinfo | grep -qvE '/[0-9a-f]{64}(/_data)? '; then :
+  else export ZOO_DATA_LOG_DIR="$ZOO_DATA_DIR"
+  fi
+  ;;
+esac
+
 # The variables may name folders inside a volume. Commands other than the server do not need them.
 mkdir -p "$ZOO_DATA_DIR" "$ZOO_DATA_LOG_DIR" "$ZOO_LOG_DIR" 2>/dev/null || true
 

@@ -7,7 +7,7 @@ x-server: &server # The first server builds the image for all.
   environment:
     # Each server finds its id by its host name.
     ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
-    # Logs and snapshots are in the same volume.
+    # Logs and snapshots are in the same volume. ZooKeeper's official image needs this line.
     ZOO_DATA_LOG_DIR: /data
     # Removes old snapshots and logs every hour.
     ZOO_AUTOPURGE_PURGEINTERVAL: "1"
@@ -17,17 +17,17 @@ services:
     <<: *server
     build: ..
     hostname: zoo1
-    ports: [2181:2181]
+    ports: ["127.0.0.1:2181:2181"]
     volumes: [zoo1:/data]
   zoo2:
     <<: *server
     hostname: zoo2
-    ports: [2182:2181]
+    ports: ["127.0.0.1:2182:2181"]
     volumes: [zoo2:/data]
   zoo3:
     <<: *server
     hostname: zoo3
-    ports: [2183:2181]
+    ports: ["127.0.0.1:2183:2181"]
     volumes: [zoo3:/data]
 
 volumes:

@@ -17,10 +17,10 @@ const configurationOf = ({ run, folder }: Container): Promise<string> => run("ca
 const myidOf = async ({ run, folder }: Container): Promise<string> => (await run("cat", join(folder, "data/myid"))).trim()
 
 describe("zoo.cfg", () => {
-  it("has the defaults of the official image", async () => {
+  it("has the defaults of the official image, but keeps the logs in /data", async () => {
     expect((await configurationOf(containerWith())).trim().split("\n")).toEqual([
       "dataDir=/data",
-      "dataLogDir=/datalog",
+      "dataLogDir=/data",
       "tickTime=2000",
       "initLimit=5",
       "syncLimit=2",

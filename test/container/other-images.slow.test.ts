@@ -122,7 +122,10 @@ describe("the entrypoint", () => {
     [[confluent], `${confluent}/data`, `${confluent}/log`],
     [[`${confluent}/data`, `${confluent}/log`], `${confluent}/data`, `${confluent}/log`],
     [[`${confluent}/data`], `${confluent}/data`, `${confluent}/data`],
-    [["/bitnami", "/data/version-2"], "/data", "/datalog"],
+    [["/bitnami", "/data/version-2", "/datalog/version-2"], "/data", "/datalog"],
+    [["/data/version-2"], "/data", "/data"],
+    [["/datalog/version-2"], "/data", "/datalog"],
+    [["/data/version-2/log.1", "/datalog/version-2"], "/data", "/data"],
   ])("with the folders %j stores the data in %s and %s, also after a restart", async (folders, data, log) => {
     const { run, folder } = withFolders(folders)
     for (const _ of [1, 2]) expect(await run("sh", "-c", 'echo "$ZOO_DATA_DIR $ZOO_DATA_LOG_DIR"')).toBe(`${data} ${log}\n`)
