@@ -9,16 +9,18 @@ import { type Log, warnOnce } from "./log/log.ts"
 import type { PeerPorts } from "./parts/peer-ports.ts"
 import type { Reconfiguration } from "./members/reconfiguration.ts"
 import { clientAddress, standaloneMembers } from "./extensions/bootstrap/standalone-members.ts"
+import type { HandOver } from "./extensions/handover/handover.ts"
 import type { System } from "./system/system.ts"
 import type { Timers } from "./inputs/timers.ts"
 
-export type Parts = Required<Pick<Host, "awaitIntact" | "handOverRefused" | "startAnew" | "readyToStop">> & {
+export type Parts = Required<Pick<Host, "awaitIntact" | "startAnew" | "readyToStop">> & {
   readonly inbox: Inbox
   readonly database: Database
   readonly reconfiguration: Reconfiguration
   readonly service: ExtendedService
   readonly peerPorts: PeerPorts
   readonly timers: Timers
+  readonly handOver: HandOver
 }
 
 /** Creates the host of a member whose parts are open. */
@@ -59,11 +61,12 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
       zabHost.connections.established()
       database.established()
       reconfiguration.established(members)
+      parts.handOver.roleBegins()
     },
     stopServing: service.suspend,
     stopReading: service.stopReading,
     cutOff: service.cutOff,
-    handOverRefused: parts.handOverRefused,
+    handOverRefused: parts.handOver.refuse,
     trySuccessor: (successor) =>
       zabHost.connections.tryLeader(successor, (why) => {
         if (why !== undefined) warn(`could not follow server ${successor} after a handover: ${why}`)

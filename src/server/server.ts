@@ -239,7 +239,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000), Effect.interruptible))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
-  const handOverRefused = yield* openHandOver(settings.dataDir, inbox, log)
+  const handOver = yield* openHandOver(settings.dataDir, inbox, log)
   const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 
   // The service for clients.
@@ -292,7 +292,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
       peerPorts,
       timers: yield* openTimers(inbox.feed),
       awaitIntact,
-      handOverRefused,
+      handOver,
       startAnew: ending.startAnew,
       // The last packets for the followers are sent at the end of this turn of the event loop.
       readyToStop: () => void clock.setImmediate(ending.allowStop),

@@ -12,6 +12,15 @@ const doneWithinMs = 30_000
 
 const lookEveryMs = 50
 
+/** The server can remove the file at any time. */
+const textOf = (file: string): string | undefined => {
+  try {
+    return readFileSync(file, "utf8")
+  } catch {
+    return undefined
+  }
+}
+
 /** Asks the leader to hand over, to the server `to` if that is given. `ask` returns the server's answer to `srvr`. Returns the exit code. */
 export const requestHandOver = async (
   file: string,
@@ -46,15 +55,18 @@ export const requestHandOver = async (
   let epoch = before.zxid?.epoch ?? Infinity
   try {
     for (const untilMs = performance.now() + doneWithinMs; performance.now() < untilMs; await sleep(lookEveryMs)) {
-      const why = existsSync(refusal) ? readFileSync(refusal, "utf8") : ""
-      if (why.endsWith("\n")) return fail(`nothing was changed: ${why.trim()}`)
       const now = parseSrvr(await ask())
+      const why = textOf(refusal)
       if (now?.mode === "leader" && now.zxid !== undefined) {
         // An election before the server takes the request says nothing about the handover.
         if (existsSync(request)) epoch = now.zxid.epoch
         else if (now.zxid.epoch > epoch) return fail("the handover has failed, and this server was elected again; its log has the reason")
       }
-      if (now?.mode !== "follower") continue
+      if (why?.endsWith("\n") === true)
+        return fail(`${now?.mode === "leader" ? "nothing was changed" : "the handover has failed"}: ${why.trim()}`)
+      if (now?.mode !== "follower" || why !== undefined) continue
+      if (to !== undefined && existsSync(request))
+        return fail("nothing was changed: this server no longer leads; run this command on the leader")
       out("This server follows the next leader now.\n")
       return 0
     }

@@ -3,18 +3,19 @@ import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { requestHandOver } from "../../../src/cli/zk-server/handover.ts"
-import { handOverFile } from "../../../src/server/config/data-folders.ts"
+import { handOverFile, refusalFile } from "../../../src/server/config/data-folders.ts"
 import { newFolder } from "../../server/disk/folder.ts"
 
-/** The server gives these answers to `srvr`, and takes the request at "takes". */
+/** The server gives these answers to `srvr`, takes the request at "takes", and writes its answer at "tells". */
 const outcomeOf = async (...steps: string[]) => {
   const dataDir = newFolder()
   const file = join(dataDir, "zoo.cfg")
   writeFileSync(file, `dataDir=${dataDir}\nclientPort=2181\n`)
   const ask = async (): Promise<string> => {
-    const [mode, zxid] = (steps.shift() ?? expect.fail("the command still waits")).split(" ")
-    if (mode !== "takes") return `Zxid: ${zxid}\nMode: ${mode}\n`
-    rmSync(join(dataDir, handOverFile))
+    const [mode, ...words] = (steps.shift() ?? expect.fail("the command still waits")).split(" ")
+    if (mode === "takes") rmSync(join(dataDir, handOverFile))
+    else if (mode === "tells") writeFileSync(join(dataDir, refusalFile), words.join(" "))
+    else return `Zxid: ${words[0]}\nMode: ${mode}\n`
     return ask()
   }
   let text = ""
@@ -34,4 +35,16 @@ it("keeps waiting after an election that precedes the handover", async () => {
     code: 0,
     text: "This server follows the next leader now.\n",
   })
+})
+
+it("waits for the server's answer, and fails if another server has won", async () => {
+  const following = "follower 0x200000000"
+  expect(await outcomeOf("leader 0x100000005", "takes", "tells", following, "tells server 3 was elected\n", following)).toEqual({
+    code: 1,
+    text: "the handover has failed: server 3 was elected\n",
+  })
+})
+
+it("fails if the leader has lost its role before it has read the request", async () => {
+  expect(await outcomeOf("leader 0x100000005", "follower 0x200000000")).toMatchObject({ code: 1 })
 })
