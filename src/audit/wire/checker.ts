@@ -46,10 +46,7 @@ export type Checker = {
   /** Must be called when a server no longer satisfies `isObserved`. */
   readonly forget: (server: ServerId) => void
   readonly counts: Readonly<Counts>
-  /** The servers at both ends of all quorum connections. */
-  readonly connected: ReadonlySet<ServerId | undefined>
-  /** The reason if the traffic has not exercised the rules about transactions. */
-  readonly unexercised: () => readonly string[]
+  readonly unexercised: Terms["unexercised"]
 }
 
 /** Creates the checks of one ensemble. */
@@ -57,17 +54,14 @@ export const wireChecker = (options: CheckerOptions): Checker => {
   const counts: Counts = { packets: 0, notifications: 0 }
   // Module WireTrace has no step for a loss.
   const terms = termsOf({ ...options, onLoss: () => options.recorder?.stop(true) })
-  const connected = new Set<ServerId | undefined>()
-  const shared = { ...options, counts, connected, terms, transactions: transactionsSeen() }
+  const shared = { ...options, counts, terms, transactions: transactionsSeen() }
   return {
     quorum: (server, isPartial) => observedQuorum(server, shared, isPartial),
     election: (server) => observedElection(server, shared),
     setEnsemble: terms.setEnsemble,
     forget: terms.forgets,
     counts,
-    connected,
-    unexercised: () =>
-      terms.hasCommitted() ? [] : ["no leader has committed a new transaction; let a client write while the traffic is observed"],
+    unexercised: terms.unexercised,
   }
 }
 
@@ -135,7 +129,6 @@ type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | 
   readonly terms: Terms
   readonly transactions: Transactions
   readonly counts: Counts
-  readonly connected: Set<ServerId | undefined>
 }
 
 /**
@@ -144,7 +137,7 @@ type Shared = Pick<CheckerOptions, "onViolation" | "onUnreadable" | "accepts" | 
  */
 const observedQuorum = (
   leader: ServerId,
-  { terms, transactions, counts, connected, accepts = new Set(), onViolation, onUnreadable, recorder, firstCounter }: Shared,
+  { terms, transactions, counts, accepts = new Set(), onViolation, onUnreadable, recorder, firstCounter }: Shared,
   isPartial = false,
 ): ObservedConnection => {
   const connection = quorumConnection(leader, terms, transactions, accepts, firstCounter)
@@ -177,7 +170,6 @@ const observedQuorum = (
     const phase = connection.stageOf(side)
     const found = connection.sent(side, packet)
     if (found !== undefined && !accepts.has(found.rule)) report(side, found, packetText(packet), phase, timeMs)
-    if (packet._tag === "FOLLOWERINFO" || packet._tag === "OBSERVERINFO") connected.add(leader).add(connection.learner())
     last.add({ side, packet })
   }
 

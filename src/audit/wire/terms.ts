@@ -96,8 +96,8 @@ export type Terms = {
   readonly establishes: (term: Term) => Problem | undefined
   /** The leader commits a transaction. */
   readonly commits: (term: Term, zxid: number) => Problem | undefined
-  /** True after a leader has committed a transaction of its own epoch. */
-  readonly hasCommitted: () => boolean
+  /** The reasons why the traffic has not exercised the rules about quorums and transactions. */
+  readonly unexercised: () => readonly string[]
   /** The leader tells a learner in a notice that it has logged this transaction. (Spec: Announce in module EarlyCommit.) */
   readonly announces: (term: Term, learner: ServerId, zxid: number) => Problem | undefined
   /** A transaction is on the disks of the leader and of a learner that knows this. */
@@ -240,7 +240,14 @@ export const termsOf = (options: TermsOptions): Terms => {
       committed.set(epochOf(zxid), Math.max(zxid, committed.get(epochOf(zxid)) ?? 0))
       return undefined
     },
-    hasCommitted: () => hasCommitted,
+    unexercised: () => [
+      ...(hasCommitted ? [] : ["no leader has committed a new transaction; let a client write while the traffic is observed"]),
+      ...[...terms.values()].flatMap(({ leader, epoch, isOlder, isEstablished }) =>
+        isOlder && isEstablished
+          ? `a learner had promised epoch ${epoch} before the audit saw server ${leader} propose it, so its quorums are not checked; start all servers after the audit`
+          : [],
+      ),
+    ],
     announces: ({ leader, announced }, learner, zxid) => {
       announced.set(learner, zxid)
       return ensemble === undefined || isQuorumOf(ensemble, (id) => id === leader || id === learner)

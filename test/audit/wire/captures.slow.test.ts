@@ -116,6 +116,45 @@ describe("the checks of a capture", () => {
     expect({ rules, undecided }).toEqual({ rules: ["commit-quorum"], undecided: [] })
   })
 
+  it("check the quorum of a leader that only one voter has joined", async () => {
+    const next = between(2, 1)
+    const lines = [...start, ...joining(2, 1, 2, empty), next.proposal(2, 1), next.commit(2, 1), next.ack(2, 1), next.proposal(2, 2)]
+    expect((await audited(segmentsOf(lines))).rules).toEqual(["commit-quorum"])
+  })
+
+  it("find a follower that has lost an acknowledged transaction", async () => {
+    const lines = [
+      ...start,
+      first.ack(1, 1),
+      first.commit(1, 1),
+      first.info(1),
+      first.epoch(1),
+      first.promise(-1, { epoch: 1, counter: 0 }),
+      ...pings,
+    ]
+    expect((await audited(segmentsOf(lines))).rules).toEqual(["logged-kept"])
+  })
+
+  it("are undecided if the capture lacks the traffic between two voters", async () => {
+    const lines = [...joining(3, 1, 1, empty), first.proposal(1, 1), first.commit(1, 1), pings[0]!]
+    expect(await audited(segmentsOf(lines))).toMatchObject({ rules: [], undecided: [expect.stringContaining("between servers 2 and 3")] })
+  })
+
+  it("are undecided about a leader whose epoch a learner had promised before", async () => {
+    const lines = start.map((line) =>
+      line.packet._tag === "FOLLOWERINFO" ? { ...line, packet: { ...line.packet, acceptedEpoch: 1 } } : line,
+    )
+    const repeated = lines.map((line) => (line.packet._tag === "ACKEPOCH" ? { ...line, packet: { ...line.packet, epoch: -1 } } : line))
+    const { undecided } = await audited(segmentsOf([...repeated, first.commit(1, 1), ...pings]))
+    expect(undecided).toEqual([expect.stringContaining("had promised epoch 1 before")])
+  })
+
+  it("lack nothing of a refused connection", async () => {
+    const call = { from: [1, 50_000], to: [2, 2888], sequence: 7, acknowledged: 0, flags: 2, payload: new Uint8Array(0) } as const
+    const refusal = { ...call, from: call.to, to: call.from, sequence: 0, acknowledged: 8, flags: 4 | 16 }
+    expect((await audited([call, refusal, ...healthy])).undecided).toEqual([])
+  })
+
   it("accept repeated segments, and segments in another order", async () => {
     const repeated = healthy.flatMap((segment) => [segment, segment])
     const { rules, undecided } = await audited(repeated)

@@ -83,6 +83,17 @@ const undecidedIn = ({ connections, ensemble }: Survey): readonly string[] => {
   ]
 }
 
+/** Every two voters have a connection. If the capture lacks one, it may also lack the acknowledgements of a quorum. */
+const unseenLink = ({ connections, ensemble, serverAt }: Survey): string | undefined => {
+  const voters = ensemble === undefined ? [] : votersOf(ensemble)
+  const links = new Set(connections.map(({ caller, connection }) => `${caller} ${serverAt(connection.called)}`))
+  for (const one of voters)
+    for (const other of voters)
+      if (one < other && !links.has(`${one} ${other}`) && !links.has(`${other} ${one}`))
+        return `the capture has no connection between servers ${one} and ${other}, so quorums are not checked; record the traffic of all voters`
+  return undefined
+}
+
 /** Checks a capture. @throws NotAudited */
 export const auditCapture = async (file: string, { accepts, records = false, onEvent }: CaptureOptions): Promise<WireResult> => {
   const { read: learn, end } = surveyOf()
@@ -101,12 +112,14 @@ export const auditCapture = async (file: string, { accepts, records = false, onE
   const areServersKnown = survey.connections.every(({ kind }, index) => kind !== "quorum" || listeners[index] !== undefined)
   if (!areServersKnown && survey.ensemble !== undefined)
     undecided.add("the capture does not show the address of each leader, so quorums are not checked; also record the election ports")
+  const unseen = undecided.size === 0 ? unseenLink(survey) : undefined
+  const seesAll = undecided.size === 0 && unseen === undefined
   const recorder = records ? runRecorder() : undefined
   const checker = wireChecker({
     recorder,
     ensemble: areServersKnown ? survey.ensemble : undefined,
     accepts,
-    isObserved: () => false,
+    isObserved: () => seesAll,
     onViolation: (violation) => {
       violations += 1
       onEvent({ event: "violation", ...violation })
@@ -153,9 +166,7 @@ export const auditCapture = async (file: string, { accepts, records = false, onE
   // With missing packets, these gaps would only be consequences.
   if (undecided.size === 0 && survey.ensemble !== undefined) {
     for (const gap of checker.unexercised()) undecided.add(gap)
-    // A voter that the audit cannot observe counts for every quorum.
-    for (const id of votersOf(survey.ensemble))
-      if (!checker.connected.has(id)) undecided.add(`the capture has no quorum connection of server ${id}, so quorums are not checked`)
+    if (unseen !== undefined) undecided.add(unseen)
   }
   return { violations, undecided: [...undecided], ...checker.counts, leaders, ...(recorded && { recorded }) }
 }

@@ -14,6 +14,8 @@ import { type TcpConnection, tcpStreams } from "./tcp.ts"
 export type Surveyed = {
   readonly connection: TcpConnection
   kind: "quorum" | "election" | "other"
+  /** The calling server, if it has named itself. */
+  caller?: ServerId
   isEncrypted: boolean
   /** True if the capture lacks a part. */
   isLost: boolean
@@ -85,19 +87,21 @@ export const surveyOf = (): { readonly read: (segment: Segment) => void; readonl
     const { membership } = readMembership({ file: "capture", version: 0n, entries })
     if (membership !== undefined && membership.servers.length > 0) memberships.set(text, membership)
   }
-  const learnHost = (server: ServerId | "anonymous", address: string): void => {
+  const learnHost = (server: ServerId | "anonymous", surveyed: Surveyed): void => {
     if (server === "anonymous") return
+    surveyed.caller = server
     const known = hosts.get(server) ?? new Set()
-    hosts.set(server, known.add(partsOf(address)[0]))
+    hosts.set(server, known.add(partsOf(surveyed.connection.caller)[0]))
   }
 
   /** Reads only the messages that name members. */
-  const readerOf = ({ connection, kind }: Surveyed): ((isCaller: boolean, bytes: Uint8Array) => void) => {
+  const readerOf = (surveyed: Surveyed): ((isCaller: boolean, bytes: Uint8Array) => void) => {
+    const { kind } = surveyed
     if (kind === "election") {
       const both = [electionReader(false), electionReader(true)] as const
       return (isCaller, bytes) =>
         void both[isCaller ? 1 : 0].read(bytes, (item) => {
-          if (item._tag === "Handshake") learnHost(item.handshake.sid, connection.caller)
+          if (item._tag === "Handshake") learnHost(item.handshake.sid, surveyed)
           else if (item._tag === "Notification" && item.notification._tag === "Decoded")
             learnConfiguration(item.notification.value.configuration)
         })
@@ -109,7 +113,7 @@ export const surveyOf = (): { readonly read: (segment: Segment) => void; readonl
       if (isCaller)
         learner?.read(bytes, (packet) => {
           learner = undefined
-          if ("serverId" in packet) learnHost(packet.serverId, connection.caller)
+          if ("serverId" in packet) learnHost(packet.serverId, surveyed)
         })
       else
         leader?.read(bytes, (packet) => {

@@ -123,9 +123,9 @@ export const tcpStreams = (events: TcpEvents): ((segment: Segment) => void) => {
     if (!isReset) own.last = sequence
     events.segment?.(tracked.connection, isCaller, timeMs)
     if (isSyn) own.next ??= next
-    else if (!tracked.isLost) {
+    else if (!tracked.isLost && !isReset) {
       // The receiver has bytes that the capture lacks.
-      const isMissing = isAck && !isReset && (other.next === undefined || distance(other.next, segment.acknowledged) > 0)
+      const isMissing = isAck && (other.next === undefined || distance(other.next, segment.acknowledged) > 0)
       if (isMissing || segment.isCut || own.next === undefined || own.waiting.length > waitingMax) lose(tracked, timeMs)
       else if (payload.length > 0 || isFin) deliver(tracked, own, segment)
     }
