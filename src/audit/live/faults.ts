@@ -84,7 +84,7 @@ const untilAllServe = async ({ targets, serves, signal }: DisturbanceOptions): P
 export type Disturbance = {
   /** The number of faults by name, without those whose server has kept replying. */
   readonly counts: ReadonlyMap<string, number>
-  /** The reason if the faults have stopped early, because one of them cannot be started at the first attempt, or cannot be ended. */
+  /** The reason if the faults have stopped early, because one of them cannot be started at the first attempt on a server, or cannot be ended. */
   readonly problem?: string
 }
 
@@ -92,7 +92,7 @@ export type Disturbance = {
 export const disturb = async (options: DisturbanceOptions): Promise<Disturbance> => {
   const { faults, targets, random, leader, serves, longestMs, pauseMs, retryMs = defaultRetryMs, signal, report } = options
   const counts = new Map<string, number>()
-  /** The commands that have stopped their server before. */
+  /** The faults that have worked before, each with its server. */
   const effective = new Set<string>()
   while (!signal.aborted) {
     await waitFor(random.between(0, pauseMs), signal)
@@ -103,15 +103,16 @@ export const disturb = async (options: DisturbanceOptions): Promise<Disturbance>
     if (signal.aborted || fault === undefined || target === undefined) break
     const { name } = fault
     const command = commandFor(fault.begin, target)
-    report(`${name} server ${target.id}`)
+    const key = `${name} server ${target.id}`
+    report(key)
     const running = runShell(command, commandMaxMs)
     // A command that stops no server tests nothing. One proof is enough, so that later faults can be short. But without a command for its
     // end, only the server shows that a fault is under way.
-    const mustStop = !replyingFaults.has(name) && (fault.end === undefined || !effective.has(command))
+    const mustStop = !replyingFaults.has(name) && (fault.end === undefined || !effective.has(key))
     const hasBegun = !mustStop || (await stopsReplying(target, running, options))
     const failure = (await running) ?? (hasBegun ? undefined : "the server still replies")
     if (failure === undefined) {
-      effective.add(command)
+      effective.add(key)
       // Half of the faults are short, so that the servers do not notice them or have just noticed them.
       await waitFor(random.chance(0.5) ? random.between(0, longestMs / 5) : random.between(0, longestMs), signal)
       counts.set(name, (counts.get(name) ?? 0) + 1)
@@ -125,7 +126,7 @@ export const disturb = async (options: DisturbanceOptions): Promise<Disturbance>
     // The command had too little time to take effect.
     if (signal.aborted && (await running) === undefined) break
     // A command can also fail because the server is just starting, for example because a process is not running.
-    if (counts.has(name) || !(await serves(target))) report(`${name} server ${target.id} has failed: ${failure}`)
+    if (effective.has(key) || !(await serves(target))) report(`${key} has failed: ${failure}`)
     else return { counts, problem: `the fault "${name}" cannot be started, because \`${command}\` fails: ${failure}` }
   }
   return { counts }

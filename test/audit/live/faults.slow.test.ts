@@ -206,6 +206,16 @@ describe("disturb", () => {
     expect(lines).toEqual(["kill server 1", "kill server 1 has failed: exit code 1"])
   })
 
+  it("reports a command that works on only one of the servers", async () => {
+    const turns = [targets[2], targets[0]]
+    const random = { between: () => 0, chance: () => true } as unknown as Random
+    const faults = faultsOf({ delay: "[ {id} = 3 ]", undelay: "true" }) as []
+    expect(await disturb({ ...options, random, leader: async () => turns.shift(), faults, signal: AbortSignal.timeout(20_000) })).toEqual({
+      counts: new Map([["delay", 1]]),
+      problem: expect.stringContaining("`[ 1 = 3 ]` fails"),
+    })
+  })
+
   it("stops after a fault that cannot be ended", async () => {
     const faults = faultsOf({ delay: "true", undelay: "exit 4" }) as []
     expect(await disturb({ ...options, random: new Random(1), faults, signal: new AbortController().signal })).toEqual({
