@@ -57,7 +57,7 @@ export type DiffReport = {
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/"
 
 /** The fields of a parent that change whenever a child is created or deleted. */
-const childFields: ReadonlySet<NodeField> = new Set(["pzxid", "cversion"])
+const childFields: ReadonlySet<NodeField> = new Set(["pzxid", "cversion", "children"])
 
 /**
  * Combines the nodes of a subtree that only one tree has into one difference. Omits parents that differ only because a child was created or

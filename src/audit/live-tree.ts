@@ -104,6 +104,20 @@ const asNotAudited =
     throw isClientError(error) ? new NotAudited(`${prefix}${error.message}`) : error
   }
 
+/** Finds a node whose child list or stat contradicts the other replies, although the node has not changed since they began. */
+const contradicted = async (client: Client, { nodes, hidden }: Awaited<ReturnType<typeof readNodes>>): Promise<string | undefined> => {
+  const paths = new Set([...nodes.map(({ path }) => path), ...hidden])
+  for (const { path, data, stat, children } of nodes) {
+    if (stat.dataLength !== (data?.length ?? 0)) return path
+    if (stat.numChildren === children.length && children.every((name) => paths.has(childOf(path, name)))) continue
+    const now = await client.ask({ _tag: "exists", path, watch: false }).catch((error: unknown) => {
+      if (!(error instanceof NoNode)) throw error
+    })
+    if (now?.stat != null && Zxid.equal(now.stat.pzxid, stat.pzxid)) return path
+  }
+  return undefined
+}
+
 /** A tree as a client sees it, and the paths that the client has no permission to read. */
 export type LiveTree = { readonly tree: Tree; readonly hidden: readonly string[] }
 
@@ -114,9 +128,12 @@ export type LiveTree = { readonly tree: Tree; readonly hidden: readonly string[]
 export const readLiveTree = async (connectString: string, connectTimeoutMs = 10_000): Promise<LiveTree> => {
   // This error already contains the connect string.
   const client = await connect(connectString, { connectTimeoutMs }).catch(asNotAudited(""))
-  const { nodes, hidden } = await readNodes(client)
+  const { nodes, hidden, wrong } = await readNodes(client)
+    .then(async (found) => ({ ...found, wrong: await contradicted(client, found) }))
     .catch(asNotAudited(`${connectString}: `))
     .finally(() => client.close({ timeoutMs: 1000 }))
+  if (wrong !== undefined)
+    throw new NotAudited(`${connectString}: the replies about ${wrong} and its children contradict each other; run \`audit answers\``)
   if (nodes.length === 0)
     throw new NotAudited(`${connectString}: ${hidden.length > 0 ? "the client has no permission to read /" : "the chroot does not exist"}`)
   const read = readBytes(bytesOf(nodes), (input) =>

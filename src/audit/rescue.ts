@@ -33,7 +33,7 @@ import { NotAudited } from "./not-audited.ts"
 import type { Report } from "./report.ts"
 import { type Copy, copyHistory } from "./rescue-history.ts"
 import { lostAfter } from "./rescue-losses.ts"
-import { diverging } from "./rules/ensemble.ts"
+import { diverging, isForeign } from "./rules/ensemble.ts"
 import { timeText } from "./transactions.ts"
 
 /** The beginning of the new history: a snapshot, or the empty tree before the first transaction. */
@@ -225,6 +225,9 @@ export const rescue = async (
   if (existsSync(to) && attempt(to, () => readdirSync(to)).length > 0)
     throw new NotAudited(`${to}: the folder is not empty; choose a new one`)
   const facts = await collect(findServers(paths, logPaths, progress).map(({ source }) => source))
+  const foreign = facts.servers.find((_, position) => isForeign(facts, position))
+  if (foreign !== undefined)
+    throw new NotAudited(`${foreign.source.name} has the data of another ensemble than the other directories; name those of one ensemble`)
   const servers = ordered(facts)
   const end = until instanceof Date ? await lastAtTime(servers, until.getTime()) : until
   const base = await bestBase(servers, end)

@@ -137,14 +137,16 @@ const isWithoutEffect = ({ servers }: Facts, { server }: Finding): boolean => {
   return found !== undefined && isReplaced(found.facts) && !lacksLogFolder(found.facts, found.source)
 }
 
+const isComparison = (rule: string): boolean => ensembleRules.some(({ id }) => id === rule)
+
 /**
  * The errors and warnings that do not depend on undecided files. Such a file can cause other findings about its server, and in comparisons
  * with that server, such as a gap in the logs or a missing quorum.
  */
 export const certainIn = (findings: readonly Finding[]): readonly Finding[] => {
-  const undecided = findings.filter(({ severity }) => severity === "undecided")
+  const undecided = findings.filter(({ severity, rule }) => severity === "undecided" && !isComparison(rule))
   const isCertain = ({ server, rule }: Finding): boolean => {
-    const concernsOthers = server === undefined || ensembleRules.some(({ id }) => id === rule)
+    const concernsOthers = server === undefined || isComparison(rule)
     return undecided.every((one) => !concernsOthers && one.server !== server)
   }
   return findings.filter((one) => (one.severity === "error" || one.severity === "warning") && isCertain(one))
@@ -157,7 +159,9 @@ export const summaryOf = (facts: Facts, findings: readonly Finding[]): string =>
   const isAlone = servers.length === 1
   const [error, ...errors] = findings.filter(({ severity }) => severity === "error")
   const repair = repairsItself(facts) ? repairSummary(facts) : undefined
-  if (first?.severity === "undecided") {
+  // An error explains why servers cannot be compared, and has the better advice.
+  const isExplained = error !== undefined && findings.every(({ severity, rule }) => severity !== "undecided" || isComparison(rule))
+  if (first?.severity === "undecided" && !isExplained) {
     const isRepairable = findings.every((one) =>
       one.severity === "undecided" ? isWithoutEffect(facts, one) : one.severity !== "error" || isRepaired(facts, one),
     )

@@ -81,9 +81,12 @@ describe("the comparison of trees", () => {
   it("compares the servers that are behind if only one server is ahead", async () => {
     const report = await auditedFiles({ id: 1, files: behind(10) }, { id: 2, files: behind(12) }, { id: 3, files: purged(whole) })
     expect(report.facts.common).toMatchObject({ at: { epoch: 1, counter: 10 }, compared: [0, 1], skipped: [2] })
-    expect(ofRule(report, "server-behind")).toMatchObject([
-      { server: 3, what: "server 3 has no snapshot that is old enough for a comparison with the other servers" },
-    ])
+    expect(ofRule(report, "server-uncompared")).toMatchObject([{ server: 3, severity: "undecided" }])
+  })
+
+  it("is undecided if no two servers can be compared", async () => {
+    const report = await auditedFiles({ id: 1, files: behind(10) }, { id: 2, files: purged(whole) })
+    expect(report.summary).toMatch(/^Undecided: .*the files of server 2 have no state in common/)
   })
 })
 

@@ -63,7 +63,7 @@ const fieldsOf = (
     const [one, other] = [own[field], stat[field]]
     return typeof one === "object" && typeof other === "object" ? !Zxid.equal(one, other) : one !== other
   })
-  return isEqual(expected.data, data) ? fields : [...fields, "data"]
+  return isEqual(expected.data, data) && own.dataLength === stat.dataLength ? fields : [...fields, "data"]
 }
 
 /** Compares all nodes. @throws NotAudited if the leader does not send transactions that the server already has */
@@ -103,7 +103,17 @@ export const compareServer = async (client: Client, following: Following, signal
     const list = await look({ _tag: "getACL", path })
     const expectedList = versions.nodeAfter(list.zxid, path)?.acl ?? null
     const hasSameList = list.reply === undefined || expectedList === null || isSameToClients(expectedList, list.reply.acl)
-    const fields = [...fieldsOf(expected, data.reply), ...(hasSameList ? [] : ["acl" as const])]
+    const listed = new Set(children.reply?.children)
+    const exists = (name: string): boolean => versions.nodeAfter(children.zxid, childOf(path, name)) !== undefined
+    const hasSameChildren =
+      stat.numChildren === expected.numChildren &&
+      listed.size === (children.reply?.children.length ?? 0) &&
+      names.every((name) => listed.has(name) === exists(name))
+    const fields = [
+      ...fieldsOf(expected, data.reply),
+      ...(hasSameList ? [] : ["acl" as const]),
+      ...(hasSameChildren ? [] : ["children" as const]),
+    ]
     const newest = latestOf([stat.czxid, stat.mzxid, stat.pzxid, expected.stat.czxid, expected.stat.mzxid, expected.stat.pzxid])
     return { difference: fields.length === 0 || isOwn(path) ? undefined : difference("changed", newest, fields), names }
   }

@@ -51,10 +51,27 @@ const isUnrelated = ({ shared, difference }: Facts["pairs"][number]): boolean =>
   Zxid.equal(shared, Zxid.zero) && difference !== undefined && difference.zxid.epoch === 0
 
 /** True if a server has the id of another ensemble, or no transaction in common with any other server. */
-const isForeign = (facts: Facts, server: number): boolean => {
+export const isForeign = (facts: Facts, server: number): boolean => {
   if (ensemblesOf(facts).others.has(server)) return true
   const others = facts.pairs.filter(({ first, second }) => first === server || second === server)
   return others.length > 0 && others.every(isUnrelated)
+}
+
+/**
+ * The servers with data that nothing ties to the others, although the next start would lose one of the two histories: it can belong to
+ * another ensemble. A server that has only fallen behind the logs of a compared group is not among them.
+ */
+const uncompared = (facts: Facts): readonly number[] => {
+  const { servers, common, pairs } = facts
+  const lasts = servers.map((server) => (server.facts.state === undefined ? Zxid.zero : historyOf(server).last))
+  // Other rules report servers with another history.
+  const wrong = new Set(diverging(facts).map(({ server }) => server))
+  const withData = [...servers.keys()].filter((at) => !Zxid.equal(lasts[at]!, Zxid.zero) && !wrong.has(at) && !isForeign(facts, at))
+  const isAhead = (at: number): boolean => withData.every((other) => other === at || Zxid.compare(lasts[at]!, lasts[other]!) > 0)
+  const sharesNothing = (at: number): boolean =>
+    pairs.every(({ first, second, shared }) => (first !== at && second !== at) || Zxid.equal(shared, Zxid.zero))
+  const isCompared = (at: number): boolean => common?.compared.includes(at) === true
+  return withData.length < 2 ? [] : withData.filter((at) => !isCompared(at) && (isAhead(at) || sharesNothing(at)))
 }
 
 /** True if the files show all transactions that any member of the ensemble may have acknowledged. */
@@ -335,13 +352,25 @@ export const ensembleRules: readonly Rule[] = [
     },
   },
   {
+    id: "server-uncompared",
+    severity: "undecided",
+    property: "PrefixAgreement",
+    check: (facts) =>
+      uncompared(facts).map((server) => ({
+        server,
+        what: `the files of ${nameOf(facts, server)} have no state in common with those of the other servers`,
+        consequence: "If the directory belongs to another ensemble, the next start loses the data of one of the two.",
+        action: "Compare the trees with `zoocheck audit diff`, and check that each server has its own volume.",
+      })),
+  },
+  {
     id: "server-behind",
     severity: "note",
     property: "EqualZxidEqualTree",
     check: (facts) => {
       const { common } = facts
       // Other rules report servers with another history.
-      const wrong = new Set(diverging(facts).map(({ server }) => server))
+      const wrong = new Set([...diverging(facts).map(({ server }) => server), ...uncompared(facts)])
       const skippedServers = (common?.skipped ?? []).filter((server) => !wrong.has(server) && !isForeign(facts, server))
       return skippedServers.map((server) => {
         const skipped = facts.servers[server]

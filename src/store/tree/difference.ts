@@ -20,8 +20,8 @@ const fieldsInRow = [
   ["ephemeralOwner", Row.owner, 2],
 ] as const
 
-/** The parts of a node that are compared. */
-export type NodeField = (typeof fieldsInRow)[number][0] | "data" | "acl"
+/** The parts of a node that are compared. `children` is the child list or its length, as a running server reports it. */
+export type NodeField = (typeof fieldsInRow)[number][0] | "data" | "acl" | "children"
 
 /** A node that is not the same in both trees. */
 export type NodeDifference = {

@@ -31,6 +31,14 @@ describe("zoocheck audit rescue", () => {
     expect([one, two, three].map(stateOf)).toEqual(before)
   })
 
+  it("refuses the directories of different ensembles", async () => {
+    const paths = ["ensemble-data/stage-B/node1", "ensemble-data/stage-B/node3", "standalone-data"].map((name) => copyOf(name))
+    expect(await rescue(paths, newFolder())).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining(`${paths[2]} has the data of another`),
+    })
+  })
+
   it("ignores a server without data", async () => {
     const folder = copyOf("ensemble-data/stage-B/node3")
     expect(await rescue([newFolder(), folder], newFolder())).toMatchObject({ status: 0 })
