@@ -167,6 +167,8 @@ type Replayed<Finding> = {
   readonly finding: Finding | undefined
   readonly noted?: readonly Finding[]
   readonly missing?: readonly string[]
+  /** Other reasons why the run decides nothing. */
+  readonly gaps?: readonly string[]
   readonly picture?: (() => Picture) | undefined
 }
 
@@ -395,9 +397,9 @@ const runCampaign = async <Options extends CampaignOptions, Tally extends Basics
   const tally = campaign.counters.empty()
   const replay = campaign.replay(options, tally)
   if (replay !== undefined) {
-    const { run: repeated, finding, noted = [], missing = [], picture } = await replay
+    const { run: repeated, finding, noted = [], missing = [], gaps: others = [], picture } = await replay
     const findings = finding === undefined ? [] : [finding]
-    const gaps = missing.length > 0 ? ["the run misses its witness"] : mutant === undefined ? [] : [`the mutant ${mutant} survives`]
+    const gaps = missing.length > 0 ? ["the run misses its witness"] : mutant === undefined ? others : [`the mutant ${mutant} survives`]
     const judgement = { verdict: verdictOf({ violations: findings.length, gaps }), gaps, missing }
     await report(campaign, options, { tally, coverage: takeCoverage(), findings, noted, seconds: 0, judgement, repeated, picture })
     return exitCodes[judgement.verdict]

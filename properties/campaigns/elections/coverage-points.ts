@@ -63,6 +63,11 @@ const serversWithObserver = 4
 
 /** All coverage points: the smallest ensemble in which the coverage point is required, a description, and the condition for a step. */
 export const points = {
+  "leader with followers": [
+    2,
+    "a leader establishes an epoch with other servers",
+    ({ event }) => event._tag === "Establish" && event.followers !== 0,
+  ],
   "second election": [
     2,
     "a server becomes leader in the second round or a later one",

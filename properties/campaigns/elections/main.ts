@@ -50,5 +50,6 @@ The property safety stands for all except the liveness properties.`,
   program: new URL("worker.ts", import.meta.url),
   uncheckedIn: (subject) => uncheckedIn(electionIn(subject)),
   // Another design may never reach the other points.
-  missingIn: (tally, given) => missingIn(tally, given).filter(({ name }) => given.subject === undefined || name === "Establish"),
+  missingIn: (tally, given) =>
+    missingIn(tally, given).filter(({ name }) => given.subject === undefined || ["Establish", "leader with followers"].includes(name)),
 })

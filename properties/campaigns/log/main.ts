@@ -8,7 +8,7 @@ import { integer, readOptions } from "../../engine/options.ts"
 import { count } from "../../engine/report/table.ts"
 import { guarantees } from "../../worlds/log/guarantees.ts"
 import { logFormat } from "./stored.ts"
-import { type LogOptions, type LogTally, logWalk, usualProgressMs } from "./walk.ts"
+import { type LogOptions, type LogTally, logWalk, partFor, usualProgressMs } from "./walk.ts"
 import type { Constants, Event, World } from "../../worlds/log/world.ts"
 
 const ofWalks = walkOptions(logFormat)
@@ -44,7 +44,8 @@ the leaders, values and replies that it reports. A subject needs ${count(neededR
     const evidence = {
       Commits: points.Commits,
       ...(only === "OneLeaderPerEpoch" && { Leaders: points.Leaders }),
-      ...(only === "Linearizable" && { "replies to proposals or reads": points.ProposalReplies + points.ReadReplies }),
+      ...(only === "Linearizable" && { LaterReplies: points.LaterReplies }),
+      ...(partFor(subject).declared.supportsMembershipChanges && { VoterChanges: points.VoterChanges }),
     }
     // The peer reports no value before it has a leader, and a membership change leaves at least two voters.
     const impossible = servers < 3 ? ["Recoveries", "VoterChanges"] : ["Recoveries"]

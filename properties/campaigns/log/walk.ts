@@ -34,6 +34,7 @@ const points = {
   LostWrites: "a power loss undid changes of files",
   ProposalReplies: "a proposal got a reply",
   ReadReplies: "a read got a reply",
+  LaterReplies: "a request got a reply that must contain the values of an earlier one",
   VoterChanges: "a server changed its voters",
   FailedSyncs: "a sync failed",
 }
@@ -59,8 +60,10 @@ const countStep = ({ events, points: seen, failovers }: LogTally, { before, even
   seen.Commits += after.committed.length - before.committed.length
   if (after.effects.some((effect) => "lost" in effect)) seen.LostWrites += 1
   for (const effect of after.effects) {
-    if ("reply" in effect) seen[effect.reply.isRead ? "ReadReplies" : "ProposalReplies"] += 1
-    else if ("failed" in effect) seen.FailedSyncs += 1
+    if ("reply" in effect) {
+      seen[effect.reply.isRead ? "ReadReplies" : "ProposalReplies"] += 1
+      seen.LaterReplies += Number(effect.reply.earlier.length > 0)
+    } else if ("failed" in effect) seen.FailedSyncs += 1
     else if ("output" in effect && effect.output._tag === "Voters") seen.VoterChanges += 1
   }
   const id = after.effects[0]?.server

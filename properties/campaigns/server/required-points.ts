@@ -1,6 +1,7 @@
 /** The coverage points without which a campaign of full servers does not pass. */
 import { UsageError } from "../../engine/options.ts"
-import { isChangeRule } from "../../traces/zab/changes.ts"
+import { checkPointOf } from "../../engine/scenarios/definition.ts"
+import { isChangeRule, moduleOf } from "../../traces/zab/changes.ts"
 import { type CampaignName, type Condition, conditionNamed, conditionsOf, inEffect } from "../../worlds/server/campaigns.ts"
 import { ofOperator, presentNames, type PropertyName } from "../../worlds/server/checks/properties.ts"
 import type { Outcome } from "../../worlds/server/outcome.ts"
@@ -74,7 +75,15 @@ const besideOperator: readonly string[] = [
 ] satisfies PropertyName[]
 
 /** The checks that count their steps. */
-const counting: readonly string[] = ["CommittedIsDurable", "LeasesHold", "QuorumCommits", "ServesOnlyWithQuorum"] satisfies PropertyName[]
+const counting: readonly string[] = [
+  "CommittedIsDurable",
+  "LeasesHold",
+  "QuorumCommits",
+  "ServesOnlyWithQuorum",
+  "DamagedFilesStay",
+  "ShortagesWait",
+  "StopIsBrief",
+] satisfies PropertyName[]
 
 /** True if a run with these conditions has the check of a property. */
 const hasCheck = (property: string, campaign: CampaignName, conditions: readonly Condition[], isMixed: boolean): boolean => {
@@ -85,13 +94,11 @@ const hasCheck = (property: string, campaign: CampaignName, conditions: readonly
   return conditions.some((name) => needed.includes(name) && !isOmitted(name))
 }
 
-const pointOf = (only: string): string => `runs that check ${only}`
-
 /** The points of a whole run. `only` is the value of `--property`. */
 export const pointsOfRun = (scenario: Scenario, outcome: Outcome, only: string | undefined): Readonly<Record<string, number>> => {
   const { acknowledged, faults, epochs, counts, coverage } = outcome
   const isChecked = (property: string): boolean => {
-    const counter = isRule(property) || isChangeRule(property) ? "ZabCore" : counting.find((name) => name === property)
+    const counter = isRule(property) || isChangeRule(property) ? moduleOf(property) : counting.find((name) => name === property)
     if (counter !== undefined) return (coverage.judged[counter] ?? 0) > 0
     return hasCheck(property, scenario.campaign, inEffect(conditionsIn(scenario)), "mixed runs" in counts)
   }
@@ -99,7 +106,7 @@ export const pointsOfRun = (scenario: Scenario, outcome: Outcome, only: string |
     "runs with acknowledged writes": acknowledged > 0,
     "runs with faults": faults > 0,
     "runs with several epochs": epochs > 1,
-    ...(only !== undefined && { [pointOf(only)]: presentNames(only).every(isChecked) }),
+    ...(only !== undefined && { [checkPointOf(only)]: presentNames(only).every(isChecked) }),
   }
   return Object.fromEntries(Object.entries(points).flatMap(([name, isReached]) => (isReached ? [[name, 1]] : [])))
 }
@@ -126,5 +133,5 @@ export const requiredIn = (
   }
   const points =
     given === undefined ? Object.keys(expectedIn(campaign)) : [...Object.keys(basic), ...(campaign === "service" ? workloadPoints : [])]
-  return only === undefined ? points : [...points, pointOf(only)]
+  return only === undefined ? points : [...points, checkPointOf(only)]
 }

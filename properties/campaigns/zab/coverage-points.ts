@@ -1,4 +1,5 @@
 /** Coverage points that every campaign must reach. If one never occurs, the campaign no longer tests it, and fails. */
+import { isVoter } from "../../../src/base/ensemble.ts"
 import * as Zxid from "../../../src/base/zxid.ts"
 import type { Packet } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { actions as ofServers, type Mode } from "../../../src/protocol/zookeeper/zab/state.ts"
@@ -29,6 +30,14 @@ const lastOf = ({ disk }: Server): Zxid.Zxid => disk.log.at(-1)?.zxid ?? Zxid.ze
 /** All coverage points: a description, and the condition for a step. */
 export const points = {
   failover: ["a new epoch is established after another one", (seen) => isEstablished(seen) && seen.before.initial.length > 0],
+  "follower applies": [
+    "a voter that follows applies a committed proposal",
+    ({ event, server: { peer, tree }, after }) =>
+      peer?.role === "FOLLOWING" &&
+      peer.phase === "BROADCAST" &&
+      isVoter(peer.settings.ensemble, peer.settings.self) &&
+      after.servers["to" in event ? event.to : "server" in event ? event.server : -1]!.tree.length > tree.length,
+  ],
   "two leaders": [
     "two leaders are in broadcast, because the old one has not noticed the new one yet",
     (seen) =>

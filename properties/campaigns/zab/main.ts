@@ -22,7 +22,7 @@ const options = {
 }
 
 /** The coverage points that another implementation must reach. */
-const ofEveryDesign: readonly string[] = ["Propose", "HearCommit", "failover"]
+const ofEveryDesign: readonly string[] = ["Propose", "HearCommit", "follower applies", "failover"]
 
 /** Reads the command line. `about` is the variant without `--with`. @throws UsageError if it is invalid */
 export const readOptions = (about: Options["about"], args: readonly string[]) => {

@@ -1,7 +1,7 @@
 /** `npm run campaign -- [NAME] [options]`: starts a campaign. */
-import { exitCodes, verdictOfExitCode } from "../../../src/base/verdict.ts"
 import { type Campaign, campaigns } from "./campaigns.ts"
 import { withStoredCampaign } from "./stored-runs.ts"
+import { endWith } from "../result.ts"
 import { hasEditedCopies } from "../edited-copies.ts"
 import { withWorld } from "../subject-worlds.ts"
 import { exclude, known, runWithHelp } from "../../engine/options.ts"
@@ -61,17 +61,12 @@ const help = args.includes("--all") ? `${usage}\n\n${otherNames}` : `${usage}\n-
 /** `--help` after the name of a campaign belongs to that campaign. */
 const asksForHelp = ["--help", "-h", "--all"].includes(args[0] ?? "")
 
-// The process can also end without a result, for example if a subject calls process.exit(0), or by a crash, whose exit code is that of a violation.
-let result: number | undefined
-process.once("exit", (code) => {
-  if (verdictOfExitCode(code) === "undecided" || result !== undefined) return
-  console.error("undecided: the campaign has ended without a result")
-  process.exitCode = exitCodes.undecided
-})
-
-void runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
-  const given = await withWorld("campaign", withStoredCampaign(args))
-  const [name, ...rest] = given
-  if (hasEditedCopies()) return 2
-  return name === undefined || name.startsWith("--") ? run("invariants", given) : run(name, rest)
-}).then((code) => (process.exitCode = result = code))
+endWith(
+  "campaign",
+  runWithHelp(asksForHelp ? ["--help"] : [], help, async () => {
+    const given = await withWorld("campaign", withStoredCampaign(args))
+    const [name, ...rest] = given
+    if (hasEditedCopies()) return 2
+    return name === undefined || name.startsWith("--") ? run("invariants", given) : run(name, rest)
+  }),
+)

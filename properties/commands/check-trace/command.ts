@@ -81,8 +81,22 @@ const withCore = (trace: TraceFile, result: Result): Result => {
   if (trace.protocol !== "zab" || trace.observed === null || result.verdict === "not checked") return result
   const [gap] = uncomparedCores()
   if (gap !== undefined) return result.verdict === "allowed" ? refused(gap) : result
-  const wrong = wrongStepIn(validLinesOf(trace))
-  if (wrong === undefined) return result
+  /** The line at which the comparison has ended early. */
+  let end: number | undefined
+  const lines = function* (): Generator<Recorded> {
+    for (const recorded of validLinesOf(trace)) {
+      end = recorded.line
+      yield recorded
+    }
+    end = undefined
+  }
+  const wrong = wrongStepIn(lines())
+  if (wrong === undefined) {
+    if (end === undefined || result.verdict !== "allowed") return result
+    return refused(
+      `the rules of the proofs are not checked from line ${end} on; begin with Start, and record 'sent' and all fields of 'after'`,
+    )
+  }
   const { line, rule, events, text } = wrong
   const isFirst = line < (result.line ?? Number.POSITIVE_INFINITY)
   return { ...(isFirst ? { verdict: "rejected", events, line, event: text } : result), core: { line, rule } }

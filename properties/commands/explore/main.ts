@@ -3,6 +3,7 @@
  * hold, 1 a property is violated, 2 the result is undecided or the usage is invalid.
  */
 import { runsFromSources } from "../../engine/mutants/loader.ts"
+import { endWith } from "../result.ts"
 import { Coverage } from "./coverage.ts"
 
 const args = process.argv.slice(2)
@@ -11,4 +12,7 @@ const hasEdit = args.some((arg) => /^--(changed|since)/.test(arg))
 // The measurement more than doubles the time, and must begin before the server's modules are loaded.
 const coverage = isQuick && hasEdit && runsFromSources ? new Coverage() : undefined
 
-void import("./command.ts").then(async ({ run }) => (process.exitCode = await run(args, isQuick ? { coverage } : undefined)))
+endWith(
+  "exploration",
+  import("./command.ts").then(({ run }) => run(args, isQuick ? { coverage } : undefined)),
+)

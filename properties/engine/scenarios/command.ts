@@ -9,7 +9,7 @@ import { runSeedOf } from "../run-seed.ts"
 import type { Find } from "../search.ts"
 import { textOf } from "../violation.ts"
 import { closeCode, openCode } from "./code.ts"
-import type { AnyCampaign, Explanation, Played, Totals } from "./definition.ts"
+import { type AnyCampaign, checkPointOf, type Explanation, type Played, type Totals } from "./definition.ts"
 import { descriptionOf, ownArguments, readScenarioOptions, type Replay, type ScenarioOptions } from "./options.ts"
 import { type Player, untilAborted, withPlayer } from "./player.ts"
 import { type Failure, playSeed, scenarioAt } from "./runs.ts"
@@ -161,7 +161,9 @@ const commandOf = (campaign: AnyCampaign) => {
       const origin = "scenario" in run ? run.given : run
       const finding = "property" in played ? await explained(options, played, origin) : undefined
       const { picture } = options.html && finding === undefined ? ((await played.result.explain?.(undefined)) ?? {}) : {}
-      return { run: run.given, finding, picture, missing }
+      const { only, own } = options
+      const isChecked = only === undefined || !own.required().includes(checkPointOf(only)) || checkPointOf(only) in played.result.reached
+      return { run: run.given, finding, picture, missing, ...(!isChecked && { gaps: [`the run does not check ${only}`] }) }
     })
 
   return campaignCommand<ScenarioOptions, Tally, Finding>({
@@ -169,7 +171,7 @@ const commandOf = (campaign: AnyCampaign) => {
     read: (args) => {
       const options = readScenarioOptions(campaign, args)
       // Refuses options with which no search could pass.
-      if (options.replay === undefined) options.own.required()
+      if (options.replay === undefined || "seed" in options.replay) options.own.required()
       return options
     },
     program: find,

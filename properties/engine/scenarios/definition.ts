@@ -202,3 +202,6 @@ export type Configured = {
   readonly instead: (common: CommandLine) => Promise<number> | undefined
   readonly play: (scenario: unknown, context: Context) => Promise<Played>
 }
+
+/** The coverage point of a campaign in which only some runs check the property of `--property`. */
+export const checkPointOf = (only: string): string => `runs that check ${only}`

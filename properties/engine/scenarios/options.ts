@@ -97,7 +97,10 @@ export const readScenarioOptions = (campaign: AnyCampaign, args: readonly string
   if (scenario !== undefined) return { ...options, replay: { given, scenario } }
   if (!isRunFile(given))
     throw new UsageError(`--replay needs a file, or a run from the report of a violation, not ${JSON.stringify(given)}`)
+  const [ignored] = ownArguments(campaign, own)
   const { mutant, witness, ...replay } = storedReplay(campaign, given, own)
+  if (ignored !== undefined && "scenario" in replay.stored)
+    throw new UsageError(`--replay: ${given} describes the whole run, so ${ignored} would have no effect; omit it`)
   const isKnown = campaign.mutants?.some((name) => name === mutant) === true
   if (mutant !== undefined && options.mutant === undefined && !isKnown)
     throw new UsageError(`--replay: ${given} names the mutant ${JSON.stringify(mutant)}, which the campaign ${campaign.name} does not have`)

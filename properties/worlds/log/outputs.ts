@@ -135,10 +135,11 @@ const execute = (draft: Draft, id: ServerId, output: FullLogOutput): void => {
     }
     case "Fail": {
       // The formulas see only running servers, so a stop must not hide a wrong value.
-      if (process.hasFailedSync === true) return hasWrongValue(draft, process) ? undefined : losePower(draft, id, 0)
+      const staysVisible = hasWrongValue(draft, process)
+      if (process.hasFailedSync === true) return staysVisible ? undefined : losePower(draft, id, 0)
       const why = output.why === "" ? "no reason" : output.why
       setServer(draft, id, { failure: why, ...(process.isStarting && { recovered: { values: [], why } }) })
-      return stop(draft, id)
+      return staysVisible ? undefined : stop(draft, id)
     }
     default: {
       const { disk } = serverIn(draft, id)

@@ -108,9 +108,11 @@ const majorityDelivers = (after: number): Demand => ({
 const votersDeliver = (after: number): Demand => ({
   text: "a server leads, and all its running voters and learners deliver a new value",
   isMet: (world) =>
-    leadersIn(world).some(({ id, voters, learners }) =>
-      runningIn(world).every((server) => hasValueAfter(server, after) || ![id, ...voters, ...learners].includes(server.id)),
-    ),
+    leadersIn(world).some(({ id, voters, learners }) => {
+      // Only a command can remove a server.
+      const isRemoved = (server: ServerId): boolean => world.used.Reconfigure === true && ![id, ...voters, ...learners].includes(server)
+      return runningIn(world).every((server) => hasValueAfter(server, after) || isRemoved(server.id))
+    }),
   requests: proposal,
   quietAfter: after,
 })

@@ -65,7 +65,10 @@ export const ofServers = {
 const leads = ({ peer }: Server): boolean => peer?.zab.role === "LEADING"
 /** An observer under repair serves clients, and returns with a later transaction. */
 const isServing = ({ peer, todo, loss, serving }: Server): boolean =>
-  peer?.zab.phase === "BROADCAST" && peer.zab.pending.length === 0 && todo.length === 0 && (loss === undefined || serving === "observer")
+  peer?.zab.phase === "BROADCAST" &&
+  peer.zab.pending.length === 0 &&
+  todo.length === 0 &&
+  (loss === undefined ? serving !== undefined : serving === "observer")
 const acceptedEpochOf = ({ disk }: Server): number => disk.accepted
 
 /**

@@ -110,3 +110,23 @@ it("check-trace names the rule", async () => {
   expect(await runCheckTrace([file], print, print)).toBe(1)
   expect(printed.at(-1)).toContain(`  line ${line} breaks the rule AdoptsWithHistory of the proved module ZabCore`)
 })
+
+it("check-trace is undecided if an event lacks a field that the rules need", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zoocheck-core-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, "zab.ndjson")
+  const start = {
+    server: 1,
+    action: "Start",
+    members: [
+      { id: 1, role: "participant" },
+      { id: 2, role: "participant" },
+      { id: 3, role: "participant" },
+    ],
+    disk: { acceptedEpoch: 1, currentEpoch: 1, logged: "0x100000001", base: "0x0" },
+  }
+  writeFileSync(file, [zabHeader(1), start, { action: "Lead", server: 1 }].map((line) => `${JSON.stringify(line)}\n`).join(""))
+  const printed: string[] = []
+  const print = (text: string): void => void printed.push(text)
+  expect([await runCheckTrace([file], print, print), printed.join()]).toEqual([2, expect.stringContaining("not checked from line 3 on")])
+})

@@ -97,6 +97,8 @@ export const withTraceDevice = (world: World, files: Files): Omit<Files, "sync">
       const event = JSON.parse(line) as ZabEvent | ZabTraceHeader
       if ("trace" in event) continue
       countJudged("ZabCore")
+      if (event.action === "Return") countJudged("RepairCore")
+      if ("change" in event) countJudged("ReconfigurationCore")
       if (event.action === "CommitEarly") reach("early commits")
       const rule = servers.get(machine)!(event)
       const time = `${(world.now() / 1000).toFixed(3)} s`

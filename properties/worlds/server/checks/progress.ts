@@ -100,6 +100,7 @@ export const stopProblems = (
 ): readonly Violation[] =>
   events.flatMap(({ _tag, atMs, server }, at): readonly Violation[] => {
     if (_tag !== "Drains") return []
+    countJudged("StopIsBrief")
     const isEnd = (one: Observed): boolean => one._tag === "DrainAbandoned" || one._tag === "Stopped" || becomes(one, "LOOKING")
     const endMs = events.slice(at).find((one) => one.server === server && isEnd(one))?.atMs
     if (endMs === undefined || endMs - atMs <= Math.max(tickMs, 1000) + tickMs / 2 + lagMs) return []

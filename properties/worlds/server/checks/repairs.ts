@@ -8,6 +8,7 @@ import { bytesOf, type File } from "../system/disk.ts"
 import type { FileTree } from "../system/file-tree.ts"
 import type { Voters } from "../voters.ts"
 import type { Violation } from "./properties.ts"
+import { countJudged } from "../../../engine/exemptions.ts"
 import { violation } from "../../../engine/violation.ts"
 import { reportsIoError } from "../../../engine/recovery-notes.ts"
 
@@ -46,6 +47,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
   let hasShortage = false
   const noteShortage = (id: number): void => {
     const all = voters.usedBy(id)
+    countJudged("ShortagesWait")
     hasShortage ||= 2 * all.filter((one) => intact.has(one)).length <= all.length
   }
   const setUnderRepair = (id: number, isActive: boolean): void => {
@@ -58,6 +60,7 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
     const files = kept.get(member.id)!
     const present = files.size === 0 ? [] : filesOf(tree, member)
     for (const [file, { name, bytes }] of files) {
+      countJudged("DamagedFilesStay")
       const now = present.find((one) => one.file === file)
       if (wrong.length === 0 && (now === undefined || !bytes.equals(bytesOf(file))))
         wrong.push(

@@ -110,6 +110,11 @@ export const ${part} = { start: (settings) => ({ state: ${state}, outputs: [] })
     expect([code, out]).toEqual([2, expect.stringContaining("Undecided: no leader has got a quorum of followers")])
   })
 
+  it.each([["explore"], ["campaign", ...options]])("that ends the process leaves %s undecided", async (command, ...rest) => {
+    const { code, err } = await zoocheck(command, "--subject", moduleWith("process.exit(0)", "true"), ...rest)
+    expect([code, err]).toEqual([2, expect.stringContaining("without a result")])
+  })
+
   it("that does not return ends a campaign", async () => {
     const { code, err } = await zoocheck("campaign", "--subject", moduleWith("for (;;);"), ...options)
     expect([code, err]).toEqual([2, expect.stringContaining("has not returned within 10 s")])

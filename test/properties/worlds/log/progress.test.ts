@@ -13,7 +13,7 @@ import { Random } from "../../../../src/base/random.ts"
 import { weights } from "../../../../src/cli/report/story.ts"
 import type { LogInput, LogOutput } from "../../../../src/protocol/log-part.ts"
 
-type Fault = "no repetition" | "endless refusals" | "needs server 2" | "crash" | "ignored request"
+type Fault = "no repetition" | "endless refusals" | "needs server 2" | "crash" | "ignored request" | "alone"
 
 /** Server 1 always leads, and sends all its values with each proposal and each tick. */
 const worldOf = (fault?: Fault): World => {
@@ -26,12 +26,20 @@ const worldOf = (fault?: Fault): World => {
     if (input._tag !== "Propose") return { state: values, outputs: [] }
     if (fault === "crash" && values.length === 2) throw new Error("the log is full")
     const state = [...values, input.value]
+    if (fault === "alone")
+      return {
+        state,
+        outputs: [
+          { _tag: "Voters", voters: [1] },
+          { _tag: "Deliver", value: input.value },
+        ],
+      }
     const copies = fault === "needs server 2" ? [copy(state, 2)] : [copy(state, 2), copy(state, 3)]
     const request: readonly LogOutput[] = fault === "ignored request" ? [{ _tag: "Send", to: 3, message: "Vote" }] : []
     return { state, outputs: [{ _tag: "Deliver", value: input.value }, ...copies, ...request] }
   }
   const follow = (self: number, input: LogInput): readonly LogOutput[] => {
-    if (input._tag !== "Received" || (fault === "ignored request" && self === 3)) return []
+    if (input._tag !== "Received" || fault === "alone" || (fault === "ignored request" && self === 3)) return []
     if (fault === "endless refusals" && self === 3) return [{ _tag: "Send", to: 1, message: "Refused" }]
     const restore: LogOutput = { _tag: "Restore", values: JSON.parse(input.message) as number[] }
     if (fault !== "needs server 2") return [restore]
@@ -58,6 +66,10 @@ const settled = (fault: Fault | undefined, events: readonly Event[]) => {
 }
 
 describe("Progress", () => {
+  it("is violated by a leader that reports fewer voters without a command", () => {
+    expect(settled("alone", []).violated).toEqual(["Progress"])
+  })
+
   it.each<[Fault, readonly Event[]]>([
     ["no repetition", [{ _tag: "PowerLoss", server: 3, seed: 0 }]],
     ["needs server 2", [{ _tag: "Cut", server: 1, from: 2 }]],
