@@ -33,7 +33,7 @@ import { NotAudited } from "./not-audited.ts"
 import type { Report } from "./report.ts"
 import { type Copy, copyHistory } from "./rescue-history.ts"
 import { lostAfter } from "./rescue-losses.ts"
-import { diverging, isForeign } from "./rules/ensemble.ts"
+import { diverging, isForeign, uncompared } from "./rules/ensemble.ts"
 import { timeText } from "./transactions.ts"
 
 /** The beginning of the new history: a snapshot, or the empty tree before the first transaction. */
@@ -228,6 +228,11 @@ export const rescue = async (
   const foreign = facts.servers.find((_, position) => isForeign(facts, position))
   if (foreign !== undefined)
     throw new NotAudited(`${foreign.source.name} has the data of another ensemble than the other directories; name those of one ensemble`)
+  const apart = facts.servers[uncompared(facts)[0] ?? -1]
+  if (apart !== undefined)
+    throw new NotAudited(
+      `${apart.source.name} has no state in common with the other directories, so it may belong to another ensemble; name either it or them`,
+    )
   const servers = ordered(facts)
   const end = until instanceof Date ? await lastAtTime(servers, until.getTime()) : until
   const base = await bestBase(servers, end)

@@ -61,7 +61,7 @@ export const isForeign = (facts: Facts, server: number): boolean => {
  * The servers with data that nothing ties to the others, although the next start would lose one of the two histories: it can belong to
  * another ensemble. A server that has only fallen behind the logs of a compared group is not among them.
  */
-const uncompared = (facts: Facts): readonly number[] => {
+export const uncompared = (facts: Facts): readonly number[] => {
   const { servers, common, pairs } = facts
   const lasts = servers.map((server) => (server.facts.state === undefined ? Zxid.zero : historyOf(server).last))
   // Other rules report servers with another history.
