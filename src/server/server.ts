@@ -34,10 +34,11 @@ import { endingOf } from "./parts/ending.ts"
 import { type EndpointOptions, openEndpoints } from "./parts/endpoints.ts"
 import { backupMembersOf } from "./members/backup-members.ts"
 import { type ChangeWarnings, changeWarningsOf } from "./members/changes-by-restarts.ts"
+import { textOfTree, whyUnreadable } from "./members/members.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
-import { type DiskError, openFiles } from "./parts/files.ts"
+import { DiskError, openFiles } from "./parts/files.ts"
 import { openHandOver } from "./extensions/handover/handover.ts"
 import { hostOf } from "./host.ts"
 import { type Inbox, newInbox } from "./inputs/inbox.ts"
@@ -223,6 +224,8 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   })
   const tree = (): Tree => database.state().tree
   tree().progress = progress
+  const unreadable = settings.reconfigEnabled ? whyUnreadable(textOfTree(tree()), settings) : undefined
+  if (unreadable !== undefined) return yield* new DiskError({ message: `${settings.dataDir}: ${unreadable}` })
   const reconfiguration = reconfigurationOf({
     files: system.files,
     config,

@@ -30,3 +30,31 @@ it("names an unreachable voter only after five seconds without a role, and logs 
   state = stateIn(undefined)
   expect([1000, 1000].map(after).join(" ")).toBe("0,2 0,2")
 })
+
+/** The report of a server that has been outside for a minute. */
+const outside = (state: State) => {
+  let nowMs = 0
+  const obstacles = obstaclesOf(
+    () => undefined,
+    () => state,
+    { ...nodeClock, now: () => nowMs },
+    () => undefined,
+  )
+  obstacles.step({ input: { _tag: "HalfTick" }, before: state, state, outputs: [], action: "Ignore" })
+  nowMs = 60_000
+  return obstacles
+}
+
+it("names a leader that its lines lack", () => {
+  const textsWith = (leader: number) =>
+    outside({ ...stateIn(undefined), peers: { 2: { connection: "open", last: { state: "FOLLOWING", leader } } } } as never).texts()
+  expect([textsWith(9), textsWith(2)]).toEqual([[expect.stringMatching(/^server 9: it leads, but the server.N lines/)], []])
+})
+
+it("names a leader whose packet it has refused, also during the next attempt", () => {
+  const obstacles = outside(stateIn(undefined))
+  const connection = { peer: 2 }
+  obstacles.quorumPort({ _tag: "Disconnected", connection, ending: { reason: "protocol", detail: "unknown type" } } as never)
+  obstacles.quorumPort({ _tag: "Connected", connection } as never)
+  expect(obstacles.texts()).toEqual(["server 2: unknown type"])
+})

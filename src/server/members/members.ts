@@ -2,6 +2,7 @@
 import {
   addressBook,
   committedConfiguration,
+  isInitial,
   type Members as Known,
   type VersionedConfiguration,
 } from "../../protocol/zookeeper/reconfiguration/membership.ts"
@@ -19,32 +20,60 @@ import type { ServerLine } from "../config/server-line.ts"
 /** The node that contains the configuration. (ZooDefs.CONFIG_NODE) */
 const configPath = "/zookeeper/config"
 
-/** Parses a text in the format of `configurationText`; undefined if the text is invalid, or if no participant has a positive weight. */
-export const membershipIn = (text: string): Membership | undefined => {
+/** A text in the format of `configurationText`: its version if it has one, and either the members or the reason why they cannot be read. */
+type Parsed = { readonly version?: bigint; readonly membership?: Membership; readonly wrong?: string }
+
+const parsed = (text: string): Parsed => {
   const { entries, bad } = parseProperties(text)
-  const version = entries.find(({ key }) => key === "version")?.value ?? ""
-  if (bad.length > 0 || !/^[0-9a-f]{1,16}$/i.test(version)) return undefined
-  const members = entries.filter(({ key }) => isMembershipKey(key))
-  const { membership } = readMembership({ file: configPath, version: BigInt(`0x${version}`), entries: members })
-  return membership === undefined || membership.ensemble.groups.length === 0 ? undefined : membership
+  const digits = entries.find(({ key }) => key === "version")?.value ?? ""
+  if (!/^[0-9a-f]{1,16}$/i.test(digits)) return { wrong: "it has no version" }
+  const version = BigInt(`0x${digits}`)
+  if (bad.length > 0) return { version, wrong: "a line is invalid" }
+  const { membership, problems } = readMembership({ file: configPath, version, entries: entries.filter(({ key }) => isMembershipKey(key)) })
+  if (membership !== undefined && membership.ensemble.groups.length > 0) return { version, membership }
+  return { version, wrong: problems[0] === undefined ? "no participant has a weight" : `${problems[0].key} ${problems[0].wrong}` }
+}
+
+/** Undefined if the text is invalid, or if no participant has a positive weight. */
+export const membershipIn = (text: string): Membership | undefined => parsed(text).membership
+
+/**
+ * The reason why a server that knows the configuration `known` must not go on beside this one: it is newer, and cannot be read. A text
+ * without a version counts only in a transaction, which gives `version`. (Spec: MayLog in module Unreadable.)
+ */
+export const whyUnreadable = (text: string, known: Pick<Membership, "version">, version?: bigint): string | undefined => {
+  const { wrong, version: named = version ?? 0n } = parsed(text)
+  if (wrong === undefined || isInitial({ version: named }) || (!isInitial(known) && named <= known.version)) return undefined
+  const hex = named.toString(16)
+  const remedy = `upgrade this server, or point its dynamicConfigFile at a corrected copy of zoo.cfg.dynamic.${hex}`
+  return `version ${hex} of the configuration cannot be read: ${wrong}; ${remedy}`
 }
 
 /** The offset of the transaction type, a 4-byte integer, in the payload. */
 const typeAt = 28
 
-/** The members after a reconfiguration; undefined for every other transaction. */
-export const membershipAfter = ({ payload }: Txn): Membership | undefined => {
+/** The configuration in a reconfiguration; undefined for every other transaction. */
+export const textAfter = ({ payload }: Txn): string | undefined => {
   const bytes = payload as Uint8Array
   if (bytes[typeAt + 3] !== txnType.reconfig || bytes[typeAt] !== 0) return undefined
   const decoded = decodeTxn(bytes)
-  return "txn" in decoded && decoded.txn._tag === "reconfig" ? membershipIn(Buffer.from(decoded.txn.data ?? []).toString()) : undefined
+  return "txn" in decoded && decoded.txn._tag === "reconfig" ? Buffer.from(decoded.txn.data ?? []).toString() : undefined
 }
 
-/** The members in the tree's node `/zookeeper/config`; undefined if it does not exist or is invalid. */
-export const membershipOfTree = (tree: Tree): Membership | undefined => {
-  const row = findText(tree, configPath)
-  return row === Row.none ? undefined : membershipIn(Buffer.from(dataView(tree, row) ?? []).toString())
+/** The members after a reconfiguration; undefined for every other transaction. */
+export const membershipAfter = (txn: Txn): Membership | undefined => {
+  const text = textAfter(txn)
+  return text === undefined ? undefined : membershipIn(text)
 }
+
+/** The data of the node `/zookeeper/config`; empty if it does not exist. */
+export const textOfTree = (tree: Tree): string => {
+  const row = findText(tree, configPath)
+  return row === Row.none ? "" : Buffer.from(dataView(tree, row) ?? []).toString()
+}
+
+/** The members in the tree; undefined if it has none, or invalid ones. */
+export const membershipOfTree = (tree: Tree): Membership | undefined => membershipIn(textOfTree(tree))
 
 /** A configuration as src/protocol/server uses it, with the addresses of the members. */
 type FullConfiguration = VersionedConfiguration & { readonly membership: Membership }

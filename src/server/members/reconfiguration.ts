@@ -18,6 +18,7 @@ import type { Reconfigure } from "../../request/prepare/draft.ts"
 import { isStep } from "../../request/prepare/reconfiguring.ts"
 import { setConfiguration, type Tree } from "../../store/tree/tree.ts"
 import { isWildcard } from "../../wire/address.ts"
+import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
 import type { ServerConfig } from "../config/load.ts"
 import { writeMembers } from "../config/member-files.ts"
 import type { Membership } from "../config/membership.ts"
@@ -34,6 +35,8 @@ import {
   reachableServers,
   hasWildcard,
   haveSameAddresses,
+  textAfter,
+  whyUnreadable,
   withVersion,
 } from "./members.ts"
 import { reconfigureOf } from "./reconfig-requests.ts"
@@ -55,6 +58,8 @@ export type Reconfiguration = {
   readonly first: Known
   /** Reads configurations for the state machine. */
   readonly reader: ConfigurationReader
+  /** The reason why this server must refuse a packet of its leader: it has a newer configuration that cannot be read. */
+  readonly unreadableIn: (packet: WirePacket) => string | undefined
   /** The last configuration of the log after it was truncated or replaced. */
   readonly inTree: () => VersionedConfiguration | undefined
   /** The members in the last configuration of the log, or in the files if these are newer. */
@@ -76,6 +81,8 @@ export type Reconfiguration = {
   /** Resolves when the configuration files have the last committed members, or cannot be written. */
   readonly written: () => Promise<void>
 }
+
+const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
 
 const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
 
@@ -175,6 +182,13 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
       withVersion,
       haveSameAddresses,
       isForAll: (configuration) => !hasWildcard(configuration),
+    },
+    unreadableIn: (packet) => {
+      if (!reconfigEnabled) return undefined
+      if (packet._tag === "NEWLEADER") return whyUnreadable(packet.config, known().last)
+      if (!("txn" in packet)) return undefined
+      const text = textAfter(packet.txn)
+      return text === undefined ? undefined : whyUnreadable(text, known().last, versionOf(packet.txn.zxid))
     },
     inTree,
     members,

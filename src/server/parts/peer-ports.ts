@@ -104,6 +104,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     database,
     state,
     feed,
+    unreadableIn: reconfiguration.unreadableIn,
     on: (event) => {
       eventLog.quorumPort(event)
       if (event._tag === "Connected" || event._tag === "Disconnected") obstacles.quorumPort(event)

@@ -64,6 +64,8 @@ export type IncomingOptions = {
   readonly historyProblem?: (zxid: Zxid, leaders: Fingerprint) => Promise<string | undefined> | undefined
   /** The reason why only a snapshot will do, even with the same history; undefined if there is none. */
   readonly needsTree?: () => string | undefined
+  /** The reason why a packet with a configuration must not be acknowledged. */
+  readonly unreadableIn?: ((packet: WirePacket) => string | undefined) | undefined
   readonly state: () => Pick<State, "zab" | "held">
   readonly feed: (input: Input) => void
   /** Closes the connection. `why` is a clause for the log. */
@@ -105,6 +107,7 @@ export const incomingOf = ({
   database,
   historyProblem,
   needsTree,
+  unreadableIn,
   state,
   feed,
   refuse,
@@ -166,7 +169,8 @@ export const incomingOf = ({
   return {
     packet: (connection, packet) => {
       const { zab, held: fuzzy } = state()
-      const why = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
+      const wrong = packet._tag === "SNAP" ? snapshotError(zab, fuzzy, packet.zxid) : "txn" in packet ? txnProblem(packet.txn) : undefined
+      const why = wrong ?? unreadableIn?.(packet)
       const isBeforeHistory = fuzzy === undefined && awaitsSynchronization(zab)
       const part = isBeforeHistory ? fingerprintIn(packet) : undefined
       if (why !== undefined) refuse(connection, why)

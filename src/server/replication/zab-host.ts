@@ -28,7 +28,7 @@ import type { Connection, ConnectionEvent, Ending } from "../quorum-port/connect
 import { defaultSettings } from "../quorum-port/settings.ts"
 import { type FingerprintSender, fingerprintSenderOf, historyProblem } from "../extensions/identity/fingerprints.ts"
 import { type ClientTrafficOptions, emptyWrite, handleClientTraffic } from "./client-traffic.ts"
-import { incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
+import { type IncomingOptions, incomingOf, signature, withCompleteSnapshot } from "./incoming.ts"
 import { type LogReads, logReadsOf } from "./log-reads.ts"
 import { senderOf } from "./outgoing.ts"
 import { budgetOf } from "../system/budget.ts"
@@ -41,6 +41,7 @@ export type ZabHostOptions = ClientTrafficOptions & {
   readonly tickTimeMs: number
   readonly database: Database
   readonly feed: (input: Input) => void
+  readonly unreadableIn?: IncomingOptions["unreadableIn"]
   /** Called for events of the quorum port that are logged. */
   readonly on: (event: Exclude<ConnectionEvent, { _tag: "PacketReceived" | "SnapshotPiece" | "SnapshotEnd" }>) => void
   /** Called for each transaction that was applied to the tree. */
@@ -164,6 +165,7 @@ export const openZabHost = Effect.fnUntraced(function* (
       database.hasDroppedMembers && state().founding.isActive && state().election.vote.peerEpoch > 0
         ? "the restored data lacks the leader's members"
         : undefined,
+    unreadableIn: options.unreadableIn,
     state,
     feed,
     refuse: end,
