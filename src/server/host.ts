@@ -21,6 +21,7 @@ export type Parts = Required<Pick<Host, "awaitIntact" | "startAnew" | "readyToSt
   readonly peerPorts: PeerPorts
   readonly timers: Timers
   readonly handOver: HandOver
+  readonly renewCommitRecord: () => void
 }
 
 /** Creates the host of a member whose parts are open. */
@@ -62,6 +63,7 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
       database.established()
       reconfiguration.established(members)
       parts.handOver.roleBegins()
+      parts.renewCommitRecord()
     },
     stopServing: service.suspend,
     stopReading: service.stopReading,

@@ -39,6 +39,8 @@ import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
 import { DiskError, openFiles } from "./parts/files.ts"
+import { foldersOf } from "./disk/folders.ts"
+import { openCommitRecord } from "./extensions/repair/commit-record.ts"
 import { openHandOver } from "./extensions/handover/handover.ts"
 import { hostOf } from "./host.ts"
 import { type Inbox, newInbox } from "./inputs/inbox.ts"
@@ -242,6 +244,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000), Effect.interruptible))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
+  const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)
   const handOver = yield* openHandOver(settings.dataDir, inbox, log)
   const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 
@@ -296,6 +299,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
       timers: yield* openTimers(inbox.feed),
       awaitIntact,
       handOver,
+      renewCommitRecord: commitRecord.renew,
       startAnew: ending.startAnew,
       // The last packets for the followers are sent at the end of this turn of the event loop.
       readyToStop: () => void clock.setImmediate(ending.allowStop),
@@ -314,7 +318,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
-    recovered: { ...database.recovered, identity },
+    recovered: { ...database.recovered, identity, knownCommit: commitRecord.recorded },
     host: () => host,
     onStep: (step) => {
       tracing?.record(step)

@@ -3,7 +3,7 @@
 (* After an operator's work, a leader can lack committed transactions. A   *)
 (* learner saves its tree before such a leader's TRUNC or SNAP. The module *)
 (* shows that it does so after the command `continue`, and after a         *)
-(* rollback that it has outlived. It never does so in ordinary operation.  *)
+(* rollback of commits that it knows. It never does in ordinary operation. *)
 (*                                                                         *)
 (* The module has one learner, and the rest of the ensemble as a whole. A  *)
 (* history is a set of zxids.                                              *)
@@ -21,6 +21,8 @@ VARIABLES
     current, log,
     \* The `zxid` of the last commit that the learner's process has applied, with that `epoch` and `leader`.
     known,
+    \* The same on the learner's disk.
+    recorded,
     isConnected,
     \* All zxids that were ever committed, and the number of elections.
     committed, elections,
@@ -29,7 +31,7 @@ VARIABLES
     \* The last synchronization: `isLoss`, `isAtRisk` and `isSaved`.
     outcome
 
-vars == <<term, current, log, known, isConnected, committed, elections, work, outcome>>
+vars == <<term, current, log, known, recorded, isConnected, committed, elections, work, outcome>>
 -----------------------------------------------------------------------------
 \* The rule, which the code must equal. A view has `current` and `known`, the `last` zxid of the
 \* learner, and the `epoch` and `leader` that it follows. The leader's packet keeps the zxid `kept`.
@@ -54,11 +56,11 @@ NoCommit == [zxid |-> 0, epoch |-> 0, leader |-> 0]
 
 Init ==
     /\ term = [epoch |-> 1, leader |-> 1, history |-> {}]
-    /\ current = 1 /\ log = {} /\ known = NoCommit /\ isConnected = TRUE
+    /\ current = 1 /\ log = {} /\ known = NoCommit /\ recorded = NoCommit /\ isConnected = TRUE
     /\ committed = {} /\ elections = 0 /\ work = "ahead"
     /\ outcome = [isLoss |-> FALSE, isAtRisk |-> FALSE, isSaved |-> FALSE]
 
-\* Assumption: the learner returns from a rollback before the next write, and without a restart.
+\* Assumption: the learner returns from a rollback before the next write, and without a crash.
 \* Otherwise only the fingerprint of module Identity, or nothing, shows the loss.
 KeepsEvidence == Intervention = "rollback" /\ work # "past"
 
@@ -68,11 +70,16 @@ Write ==
     /\ term' = [term EXCEPT !.history = @ \cup {NextZxid}]
     /\ committed' = committed \cup {NextZxid}
     /\ log' = IF isConnected THEN log \cup {NextZxid} ELSE log
-    /\ UNCHANGED <<current, known, isConnected, elections, work, outcome>>
+    /\ UNCHANGED <<current, known, recorded, isConnected, elections, work, outcome>>
 
-Disconnects ==
-    /\ isConnected' = FALSE
-    /\ known' = IF isConnected THEN [zxid |-> Last(log), epoch |-> term.epoch, leader |-> term.leader] ELSE known
+LastCommit == IF isConnected THEN [zxid |-> Last(log), epoch |-> term.epoch, leader |-> term.leader] ELSE known
+
+Disconnects == isConnected' = FALSE /\ known' = LastCommit /\ UNCHANGED recorded
+
+\* The learner renews its record once a second, and before a clean stop.
+Record == recorded' = LastCommit /\ UNCHANGED <<term, current, log, known, isConnected, committed, elections, work, outcome>>
+
+KnownAtStart == recorded
 
 Leave == Disconnects /\ UNCHANGED <<term, current, log, committed, elections, work, outcome>>
 
@@ -86,9 +93,9 @@ Elect ==
     /\ UNCHANGED <<current, committed, work, outcome>>
 
 Restart ==
-    /\ ~KeepsEvidence
-    /\ isConnected' = FALSE /\ known' = NoCommit
-    /\ UNCHANGED <<term, current, log, committed, elections, work, outcome>>
+    /\ ~KeepsEvidence \/ recorded = LastCommit
+    /\ isConnected' = FALSE /\ known' = KnownAtStart
+    /\ UNCHANGED <<term, current, log, recorded, committed, elections, work, outcome>>
 
 \* The remaining servers have the history up to `last`, and know `epoch`. Without skipped epochs,
 \* they can use the present epoch again. Assumption: it then has another leader.
@@ -104,7 +111,7 @@ Intervene(last, epoch) ==
 \* The learner's files are replaced by a backup of the present history, without epoch files.
 Replace(last) ==
     /\ current' = 0 /\ log' = {z \in term.history : z <= last}
-    /\ known' = NoCommit /\ isConnected' = FALSE /\ work' = "past"
+    /\ known' = NoCommit /\ recorded' = NoCommit /\ isConnected' = FALSE /\ work' = "past"
     /\ UNCHANGED <<term, committed, elections, outcome>>
 
 \* The zxids of a SNAP, a TRUNC, and a snapshot of Apache's leader that lacks commits of its own epoch.
@@ -119,10 +126,12 @@ Synchronize(kept) ==
                        isSaved  |-> MustSave(v, kept)]
         /\ current' = term.epoch /\ log' = term.history /\ isConnected' = TRUE
         /\ work' = IF work = "unseen" THEN "past" ELSE work
+        \* An outdated record could name a commit that this step removes, and cause a second alarm.
+        /\ recorded' = [zxid |-> Last(term.history), epoch |-> term.epoch, leader |-> term.leader]
         /\ UNCHANGED <<term, known, committed, elections>>
 
 Next ==
-    \/ Write \/ Leave \/ Elect \/ Restart
+    \/ Write \/ Leave \/ Elect \/ Record \/ Restart
     \/ \E last \in term.history \cup {0} : Replace(last) \/ \E epoch \in 1..term.epoch : Intervene(last, epoch)
     \/ \E kept \in IF isConnected THEN {} ELSE Packets : Synchronize(kept)
 

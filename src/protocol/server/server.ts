@@ -38,7 +38,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     hasPausedWrites: false,
     nominee: undefined,
     repair: undefined,
-    knownCommit: undefined,
+    knownCommit: recovered.knownCommit,
     identity: recovered.identity && identityAtStart(recovered.identity, recovered.loss === undefined),
     founding: bootstrapOf(settings.role.asksStandalone),
     confirmation: undefined,

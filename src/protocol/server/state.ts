@@ -26,6 +26,8 @@ export type Settings = Peer.Settings & { readonly role: RoleSettings }
 export type Recovered = ZabRecovered & {
   readonly loss?: Repair.Loss | undefined
   readonly identity?: Identity.FoundIdentity | undefined
+  /** The last commit that an earlier process of this server has recorded. */
+  readonly knownCommit?: Repair.KnownCommit | undefined
 }
 
 /** The state of a running server. */

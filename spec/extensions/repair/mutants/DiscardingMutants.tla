@@ -8,6 +8,9 @@ NeedsAllSkipped(from, to) == to >= from + SkippedEpochs
 \* For LosesKnownCommit: a learner trusts each leader.
 ForgetsCommits(v, kept) == FALSE
 
+\* For KnownAtStart: a new process ignores the record.
+IgnoresRecord == NoCommit
+
 \* For LosesKnownCommit: commits that a leader sends again count as lost.
 SavesResent(v, kept) == kept < v.known.zxid
 =============================================================================
