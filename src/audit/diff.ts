@@ -16,7 +16,7 @@ import {
 } from "../store/tree/difference.ts"
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
 import { laterSnapshotCount, mayLackLogs, nameLogFolder, type Source } from "./data-folders.ts"
-import { checkLogPaths } from "./find-servers.ts"
+import { checkLogPaths, refuseSharedLogs } from "./find-servers.ts"
 import { findTree, type FoundTree, isServer, type TreeOptions } from "./found-tree.ts"
 import { NotAudited } from "./not-audited.ts"
 import { sessionText } from "./transactions.ts"
@@ -137,8 +137,9 @@ const reportsOwner = (live: FoundTree, other: FoundTree, path: string): boolean 
 /** Compares two trees. */
 export const compareFound = async (first: FoundTree, second: FoundTree): Promise<DiffReport> => {
   const isLive = first.isLive || second.isLive
-  const hidden = [...first.hidden, ...second.hidden]
-  const isHidden = (path: string): boolean => hidden.some((one) => path === one || path.startsWith(`${one}/`))
+  const unreadable = [...first.hidden, ...second.hidden]
+  const hidden = [...new Set([...unreadable, ...(first.masked ?? []), ...(second.masked ?? [])])]
+  const isHidden = (path: string): boolean => unreadable.some((one) => path === one || path.startsWith(`${one}/`))
   const unknownAcls: string[] = []
   const options = { isSameList: isLive ? isSameToClients : isEqualAcl, onUnknownAcl: (path: string) => void unknownAcls.push(path) }
   const nodes = [...differencesOf(first.tree, second.tree, options)].flatMap((node): readonly NodeDifference[] => {
@@ -186,6 +187,7 @@ export const auditDiff = async (first: string, second: string, { at, logPaths = 
   })
   const trees = [await findTree(first, optionsFor(first, 0)), await findTree(second, optionsFor(second, servers.length - 1))] as const
   const sources = trees.flatMap(({ source }) => source ?? [])
+  refuseSharedLogs(sources)
   for (const source of sources) checkLogs(source, sources, at)
   return compareFound(...trees)
 }

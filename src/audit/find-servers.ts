@@ -193,6 +193,21 @@ export const checkLogPaths = (paths: readonly string[], logPaths: readonly strin
   if (more !== undefined) throw new NotAudited(`${more}: there are more log directories than data directories`)
 }
 
+const realFolder = (source: Source, folder: "data" | "log"): string => {
+  const path = source.pathOf("", folder)
+  return existsSync(path) ? realpathSync(path) : path
+}
+
+/** @throws NotAudited if two data directories have the same logs, which would be compared with themselves */
+export const refuseSharedLogs = (sources: readonly Source[]): void => {
+  for (const [index, one] of sources.entries())
+    for (const other of sources.slice(0, index))
+      if (realFolder(one, "log") === realFolder(other, "log") && realFolder(one, "data") !== realFolder(other, "data"))
+        throw new NotAudited(
+          `${other.name} and ${one.name} have the same log directory: name each server's own with --log, in the same order`,
+        )
+}
+
 /**
  * Finds several servers; see `findServer`. `logPaths` has their dataLogDirs. Some of the servers can be without data.
  * @throws NotAudited if none of the paths contains data of a server, if one is not the data directory of a server, or if two name the same one
@@ -206,6 +221,7 @@ export const findServers = (
   const all = paths.map((path, index) => locate(path, logPaths[index], progress))
   const [problem] = all.map((one) => one.problem)
   if (problem !== undefined && all.every((one) => one.problem !== undefined)) throw new NotAudited(problem)
+  refuseSharedLogs(all.map(({ source }) => source))
   return all.map((found, index) => {
     const [path = "", logPath] = [paths[index], logPaths[index]]
     // The directory would agree with itself, and count twice for a quorum.

@@ -42,6 +42,8 @@ export type FoundTree = {
   readonly isLive: boolean
   /** Paths that the client has no permission to read. */
   readonly hidden: readonly string[]
+  /** Paths whose ACLs a running ensemble has reported without their password hashes. */
+  readonly masked?: readonly string[]
 }
 
 type TreeAt = Pick<FoundTree, "tree" | "at">
@@ -125,8 +127,8 @@ export type TreeOptions = {
 export const findTree = async (target: string, options: TreeOptions = {}): Promise<FoundTree> => {
   if (kindOf(target) === undefined && /:\d+/.test(target)) {
     options.progress?.(`reading ${target}`)
-    const { tree, hidden } = await readLiveTree(target)
-    return { name: target, tree, at: newestZxid(tree), source: undefined, isLive: true, hidden }
+    const { tree, ...unread } = await readLiveTree(target)
+    return { name: target, tree, at: newestZxid(tree), source: undefined, isLive: true, ...unread }
   }
   if (isSnapshot(target)) return inSnapshot(target)
   return inDirectory(target, options)

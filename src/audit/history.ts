@@ -62,7 +62,15 @@ export const readHistory = async (path: string, { logPath, filter = {}, visit, p
     transactions += 1
     visit(transaction)
   }
-  const { gaps, last, end } = await source.read(readTransactions(logsIn(log.names), summarized, receive), pause)
+  const { gaps, last, end } = await source.read(
+    readTransactions(
+      logsIn(log.names),
+      summarized,
+      receive,
+      snapshotsIn(data.names).map(({ zxid }) => zxid),
+    ),
+    pause,
+  )
   const [newest] = snapshotsIn(data.names)
   const hasNone = end === undefined || Zxid.equal(end, Zxid.zero)
   const isBehind =

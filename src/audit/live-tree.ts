@@ -108,7 +108,8 @@ const asNotAudited =
 const contradicted = async (client: Client, { nodes, hidden }: Awaited<ReturnType<typeof readNodes>>): Promise<string | undefined> => {
   const paths = new Set([...nodes.map(({ path }) => path), ...hidden])
   for (const { path, data, stat, children } of nodes) {
-    if (stat.dataLength !== (data?.length ?? 0)) return path
+    // Each existing child was created, and each other one also deleted.
+    if (stat.dataLength !== (data?.length ?? 0) || (stat.cversion + stat.numChildren) % 2 !== 0) return path
     if (stat.numChildren === children.length && children.every((name) => paths.has(childOf(path, name)))) continue
     const now = await client.ask({ _tag: "exists", path, watch: false }).catch((error: unknown) => {
       if (!(error instanceof NoNode)) throw error
@@ -118,8 +119,11 @@ const contradicted = async (client: Client, { nodes, hidden }: Awaited<ReturnTyp
   return undefined
 }
 
-/** A tree as a client sees it, and the paths that the client has no permission to read. */
-export type LiveTree = { readonly tree: Tree; readonly hidden: readonly string[] }
+/** True for a list from a client that could not read its password hashes. */
+export const isMasked = (list: readonly Acl[]): boolean => list.some(({ scheme, id }) => scheme === "digest" && id.endsWith(":x"))
+
+/** A tree as a client sees it, the paths that the client has no permission to read, and those whose password hashes it has not seen. */
+export type LiveTree = { readonly tree: Tree; readonly hidden: readonly string[]; readonly masked: readonly string[] }
 
 /**
  * Reads all nodes of a running ensemble. Opens a session for this, and closes it at the end. The ensemble can change meanwhile, so the tree
@@ -143,5 +147,5 @@ export const readLiveTree = async (connectString: string, connectTimeoutMs = 10_
     })(),
   )
   if (read._tag === "Malformed") throw new NotAudited(`${connectString}: the field ${read.field} cannot be read: ${read.what}`)
-  return { tree: read.tree, hidden }
+  return { tree: read.tree, hidden, masked: nodes.flatMap(({ path, acl }) => (isMasked(acl) ? path : [])) }
 }

@@ -9,6 +9,7 @@ import { replay } from "../store/storage/replay.ts"
 import { type Replica } from "../store/storage/replica.ts"
 import { RecentTxns } from "../store/storage/window.ts"
 import type { Server } from "./data-folders.ts"
+import { skipsSnapshot } from "./epoch-gaps.ts"
 import { areReadableAfter, endsBefore } from "./history-comparison.ts"
 import type { LogFacts } from "./log-facts.ts"
 
@@ -23,6 +24,17 @@ const copying: Pick<Replica<Copy>, "apply"> = {
     copy.add(txn)
     return undefined
   },
+}
+
+/** Stops where the logs of this server lack what one of its snapshots has. */
+const copyingFrom = ({ facts }: Server): typeof copying => {
+  const labels = facts.snapshots.flatMap(({ state, label }) => (state === "usable" ? [label] : []))
+  return {
+    apply: (copy, bytes, from, to) =>
+      skipsSnapshot(labels, copy.last, zxidOf(bytes.subarray(from, to)))
+        ? "transactions are missing"
+        : copying.apply(copy, bytes, from, to),
+  }
 }
 
 /** The highest zxid that is lower than another one. */
@@ -105,7 +117,7 @@ const copyNext = async (servers: readonly Server[], copy: Copy, pause: () => Pro
   const from = copy.last
   const isCopied = (): boolean => !Zxid.equal(copy.last, from)
   for (const { server, logs, until } of sourcesAfter(servers, from)) {
-    const settings = { logs, replica: copying, rules: recoveryRules, recent: new RecentTxns(0) }
+    const settings = { logs, replica: copyingFrom(server), rules: recoveryRules, recent: new RecentTxns(0) }
     await server.source.read(replay({ ...settings, ...(until === undefined ? {} : { until }) }, copy, from), pause)
     await pause()
     if (isCopied()) return

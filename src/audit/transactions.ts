@@ -8,6 +8,7 @@ import { latest, orderOf, Selection } from "../store/storage/log-order.ts"
 import { scanEntries } from "../store/storage/log-scan.ts"
 import type { SubTxn, Txn, TxnRecord } from "../store/tree/txn.ts"
 import { decodeTxn } from "../store/tree/txn-codec.ts"
+import { skipsSnapshot } from "./epoch-gaps.ts"
 import { unlistedDeletions } from "./unlisted-deletions.ts"
 
 /** Formats the time of a transaction, such as `2026-11-22T21:24:02.076Z`. A damaged time can be outside the range of `Date`. */
@@ -166,12 +167,13 @@ function* addEarlier(names: readonly LogName[], from: Zxid.Zxid, add: (record: T
 
 /**
  * Calls `visit` with each matching transaction. `names` begins with the oldest log. A transaction that is in the logs twice is visited
- * once.
+ * once. The labels of `snapshots` can reveal a gap between two epochs.
  */
 export function* readTransactions(
   names: readonly LogName[],
   filter: Filter,
   visit: (transaction: Transaction) => void,
+  snapshots: readonly Zxid.Zxid[] = [],
 ): FileReading<{
   /** The places where transactions are missing or unreadable. */
   readonly gaps: readonly Gap[]
@@ -197,10 +199,11 @@ export function* readTransactions(
   // The neighbours of the range show the gaps at its borders.
   let below = Zxid.zero
   let above = to && names.find(({ zxid }) => Zxid.compare(zxid, to) > 0)
+  const follows = (previous: Zxid.Zxid, zxid: Zxid.Zxid): boolean => adjacent(previous, zxid) && !skipsSnapshot(snapshots, previous, zxid)
   const noteGap = ({ name, zxid }: LogName): void => {
     const previous = last ?? below
     const isAsked = Zxid.compare(zxid, from) > 0 && (to === undefined || Zxid.compare(previous, to) < 0)
-    if (!isAsked || adjacent(previous, zxid)) return
+    if (!isAsked || follows(previous, zxid)) return
     const between = `between ${Zxid.format(previous)} and`
     if (!Zxid.equal(previous, Zxid.zero)) gaps.push(`${name}: the transactions ${between} ${Zxid.format(zxid)} are not in the logs`)
     // Purged logs only matter to a user who asks for their transactions.
@@ -222,7 +225,7 @@ export function* readTransactions(
           return true
         }
         if (selection?.takes(log, epoch, counter) === false) return true
-        if (last === undefined || !adjacent(last, zxid)) noteGap({ name, zxid })
+        if (last === undefined || !follows(last, zxid)) noteGap({ name, zxid })
         last = zxid
         const record = decodeTxn(bytes, begin, end)
         if ("_tag" in record) gaps.push(`${name}: ${Zxid.format(zxid)} cannot be read: the field ${record.field}: ${record.what}`)

@@ -15,6 +15,7 @@ import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
 import { type Versions, versionsOf } from "../../store/tree/versions.ts"
 import type { Cause } from "../causes.ts"
 import { isOwnerOf, isSameToClients } from "../diff.ts"
+import { isMasked } from "../live-tree.ts"
 import { NotAudited } from "../not-audited.ts"
 import { transactionOf } from "../transactions.ts"
 import type { Following } from "./following.ts"
@@ -101,8 +102,12 @@ export const compareServer = async (client: Client, following: Following, signal
     const { stat } = data.reply
     if (expected === undefined) return { difference: difference("added", stat.czxid), names }
     const list = await look({ _tag: "getACL", path })
-    const expectedList = versions.nodeAfter(list.zxid, path)?.acl ?? null
-    const hasSameList = list.reply === undefined || expectedList === null || isSameToClients(expectedList, list.reply.acl)
+    const expectedList = versions.nodeAfter(list.zxid, path)?.acl
+    if (list.reply !== undefined && (expectedList === null || isMasked(list.reply.acl))) hidden.add(path)
+    const hasSameList =
+      list.reply === undefined || expectedList === undefined
+        ? list.reply === expectedList
+        : expectedList === null || isSameToClients(expectedList, list.reply.acl)
     const listed = new Set(children.reply?.children)
     const exists = (name: string): boolean => versions.nodeAfter(children.zxid, childOf(path, name)) !== undefined
     const hasSameChildren =

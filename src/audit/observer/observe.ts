@@ -242,7 +242,7 @@ export const observeLines = ({ leaders, servers, hidden, unnamed, summary }: Obs
   "",
   ...servers.flatMap(({ difference }) => (difference === null ? [] : [...diffLines(difference), ""])),
   "not compared: sessions, /zookeeper/config, and the usage of quotas",
-  ...hidden.map((path) => `not compared: ${path}, because clients have no permission to read it`),
+  ...hidden.map((path) => `not compared: ${path}, because clients have no permission to read it, or the password hashes in its ACL`),
   ...(unnamed === 0 ? [] : [`not compared: ${counted(unnamed, "more server")} of the ensemble, which you did not name`]),
   summary,
 ]

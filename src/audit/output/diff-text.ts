@@ -50,7 +50,7 @@ export const sideText = ({ name, at, nodes }: DiffReport["first"]): string => `$
 
 /** The parts that were not compared, each with its reason. */
 export const gapsOf = ({ hidden, unknownAcls }: DiffReport): readonly (readonly [path: string, reason: string])[] => [
-  ...hidden.map((path) => [path, "the client has no permission to read it"] as const),
+  ...hidden.map((path) => [path, "the client has no permission to read it, or the password hashes in its ACL"] as const),
   ...unknownAcls.map((path) => [path, "a snapshot lacks its ACL; compare the data directory instead"] as const),
 ]
 

@@ -92,7 +92,7 @@ export const quorumConnection = (
   const unlessAccepted = problemExcept(accepts)
   const stage = { learner: 0, leader: 0 }
   let readsFingerprints = false
-  const history = sentHistoryOf(transactions, accepts, firstCounter)
+  const history = sentHistoryOf(transactions, terms, accepts, firstCounter)
   const requests = openRequestsOf()
   const learner = learnerFactsOf(leader, terms, history, accepts)
 

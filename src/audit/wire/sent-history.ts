@@ -1,6 +1,7 @@
 /** Checks that the proposals and commits on one connection continue the history of the learner, in order and without gaps. */
 import { zxidText } from "../live/clients/history.ts"
 import { follows, isMarker } from "./zxids.ts"
+import type { Terms } from "./terms.ts"
 import type { Transactions } from "./transactions.ts"
 import { type Problem, problemExcept, type WireRule } from "./violation.ts"
 import { proposalQueue } from "./proposal-queue.ts"
@@ -25,7 +26,12 @@ export type SentHistory = {
 }
 
 /** Creates the history of a connection on which nothing was sent. */
-export const sentHistoryOf = (transactions: Transactions, accepts?: ReadonlySet<WireRule>, firstCounter?: number): SentHistory => {
+export const sentHistoryOf = (
+  transactions: Transactions,
+  terms: Pick<Terms, "committedBetween">,
+  accepts?: ReadonlySet<WireRule>,
+  firstCounter?: number,
+): SentHistory => {
   const unlessAccepted = problemExcept(accepts)
   let end = 0
   let committedEnd = 0
@@ -40,10 +46,16 @@ export const sentHistoryOf = (transactions: Transactions, accepts?: ReadonlySet<
     // Apache ZooKeeper 3.4 can send a committed transaction twice before NEWLEADER (Leader.startForwarding).
     const isRepeated = isSynchronizing && firstEnd < zxid && zxid <= committedEnd
     const isNext = lastProposal === undefined ? zxid <= end || follows(end, zxid, firstCounter) : follows(lastProposal, zxid, firstCounter)
+    // The first zxid of an epoch does not show where the earlier ones have ended.
+    const skipped = zxid > end + 1 ? terms.committedBetween(end, zxid) : undefined
+    const without = skipped === undefined ? "" : `, without the committed ${zxidText(skipped)}`
     const found =
-      (isNext || isRepeated) && !isMarker(zxid)
+      (isNext || isRepeated) && !isMarker(zxid) && skipped === undefined
         ? undefined
-        : unlessAccepted("proposal-gap", `${zxidText(zxid)} follows ${zxidText(lastProposal ?? end)} on this connection`)
+        : unlessAccepted(
+            "proposal-gap",
+            `${zxidText(zxid)} follows ${zxidText(lastProposal ?? end)} on this connection${isNext ? without : ""}`,
+          )
     lastProposal = zxid
     end = Math.max(end, zxid)
     return found ?? transactions.check(zxid, payload)

@@ -70,7 +70,12 @@ describe("zoocheck audit observe", () => {
     expect({ status, stderr }).toEqual({ status: 2, stderr: "" })
     const report = JSON.parse(stdout) as ObserveReport
     expect(report.summary).toBe("Undecided: the readable nodes are equal, but some paths could not be compared.")
-    expect(report).toMatchObject({ verdict: "undecided", leaders: [{ epoch: 1, digestDiffersSince: null }], hidden: ["/a2"], unnamed: 0 })
+    expect(report).toMatchObject({
+      verdict: "undecided",
+      leaders: [{ epoch: 1, digestDiffersSince: null }],
+      hidden: ["/a1", "/a2"],
+      unnamed: 0,
+    })
     expect(report.servers.map(({ comparisons }) => comparisons > 1)).toEqual([true, true, true])
 
     await client.sync()

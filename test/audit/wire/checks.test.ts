@@ -314,6 +314,14 @@ describe("the checks of packets between servers", () => {
     expect([violationsWith(false), violationsWith(true)]).toEqual([["logged-kept"], []])
   })
 
+  it("find a DIFF that skips the committed end of an epoch", () => {
+    const next = [first.info(1), first.epoch(2), first.promise(1, { epoch: 1, counter: 1 }), first.diff(1, 1), first.newLeader(2)]
+    const led = [...proposed, first.ack(1, 1), first.commit(1, 1), ...next, first.ack(2, 0), first.uptodate, first.ack(2, 0)]
+    const late = [first.proposal(2, 1), second.info(1), second.epoch(2), second.promise(1, empty), second.diff(2, 1)]
+    expect(violationsIn([...led, ...late, second.proposal(1, 1), second.commit(1, 1), second.proposal(2, 1)])).toEqual([])
+    expect(violationsIn([...led, ...late, second.proposal(2, 1)])).toMatchObject([{ rule: "proposal-gap" }])
+  })
+
   it("do not expect the old quorum after a change of the members", () => {
     const change = first.leads({ _tag: "COMMITANDACTIVATE", zxid: { epoch: 1, counter: 1 }, designatedLeader: 3 })
     expect(violationsIn([...proposed, first.ack(1, 1), change, first.proposal(1, 2), first.commit(1, 2)])).toEqual([])

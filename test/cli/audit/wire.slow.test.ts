@@ -88,7 +88,7 @@ describe("zoocheck audit wire", () => {
   it.each([
     ["one packet", [first.info(0)], "Not checked: "],
     ["no commit", start, "no leader has committed a new transaction"],
-    ["only one follower", [...joining(3, 1, 1, empty), first.proposal(1, 1), first.commit(1, 1)], "no quorum connection of server 2"],
+    ["only one follower", [...joining(3, 1, 1, empty), first.proposal(1, 1), first.commit(1, 1)], "no connection between servers 2 and 3"],
   ])("is undecided for a capture with %s", async (_, lines, reason) => {
     expect(await started({ capture: capture(lines) }).result()).toMatchObject({ exitCode: 2, out: expect.stringContaining(reason) })
   })
