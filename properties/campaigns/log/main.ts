@@ -41,11 +41,13 @@ the leaders, values and replies that it reports. A subject needs ${count(neededR
   program: new URL("worker.ts", import.meta.url),
   missingIn: ({ points }, { servers = 3, subject, only }) => {
     // A subject need not report leaders or replies, unless nothing else is checked.
+    const { supportsReads, supportsMembershipChanges } = partFor(subject).declared
     const evidence = {
       Commits: points.Commits,
       ...(only === "OneLeaderPerEpoch" && { Leaders: points.Leaders }),
-      ...(only === "Linearizable" && { LaterReplies: points.LaterReplies }),
-      ...(partFor(subject).declared.supportsMembershipChanges && { VoterChanges: points.VoterChanges }),
+      ...((only === "Linearizable" || supportsReads) && { LaterReplies: points.LaterReplies }),
+      ...(supportsReads && { ProposalReplies: points.ProposalReplies, ReadReplies: points.ReadReplies }),
+      ...(supportsMembershipChanges && { VoterChanges: points.VoterChanges }),
     }
     // The peer reports no value before it has a leader, and a membership change leaves at least two voters.
     const impossible = servers < 3 ? ["Recoveries", "VoterChanges"] : ["Recoveries"]

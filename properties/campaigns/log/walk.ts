@@ -35,7 +35,7 @@ const points = {
   ProposalReplies: "a proposal got a reply",
   ReadReplies: "a read got a reply",
   LaterReplies: "a request got a reply that must contain the values of an earlier one",
-  VoterChanges: "a server changed its voters",
+  VoterChanges: "a command removed a voter",
   FailedSyncs: "a sync failed",
 }
 
@@ -64,7 +64,11 @@ const countStep = ({ events, points: seen, failovers }: LogTally, { before, even
       seen[effect.reply.isRead ? "ReadReplies" : "ProposalReplies"] += 1
       seen.LaterReplies += Number(effect.reply.earlier.length > 0)
     } else if ("failed" in effect) seen.FailedSyncs += 1
-    else if ("output" in effect && effect.output._tag === "Voters") seen.VoterChanges += 1
+    else if ("output" in effect && effect.output._tag === "Voters") {
+      // A library can report no voters until it has loaded them.
+      const { length } = effect.output.voters
+      seen.VoterChanges += Number(after.used.Reconfigure === true && length > 0 && length < after.servers.length)
+    }
   }
   const id = after.effects[0]?.server
   if (id === undefined) return

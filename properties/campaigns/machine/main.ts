@@ -16,7 +16,7 @@ const ofWrites = ["Propose", "HearCommit"] as const
 export const machine = walkCommand(machineWalk, {
   name: "machine",
   about: `Runs the server state machine (elections, Zab, disks) with random events and faults. Checks every state, and that all servers
-serve again after the last fault. Compares the steps of Zab in some runs with the specification. npm run explore -- machine checks the same properties in all runs within a bound.`,
+serve again and apply a write after the last fault. Compares the steps of Zab in some runs with the specification. npm run explore -- machine checks the same properties in all runs within a bound.`,
   options,
   notes: exitCodeNotes,
   read: (args) => walkOptionsIn(readOptions(args, options)),

@@ -6,7 +6,7 @@ import { actions } from "../../../src/protocol/zookeeper/peer/state.ts"
 import { notNext } from "../../engine/conformance.ts"
 import { membersOf } from "../../engine/ensembles.ts"
 import { among, type Draw, frequenciesOf, type Scenario, scenariosOf, shapesOf, stretchesOf } from "../../engine/walk/scenarios.ts"
-import { type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
+import { type FaultFreePhase, type RunOptions, type Step, type Walk, walkCounters } from "../../engine/walk/walk.ts"
 import { isExempt } from "../../engine/exemptions.ts"
 import { earlyCommitMutants } from "../../worlds/machine/mutants/early-commit.ts"
 import { isRepairMutant } from "../../worlds/machine/mutants/all.ts"
@@ -272,6 +272,23 @@ const mayWait = ({ stage, parts }: World): boolean => {
 /** Limit of the steps in a phase without faults. Most ensembles need a few hundred. Six servers, of which three are lost, can need 2,300. */
 const settlingMaxOf = ({ stage }: World): number => (stage.count > 5 ? 10_000 : 2_000)
 
+/** False if a leader serves, and keeps its role, but a new write does not reach all trees. A leader may resign for the write instead. */
+const commitsWrite = (phase: FaultFreePhase<World, Event>): boolean => {
+  const { layout, ensemble, losses } = phase.world.stage
+  const serversOf = (world: World) => ensemble.members.map((_, at) => partOf(world, layout.server(at)))
+  const leaderOf = (world: World): number =>
+    serversOf(world).findIndex(({ peer, serving }) => serving === "leader" && peer?.rolePhase._tag === "Active")
+  const server = leaderOf(phase.world)
+  // A repair makes its own write, and may leave servers outside.
+  if (server < 0 || losses !== undefined || !serves(phase.world)) return true
+  const { tree, peer } = serversOf(phase.world)[server]!
+  // A violation ends the run.
+  if (!phase.take({ _tag: "Propose", server, other: 0 })) return true
+  const hasResigned = (world: World): boolean => leaderOf(world) !== server || serversOf(world)[server]!.peer?.zab.epoch !== peer?.zab.epoch
+  const isApplied = (world: World): boolean => serversOf(world).every((one) => one.tree.length > tree.length)
+  return phase.until((world) => isApplied(world) || hasResigned(world), phase.steps + settlingMaxOf(phase.world))
+}
+
 /** The steps in which only safety is checked, while an ensemble may wait. */
 const waitingMax = 300
 
@@ -324,7 +341,7 @@ export const machineWalk: Walk<World, Event, Bound, RunOptions, ReturnType<typeo
         : serves(world) ||
           (mayWait(world) && isExempt("TooFewIntact")) ||
           (steps === settlingMax && awaitsElection(world) && isExempt("FarLaterEpoch"))
-    return holds ? [] : [liveness]
+    return holds && commitsWrite(phase) ? [] : [liveness]
   },
   liveness: [liveness],
   take,

@@ -1,7 +1,7 @@
 /** `npm run explore -- elections`: leader election. */
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { missedProperties, unlessTaken } from "../../engine/explorer/gaps.ts"
-import { canElect, explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
+import { canElect, canObserve, explore, replay, taskOf, traceOfPath } from "../../worlds/elections/explorer/exploration.ts"
 import { mutantNamed, type MutantName, mutantNames } from "../../worlds/elections/mutants/election.ts"
 import { type BoundName, boundNamed, boundNames } from "../../worlds/elections/bounds/bounds.ts"
 import { lines } from "../../worlds/elections/report/lines.ts"
@@ -44,6 +44,7 @@ specification in each state.`,
     ...((boundNamed(task.bound).maxEpoch > 0 ? actions.has("Establish") : canElect(taskOf({ ...task, subject, properties })))
       ? []
       : ["no leader has got a quorum of followers"]),
+    ...(canObserve(taskOf({ ...task, subject, properties })) ? [] : ["an observer has never found a leader"]),
     ...missedProperties(properties, (name) => subject === undefined || !uncheckedIn(electionIn(subject)).includes(name)),
   ],
   notes: (file, only) => checkedText(electionIn(file), only),

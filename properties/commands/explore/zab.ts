@@ -2,9 +2,9 @@
 import type { Exploration } from "../../engine/explorer/command.ts"
 import { missedActions, unlessTaken } from "../../engine/explorer/gaps.ts"
 import { zabMutantNamed, type ZabMutantName, zabMutantNames } from "../../worlds/zab/mutants/zab.ts"
-import { type BoundName, boundNamed, boundNames } from "../../worlds/zab/explorer/bounds.ts"
+import { type Bound, type BoundName, boundNamed, boundNames } from "../../worlds/zab/explorer/bounds.ts"
 import { explore, replay, worldOf } from "../../worlds/zab/explorer/exploration.ts"
-import { learnerApplies } from "../../worlds/zab/explorer/packing.ts"
+import { joins, learnerApplies } from "../../worlds/zab/explorer/packing.ts"
 import { uncomparedCores } from "../../worlds/zab/checks/compared.ts"
 import { coreRules, isRule } from "../../worlds/zab/checks/core.ts"
 import { causeOf, invariantNames } from "../../worlds/zab/checks/invariants.ts"
@@ -15,6 +15,12 @@ import { view } from "../../worlds/zab/report/view.ts"
 import { take } from "../../worlds/zab/world/enabled.ts"
 import { membersText } from "../../engine/report/members.ts"
 import { stateDeviationOf } from "../../engine/report/state-deviation.ts"
+
+/** The servers that a bound exists for: its observer, and those with another log. The other learners would take their actions too. */
+const specialServersOf = ({ logs = {}, firstObserver }: Bound): readonly number[] => [
+  ...Object.keys(logs).map(Number),
+  ...(firstObserver === undefined ? [] : [firstObserver]),
+]
 
 export const zabExploration: Exploration<BoundName, ZabMutantName> = {
   name: "zab",
@@ -30,6 +36,7 @@ SyncProperties in each state. Compares each step with the proved module ZabCore.
   hasHosts: true,
   gaps: ({ bound, properties }, actions) => [
     ...unlessTaken(actions, ["HearNewLeaderAck", "HearUptodate"], "no server has completed its synchronization"),
+    ...specialServersOf(boundNamed(bound)).flatMap((id) => unlessTaken(actions, [joins(id)], `server ${id} has never joined a leader`)),
     ...missedActions(actions, boundNamed(bound).budget.txns > 0 ? ["Propose", "HearCommit", learnerApplies] : []),
     ...(properties?.some(isRule) === false ? [] : uncomparedCores()),
   ],

@@ -22,7 +22,7 @@ import { progressOn } from "../report/progress.ts"
 import { count, rate } from "../report/table.ts"
 import { type Finding, findingsOf } from "./finding.ts"
 import { commandOf, playRuns, runsOfSeed } from "./play.ts"
-import { accept, acceptedNamesIn, kindOf, kindText, nameOf } from "./results.ts"
+import { accept, acceptedNamesIn, asksForEqualSteps, kindOf, kindText, nameOf } from "./results.ts"
 import { type RunOptions, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 import { drawn } from "../../../packages/viewer/diagram.ts"
 import { usualWidth } from "../../../src/cli/report/layout.ts"
@@ -170,13 +170,12 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
   const { report } = walk
   const { beginningOf, extentOf, keep, repeated } = findingsOf(walk)
 
-  /** Repeats the run of a seed, and compares it with the specification. */
-  /** A campaign takes many runs from one seed, so without a path, any of them can be the violating one. */
+  /** Repeats the runs of a seed. A campaign takes many runs from one seed, so without a path, any of them can be the violating one. */
   const repeatSeed = (options: Options, seed: number, tally: Tally, noted: Finding<Event, Constants>[]) =>
     withProgress((onShortening) =>
       playRuns(
         walk,
-        options.path === undefined ? options : { ...options, validate: 1 },
+        options.path === undefined && !asksForEqualSteps(options) ? options : { ...options, validate: 1 },
         {
           seed,
           path: options.path,
@@ -221,7 +220,8 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
     neededRunsOf: ({ subject }) => (subject === undefined ? undefined : command.subjectRuns),
     missingIn: (tally, options) => {
       // Every share includes the seed 0.
-      const lacksComparison = isCompared(options, 0) && (options.only === notNext ? tally.validatedSteps : tally.validatedRuns) === 0
+      const lacksSteps = options.only === notNext && tally.validatedSteps === 0
+      const lacksComparison = isCompared(options, 0) && (lacksSteps || tally.validatedRuns === 0)
       return [...command.missingIn(tally, options), ...(lacksComparison ? ["steps that are validated against the specification"] : [])]
     },
     differencesIn,
@@ -233,11 +233,12 @@ export const walkCommand = <World, Event, Constants, Options extends WalkOptions
       if (replay === undefined) return undefined
       if (typeof replay === "number") {
         const noted: Finding<Event, Constants>[] = []
-        return repeatSeed(options, replay, tally, noted).then((finding) => ({
-          run: String(finding?.seed ?? replay),
-          finding,
-          noted,
-        }))
+        return repeatSeed(options, replay, tally, noted).then((finding) => {
+          // One seed need not reach the points of a whole campaign, but those of the selected property.
+          const usual = command.missingIn(tally, { ...options, only: undefined })
+          const isChecked = command.missingIn(tally, options).length <= usual.length
+          return { run: String(finding?.seed ?? replay), finding, noted, gaps: isChecked ? [] : [`the run does not check ${options.only}`] }
+        })
       }
       const { file, stored } = replay
       const run = { ...stored, mutant, ...(subject === undefined ? {} : { subject }) }

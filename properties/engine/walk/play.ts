@@ -14,7 +14,7 @@ import { runSeedOf } from "../run-seed.ts"
 import { serveSearch } from "../search.ts"
 import { startTimekeeper, type Timekeeper } from "../shrinking.ts"
 import { type Finding, findingsOf } from "./finding.ts"
-import { mustBeEqual } from "./results.ts"
+import { asksForEqualSteps, mustBeEqual } from "./results.ts"
 import { type Run, type RunOptions, runScenario, type Step, stepsFrom, type Walk, type WalkTally } from "./walk.ts"
 
 /** The command that repeats a run. */
@@ -72,7 +72,8 @@ export const playRuns = async <World, Event, Constants, Options extends RunOptio
     const comparison = await walk.compare(first, events, tested)
     const { steps, rejected } = comparison
     countComparison(events.length, comparison)
-    tally.validatedRuns += 1
+    // The comparison ends at a difference, so an accepted one hides all later steps.
+    if (rejected === undefined || !asksForEqualSteps(options)) tally.validatedRuns += 1
     tally.validatedSteps += steps
     const text = folder === undefined ? undefined : walk.report.trace?.(first, events, { seed: String(origin.seed) })
     if (folder !== undefined && text !== undefined) writeTrace(folder, `run-${origin.seed}-${Number.parseInt(origin.path, 10)}`, text)

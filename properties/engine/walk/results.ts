@@ -25,9 +25,13 @@ export const kindOf = ({ liveness }: Named, property: string): "guarantee" | "su
 /** The name of a result among the accepted ones of its walk. */
 export const nameOf = ({ property, action }: Result): string => (action === undefined ? property : `${property}/${action}`)
 
+/** True if the user has asked for the comparison with the specification. */
+export const asksForEqualSteps = ({ only, equalSteps = false }: RunOptions): boolean => only === notNext || equalSteps
+
 /** True if a differing step with this action fails. zoocheck's own code always must take the steps of the specification. */
-export const mustBeEqual = ({ subject, only, equalSteps = false, acceptedNames = [] }: RunOptions, action: string): boolean =>
-  (subject === undefined || only === notNext || equalSteps) && !acceptedNames.includes(nameOf({ property: notNext, action }))
+export const mustBeEqual = (options: RunOptions, action: string): boolean =>
+  (options.subject === undefined || asksForEqualSteps(options)) &&
+  !(options.acceptedNames ?? []).includes(nameOf({ property: notNext, action }))
 
 /** The kind of a violation, for the report. */
 export const kindText = (walk: Named, result: Result): string => {

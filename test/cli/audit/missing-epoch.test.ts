@@ -1,5 +1,5 @@
 /** The first zxid of an epoch can follow any other, so only a snapshot shows that the logs of a whole epoch are missing. */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { readHistory } from "../../../src/audit/history.ts"
@@ -29,7 +29,7 @@ const directory = (isWhole: boolean): string => {
 }
 
 it("the history names the gap", async () => {
-  const gapsOf = async (isWhole: boolean) => (await readHistory(directory(isWhole), { visit: () => undefined })).gaps
+  const gapsOf = async (isWhole: boolean) => (await readHistory(directory(isWhole), { visit: () => undefined })).missing
   expect([await gapsOf(true), await gapsOf(false)]).toEqual([[], [expect.stringContaining("between 0x100000001 and 0x300000001")]])
 })
 
@@ -40,9 +40,10 @@ it("a rescue up to a time in the gap reports missing transactions", async () => 
 })
 
 it("two servers cannot have the same logs", async () => {
-  const [one, other] = [directory(true), directory(true)]
-  for (const epoch of [1, 2, 3]) rmSync(join(other, `log.${epoch}00000001`))
-  const logPaths = [one, one]
+  const [one, other, logs] = [directory(true), directory(true), directory(true)]
+  for (const folder of [one, other, logs])
+    for (const name of readdirSync(folder)) if (name.startsWith("log.") !== (folder === logs)) rmSync(join(folder, name))
+  const logPaths = [logs, logs]
   await expect(auditData([one, other], { logPaths })).rejects.toThrow("the same log directory")
   await expect(auditDiff(one, other, { logPaths })).rejects.toThrow("the same log directory")
 })

@@ -37,6 +37,12 @@ export const taskOf = (name: TaskName): Task => {
 export const canElect = ({ first, packing }: Task): boolean =>
   reaches(packing, first, (world) => world.servers.some((_, at) => leads(world, at) && !lostQuorum(world, at)))
 
+/** True if all observers can find a leader. */
+export const canObserve = ({ first, packing }: Task): boolean => {
+  const observers = first.stage.ensemble.members.flatMap(({ role }, at) => (role === "observer" ? at : []))
+  return reaches(packing, first, ({ servers }) => observers.every((at) => servers[at]?.peer?.election.state === "OBSERVING"))
+}
+
 /**
  * True if the task checks Settles. For this, the bound's model must include the property, and `properties` must contain it or be undefined.
  */

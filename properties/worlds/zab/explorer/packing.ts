@@ -14,6 +14,9 @@ import { type Event, applyEvent } from "../world/step.ts"
 /** Counts the steps in which a learner applies a transaction. Without one, the invariants about trees say nothing about learners. */
 export const learnerApplies = "ApplyAsLearner"
 
+/** Counts the steps in which this server completes its synchronization. */
+export const joins = (id: number): string => `JoinAsServer${id}`
+
 /** The unread packets from one server to another, the oldest first. */
 type Channel = readonly Packet[]
 
@@ -142,7 +145,9 @@ export const stepOf = (packing: Packing): ((event: Event) => Step) => {
         else draft.append(place, packets)
       }
       const isApplied = world.servers[own]?.peer?.role === "FOLLOWING" && outputs.some(({ _tag }) => _tag === "Deliver")
-      return isApplied ? `${action}+${learnerApplies}` : action
+      const { id } = ensemble.members[own]!
+      const marks = [...(isApplied ? [learnerApplies] : []), ...(action === "HearUptodate" ? [joins(id)] : [])]
+      return [action, ...marks].join("+")
     }
   }
 }
