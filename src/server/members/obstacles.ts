@@ -25,6 +25,8 @@ export type Obstacles = {
 
 const repeatMs = 60_000
 
+const beginnings = { reach: "has no leader, and cannot reach", follow: "has no leader, and cannot follow" }
+
 type Obstacle = { readonly id: ServerId; readonly verb: "reach" | "follow"; readonly why: string }
 
 /** The leaders that other servers follow, but whose addresses this server lacks. */
@@ -65,7 +67,7 @@ export const obstaclesOf = (ofElectionPort: ElectionPort["obstacle"], state: () 
       for (const { id, verb, why } of found()) {
         if (clock.now() - (loggedAtMs.get(id) ?? Number.NEGATIVE_INFINITY) < repeatMs) continue
         loggedAtMs.set(id, clock.now())
-        log("WARN", `has no leader, and cannot ${verb} server ${id}: ${why}`)
+        log("WARN", `${beginnings[verb]} server ${id}: ${why}`)
       }
     },
     quorumPort: (event) => {
