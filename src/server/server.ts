@@ -35,6 +35,7 @@ import { type EndpointOptions, openEndpoints } from "./parts/endpoints.ts"
 import { backupMembersOf } from "./members/backup-members.ts"
 import { type ChangeWarnings, changeWarningsOf } from "./members/changes-by-restarts.ts"
 import { textOfTree, whyUnreadable } from "./members/members.ts"
+import { isOwnHost } from "./members/own-host.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
@@ -235,6 +236,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
     log,
     zab: () => inbox.state().zab,
     known: () => (inbox.hasStarted() ? inbox.state().members : undefined),
+    isOwnHost: (host) => isOwnHost(system, host),
     moved: () => {
       log("INFO", "addresses changed; restarting")
       ending.restart()

@@ -37,6 +37,7 @@ const leader = () => {
     log: (_level, text) => void logged.push(text),
     zab: () => state.zab,
     known: () => known,
+    isOwnHost: async () => true,
     moved: () => undefined,
   })
   let known = reconfiguration.first

@@ -49,6 +49,8 @@ export type ReconfigurationOptions = {
   readonly zab: () => ZabState
   /** The configurations that the state machine knows; undefined before its first step, and if the members never change. */
   readonly known: () => Known | undefined
+  /** False if this machine has no address of this host. */
+  readonly isOwnHost: (host: string) => Promise<boolean>
   /** Called when the configuration file contains new addresses for this server. */
   readonly moved: () => void
 }
@@ -87,7 +89,16 @@ const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) |
 const zxidOf = (version: bigint): Zxid => ({ epoch: Number(version >> 32n), counter: Number(BigInt.asUintN(32, version)) })
 
 /** Creates the part of a server that handles reconfigurations. */
-export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownNow, moved }: ReconfigurationOptions): Reconfiguration => {
+export const reconfigurationOf = ({
+  files,
+  config,
+  tree,
+  log,
+  zab,
+  known: knownNow,
+  isOwnHost,
+  moved,
+}: ReconfigurationOptions): Reconfiguration => {
   const { settings, own, file } = config
   const { reconfigEnabled } = settings
   const self = own.id
@@ -143,6 +154,11 @@ export const reconfigurationOf = ({ files, config, tree, log, zab, known: knownN
     // A removed server keeps its old files, with which it can start. All other servers write a committed configuration to their files even
     // if the log already contains a later one: the later one may never be committed.
     if (line === undefined) return
+    // The line can be that of a dead machine which this one replaces. With it, this server could not start again.
+    if (!listensEverywhere && line.host.toLowerCase() !== own.host.toLowerCase() && !(await isOwnHost(line.host))) {
+      const remedy = `if it replaces that machine, send reconfig -add with the line of server ${self} in ${settings.file}`
+      return log("WARN", `the members list this server at ${line.host}, where it cannot listen, so it keeps its addresses; ${remedy}`)
+    }
     try {
       await writeMembers(file, membership, line, files)
       if (hasNewAddresses(line)) moved()
