@@ -108,6 +108,12 @@ it("a server greets a new member again if their connection ends before any notif
   expect(greetings(beat, { _tag: "PeerConnected", peer: 3 }, { _tag: "PeerDisconnected", peer: 3 }, beat, beat)).toBe(2)
 })
 
+it("a server with a role calls a member that it has never heard at each slow beat, until they are connected", () => {
+  const calls = (...inputs: readonly Input[]): number =>
+    run({ ...leading, peers: {} }, ...inputs).outputs.filter((one) => one._tag === "Call" && one.peer === 3).length
+  expect([calls(...beats(20)), calls({ _tag: "PeerConnected", peer: 3 }, ...beats(20))]).toEqual([2, 0])
+})
+
 const ofFollower = { ...says("FOLLOWING", voteFor(1), 1), version: heartbeatVersion }
 const withHeartbeats = run(leading, { _tag: "Notified", notification: { _tag: "Received", from: 2, notification: ofFollower } }).state
 
