@@ -1,4 +1,5 @@
 /** `zoocheck audit diff`: compares two trees, and names the transactions that caused their differences. */
+import { existsSync, realpathSync } from "node:fs"
 import { type Verdict, verdictOf } from "../base/verdict.ts"
 import { counted } from "../base/plural.ts"
 import * as Zxid from "../base/zxid.ts"
@@ -16,8 +17,9 @@ import {
 } from "../store/tree/difference.ts"
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
 import { laterSnapshotCount, mayLackLogs, nameLogFolder, type Source } from "./data-folders.ts"
-import { checkLogPaths, refuseSharedLogs } from "./find-servers.ts"
-import { findTree, type FoundTree, isServer, type TreeOptions } from "./found-tree.ts"
+import { checkLogPaths, realFolder, refuseSharedLogs } from "./find-servers.ts"
+import { findTree, type FoundTree, isEnsemble, isServer, type TreeOptions } from "./found-tree.ts"
+import { namedServers, refuseAliases } from "./named-servers.ts"
 import { NotAudited } from "./not-audited.ts"
 import { sessionText } from "./transactions.ts"
 
@@ -173,6 +175,18 @@ const checkLogs = (source: Source, all: readonly Source[], at: Zxid.Zxid | undef
     )
 }
 
+const resolveWithinMs = 10_000
+
+/** @throws NotAudited if a server can answer for both connect strings, so that its tree would be compared with itself */
+const refuseSharedServers = async (first: string, second: string): Promise<void> => {
+  const [one, other] = [namedServers(first), namedServers(second)]
+  if (one.chroot === other.chroot) await refuseAliases([...one.servers, ...other.servers], resolveWithinMs)
+}
+
+/** The data directory or the snapshot of a tree. */
+const placeOf = ({ name, source }: FoundTree): string =>
+  source === undefined ? (existsSync(name) ? realpathSync(name) : name) : realFolder(source, "data")
+
 /**
  * Compares the trees of two data directories, snapshots or running ensembles.
  * @throws NotAudited if a tree cannot be read
@@ -180,6 +194,7 @@ const checkLogs = (source: Source, all: readonly Source[], at: Zxid.Zxid | undef
 export const auditDiff = async (first: string, second: string, { at, logPaths = [], progress }: DiffOptions = {}): Promise<DiffReport> => {
   const servers = [first, second].filter(isServer)
   checkLogPaths(servers, logPaths)
+  if (isEnsemble(first) && isEnsemble(second)) await refuseSharedServers(first, second)
   const optionsFor = (target: string, index: number): TreeOptions => ({
     at,
     logPath: isServer(target) ? logPaths[index] : undefined,
@@ -187,6 +202,9 @@ export const auditDiff = async (first: string, second: string, { at, logPaths = 
   })
   const trees = [await findTree(first, optionsFor(first, 0)), await findTree(second, optionsFor(second, servers.length - 1))] as const
   const sources = trees.flatMap(({ source }) => source ?? [])
+  if (at !== undefined && sources.length === 0)
+    throw new NotAudited("--at needs a data directory or a zoo.cfg, whose logs lead to that tree")
+  if (placeOf(trees[0]) === placeOf(trees[1])) throw new NotAudited(`${first} and ${second} name the same data: name two different trees`)
   refuseSharedLogs(sources)
   for (const source of sources) checkLogs(source, sources, at)
   return compareFound(...trees)

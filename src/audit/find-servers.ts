@@ -193,7 +193,7 @@ export const checkLogPaths = (paths: readonly string[], logPaths: readonly strin
   if (more !== undefined) throw new NotAudited(`${more}: there are more log directories than data directories`)
 }
 
-const realFolder = (source: Source, folder: "data" | "log"): string => {
+export const realFolder = (source: Source, folder: "data" | "log"): string => {
   const path = source.pathOf("", folder)
   return existsSync(path) ? realpathSync(path) : path
 }

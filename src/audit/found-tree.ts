@@ -111,6 +111,9 @@ const isSnapshot = (path: string): boolean => kindOf(path) === "file" && /^(?:di
 /** True for the path of a data directory or a zoo.cfg. */
 export const isServer = (target: string): boolean => kindOf(target) !== undefined && !isSnapshot(target)
 
+/** True for a connect string. */
+export const isEnsemble = (target: string): boolean => kindOf(target) === undefined && /:\d+/.test(target)
+
 export type TreeOptions = {
   /** Recovers the tree of a data directory as it was after this transaction. By default, after the last transaction in the directory. */
   readonly at?: Zxid.Zxid | undefined
@@ -125,7 +128,7 @@ export type TreeOptions = {
  * @throws NotAudited if the tree cannot be read
  */
 export const findTree = async (target: string, options: TreeOptions = {}): Promise<FoundTree> => {
-  if (kindOf(target) === undefined && /:\d+/.test(target)) {
+  if (isEnsemble(target)) {
     options.progress?.(`reading ${target}`)
     const { tree, ...unread } = await readLiveTree(target)
     return { name: target, tree, at: newestZxid(tree), source: undefined, isLive: true, ...unread }

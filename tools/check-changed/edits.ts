@@ -1,9 +1,9 @@
 /** The edits since a commit, and the parts of each that a check must reach. */
 import { existsSync, readFileSync, statSync } from "node:fs"
-import { join } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { moduleCode } from "../../packages/tla/report/module-code.ts"
 import { textAt } from "../../src/cli/check-model/git.ts"
-import { filesChangedSince } from "./git.ts"
+import { filesChangedSince, filesContaining } from "./git.ts"
 import { differOnlyInComments, probed, type Target } from "./probes.ts"
 
 export type Edit = {
@@ -57,10 +57,24 @@ export const editOf = (file: string, before: string, after: string | undefined):
   }
 }
 
+/** The files among `texts` that have the path of a module. The compiler sees only imports, and no program of a thread or process. */
+export const usersOf = (module: string, texts: ReadonlyMap<string, string>): readonly string[] =>
+  [...texts].flatMap(([file, text]) => {
+    const paths = file.endsWith(".md") ? [] : (text.match(/[\w./-]+\.ts\b/g) ?? [])
+    return paths.some((path) => join(dirname(file), path) === module || `/${path}`.endsWith(`/${module}`)) ? file : []
+  })
+
+const deletionOf = (root: string, file: string, before: string): Edit => {
+  const naming = file.endsWith(".ts") ? filesContaining(root, basename(file)) : []
+  const [user] = usersOf(file, new Map(naming.map((one) => [one, readFileSync(join(root, one), "utf8")])))
+  return { ...editOf(file, before, undefined), ...(user !== undefined && { problem: `the file is deleted, but ${user} still names it` }) }
+}
+
 /** The edits in later commits, in the working tree, and in untracked files. */
 export const editsSince = (root: string, commit: string): readonly Edit[] =>
   filesChangedSince(root, commit)
     .filter((file) => statSync(join(root, file), { throwIfNoEntry: false })?.isDirectory() !== true)
-    .map((file) =>
-      editOf(file, textAt(root, commit, file) ?? "", existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : undefined),
-    )
+    .map((file) => {
+      const before = textAt(root, commit, file) ?? ""
+      return existsSync(join(root, file)) ? editOf(file, before, readFileSync(join(root, file), "utf8")) : deletionOf(root, file, before)
+    })

@@ -29,6 +29,10 @@ export const commitNamed = (root: string, name: string): string => {
 /** The files that Git tracks or would track, including deleted ones. */
 export const allFiles = (root: string): readonly string[] => listed(root, "ls-files", "--cached", "--others", "--exclude-standard")
 
+/** The files of the working tree that contain a text. Git exits with 1 if there is none. */
+export const filesContaining = (root: string, text: string): readonly string[] =>
+  run(root, ["grep", "-z", "--untracked", "--files-with-matches", "--fixed-strings", "-e", text]).stdout.split("\0").filter(Boolean)
+
 /** The files that were edited, added or removed since a commit. */
 export const filesChangedSince = (root: string, commit: string): readonly string[] => [
   ...new Set([

@@ -13,8 +13,8 @@ type Span = { readonly start: number; readonly end: number }
 type Node = Span & { readonly type: string; readonly [field: string]: unknown }
 type Token = Span & { readonly text: string }
 
-/** Code that runs as a whole, except for the regions in it. `open` and `close` surround the call and the code. */
-type Region = Span & { readonly at: number; readonly open: (call: string) => string; readonly close: string }
+/** Code that runs as a whole, except for the regions in it. `open` goes to `at`, and `close` to `closeAt` or the end. */
+type Region = Span & { readonly at: number; readonly open: (call: string) => string; readonly close: string; readonly closeAt?: number }
 
 type Parsed = { readonly tokens: readonly Token[]; readonly regions: readonly Region[]; readonly program: Node }
 
@@ -39,10 +39,31 @@ const regionOf = (node: Node, parent: Node, field: string): Region | undefined =
     const isBranch = /^(?:If|For|While|DoWhile)/.test(parent.type) && ["body", "consequent", "alternate"].includes(field)
     return isBranch ? region((call) => `{${call};`, "}") : undefined
   }
-  const isOperand = parent.type === "LogicalExpression" && field === "right"
+  const isOptional =
+    ["LogicalExpression", "AssignmentPattern"].includes(parent.type) || ["??=", "||=", "&&="].includes(String(parent["operator"]))
+  const isOperand = isOptional && field === "right"
   const isBody = parent.type === "ArrowFunctionExpression" && field === "body"
   const isBranch = parent.type === "ConditionalExpression" && field !== "test"
   return isOperand || isBody || isBranch ? region((call) => `(${call},`, ")") : undefined
+}
+
+/** The rest of a chain after each `?.`, which runs only if there is a value before it. */
+const skippableIn = (link: Node, end: number): readonly Region[] => {
+  const before = link["object"] ?? link["callee"]
+  if (!isNode(before)) return []
+  const earlier = skippableIn(before, end)
+  if (link["optional"] !== true) return earlier
+  const { property, computed, arguments: args } = link as Node & { readonly property?: Node; readonly arguments?: readonly Node[] }
+  if (property === undefined) {
+    const at = args?.[0]?.start ?? link.end - 1
+    return [...earlier, { start: before.end, end, at, open: (call) => `...(${call},[]),`, close: "" }]
+  }
+  if (property.type === "PrivateIdentifier") return earlier
+  const [opening, quote, close] = computed === true ? ["(", "", ")"] : ["[(", '"', '")]']
+  return [
+    ...earlier,
+    { start: before.end, end, at: property.start, open: (call) => `${opening}${call},${quote}`, close, closeAt: property.end },
+  ]
 }
 
 /** The parameters of a function belong to its body, because only a call uses them. */
@@ -61,6 +82,7 @@ const parse = (source: string): Parsed => {
     const { start, end } = node
     const region = regionOf(node, parent, field)
     if (region !== undefined) regions.push(withParameters(region, parent, field))
+    if (parent.type === "ChainExpression") regions.push(...skippableIn(node, end))
     if (node.type === "Literal" || node.type === "TemplateElement") literals.push({ start, end, text: code.slice(start, end) })
     // A line break can end a statement.
     if (isStatement(node) && node.type !== "EmptyStatement") ends.push({ start: end - 0.5, end, text: ";" })
@@ -105,7 +127,7 @@ const constantsOf = (statement: Node | undefined): readonly unknown[] => {
 /** `regions` must have the outer ones first. They open first, and close last. */
 const withProbes = (source: string, regions: readonly Region[], idOf: (region: Region) => string): string => {
   const insertions = [
-    ...regions.toReversed().map(({ end, close }) => ({ at: end, text: close })),
+    ...regions.toReversed().map(({ end, close, closeAt = end }) => ({ at: closeAt, text: close })),
     ...regions.map((region) => ({ at: region.at, text: region.open(`globalThis.zoocheckProbe?.(${JSON.stringify(idOf(region))})`) })),
   ].toSorted((one, other) => one.at - other.at)
   const pieces = insertions.map(({ at, text }, index) => source.slice(insertions[index - 1]?.at ?? 0, at) + text)
@@ -157,7 +179,8 @@ export const probed = (file: string, before: string, after: string): Probed | un
 
   const statements = program["body"] as readonly Node[]
   const loading: Region = { start: 0, end: after.length, at: after.length, open: (call) => `\n;${call}`, close: "" }
-  const innermost = (offset: number): Region => regions.findLast((region) => contains(region, offset)) ?? loading
+  const innermost = (offset: number): Region =>
+    regions.reduce((inner, region) => (contains(region, offset) && region.start >= inner.start ? region : inner), loading)
   const idOf = (region: Region): string => `${file}:${regions.indexOf(region)}`
   /** Loading a module says nothing about a constant, so one of its uses in this module must run, if it has any. */
   const usesOf = (offset: number): readonly Region[] => {

@@ -77,8 +77,8 @@ const plain = { strong: (text: string) => text, width: 80 }
 const actionsMax = 12
 
 const rejectionText = ({ place, data }: TraceLine, { kind, invariant, before, nearest, enabled }: Rejection): string => {
-  const state = before === null ? "" : `\nThe state ${kind === "invariant" ? "" : "before "}is:\n${stateText(before, plain)}`
-  if (kind === "invariant") return `${place}: the trace violates the invariant ${invariant}${state}`
+  const state = before === null ? "" : `\nThe state ${invariant === null ? "before " : ""}is:\n${stateText(before, plain)}`
+  if (invariant !== null) return `${place}: the trace violates the ${kind} ${invariant}${state}`
   const what =
     before === null
       ? "no initial state is like this"
@@ -113,8 +113,13 @@ const followTrace = (checker: TraceChecker, lines: readonly TraceLine[], isJson:
       throw new UsageError(`${line.place}: ${error.message}`)
     }
   }
+  if (!checker.hasObserved) throw new UsageError("no line names an action or a variable, so nothing was checked")
+  const unchecked = checker.uncheckedProperties
   const accepted = `The specification allows the trace of ${lines.length} ${lines.length === 1 ? "line" : "lines"}.`
-  output.write(`${isJson ? JSON.stringify({ verdict: "accepted", lines: lines.length }) : accepted}\n`)
+  output.write(
+    `${isJson ? JSON.stringify({ verdict: "accepted", lines: lines.length, ...(unchecked.length > 0 && { unchecked }) }) : accepted}\n`,
+  )
+  if (!isJson && unchecked.length > 0) output.write(`Not checked, because they are about infinite behaviours: ${unchecked.join(", ")}.\n`)
   return exitCodes.success
 }
 

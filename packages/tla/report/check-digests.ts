@@ -17,25 +17,32 @@ type Loaded = Pick<Model, "spec" | "config">
 const referenceIn = ({ spec }: Loaded, name: string, module: string | null = null): Reference | undefined =>
   (module === null ? spec.root : spec.modules.get(module))?.entries.get(name)?.reference
 
+/** What gives the names in a body their meaning: the parameters in their order, and the bounds of a function. */
+const headerOf = (symbol: Symbol | undefined): readonly unknown[] =>
+  symbol?.kind === "definition" ? [...namesOf(symbol.params), ...(symbol.body?.kind === "function" ? symbol.body.bounds : [])] : []
+
+const namesOf = (params: readonly { readonly name: string }[]): readonly string[] => params.map(({ name }) => name)
+
 /**
- * The bodies of the definitions that these formulas of a model refer to, directly or not, and the expressions that instances substitute.
+ * The bodies of the definitions that these formulas of a model refer to, directly or not, with their headers, and the expressions that
+ * instances substitute.
  * `onUse` gets each symbol before the configuration replaces it.
  */
 export const usedBodies = (
   model: Loaded,
   roots: readonly (Identifier | Expr | null)[],
   onUse?: (symbol: Symbol) => void,
-): ReadonlySet<Expr> => {
+): ReadonlyMap<Expr, readonly unknown[]> => {
   const { spec, config } = model
-  const used = new Set<Expr>()
+  const used = new Map<Expr, readonly unknown[]>()
   const named = (name: string): Reference | undefined => referenceIn(model, name)
   const replacements = new Map(
     config.overrides.map(({ name, module, definition }) => [referenceIn(model, name, module)?.symbol, named(definition)]),
   )
-  const add = (given: Argument): void => {
+  const add = (given: Argument, header: readonly unknown[] = []): void => {
     const body = given.kind === "lambda" ? given.body : given
     if (used.has(body)) return
-    used.add(body)
+    used.set(body, given.kind === "lambda" ? [...header, ...namesOf(given.params)] : header)
     visit(body)
   }
   // A body is visited only once, so a later instance of its module must also meet the names that are known already.
@@ -46,12 +53,15 @@ export const usedBodies = (
     onUse?.(given.symbol)
     const { through, symbol } = replacements.get(given.symbol) ?? given
     for (const { instance, args } of through) {
-      args.forEach(add)
+      for (const argument of args) add(argument, namesOf(instance.params))
       if (instances.has(instance)) continue
       instances.add(instance)
       for (const name of declared) substitute(instance.substitutions.get(name))
     }
-    if (symbol.kind === "definition" && symbol.body !== null) add(symbol.body.expr)
+    if (symbol.kind === "definition" && symbol.body !== null) {
+      add(symbol.body.expr, headerOf(symbol))
+      if (symbol.body.kind === "function") for (const { set } of symbol.body.bounds) if (set !== null) add(set)
+    }
     if ((symbol.kind !== "constant" && symbol.kind !== "variable") || declared.has(symbol)) return
     declared.add(symbol)
     for (const { substitutions } of instances) substitute(substitutions.get(symbol))
@@ -67,8 +77,8 @@ export const usedBodies = (
 }
 
 /** A digest that ignores the layout. */
-export const syntaxDigest = (exprs: readonly Expr[]): string =>
-  digestOf(JSON.stringify(exprs, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)))
+export const syntaxDigest = (syntax: readonly unknown[]): string =>
+  digestOf(JSON.stringify(syntax, (key, value: unknown) => (key === "at" || key === "nameAt" ? undefined : value)))
 
 /**
  * A digest of each check of a configuration, which covers all definitions that the check uses, but not their layout. Changed lines cannot
@@ -109,9 +119,10 @@ export const claimsIn = (spec: Spec, { invariants, properties }: Config): readon
     usedBodies(modelOf(spec), [check], (symbol) => used.add(symbol))
     // The value of a declared constant is a bound, and no part of a claim.
     const replacements = config.overrides.flatMap(({ name, module, definition }) => {
-      const [symbol, replacement] = [referenceIn(model, name, module)?.symbol, bodyOf(referenceIn(model, definition)?.symbol)]
+      const [symbol, other] = [referenceIn(model, name, module)?.symbol, referenceIn(model, definition)?.symbol]
+      const replacement = bodyOf(other)
       const isClaim = symbol?.kind === "definition" && used.has(symbol) && replacement !== undefined
-      return isClaim ? { text: `${name} <- ${definition}`, digest: digest(replacement) } : []
+      return isClaim ? { text: `${name} <- ${definition}`, digest: digest(replacement) + syntaxDigest(headerOf(other)) } : []
     })
     const parts = body === undefined ? [{ text: check.name, digest: digest(check) }] : conjuncts(body, [])
     return [...parts, ...replacements].map((part) => ({ ...part, check: check.name }))
@@ -145,7 +156,8 @@ export const replacementsIn = (
     return symbols
   }
   const uses = [...invariants, ...properties].map((check) => ({ name: check.name, symbols: symbolsOf(check) }))
-  const digest = (...symbols: readonly (Symbol | undefined)[]): string => syntaxDigest(symbols.flatMap((symbol) => bodyOf(symbol) ?? []))
+  const digest = (...symbols: readonly (Symbol | undefined)[]): string =>
+    syntaxDigest(symbols.map((symbol) => [bodyOf(symbol), headerOf(symbol)]))
   // A liveness property also depends on the temporal formulas that the SPECIFICATION assumes.
   const { temporal } = model.roles
   const liveness = temporal?.fairness.length ? temporal.properties.map(({ name }) => name) : []
@@ -162,7 +174,7 @@ export const replacementsIn = (
     // A definition without variables that the behaviour uses too, such as an initial log, is a bound like a declared constant.
     const hasVariables = [...symbolsOf(bodyOf(symbol) ?? null, bodyOf(replacement) ?? null)].some(({ kind }) => kind === "variable")
     if (assumed.has(symbol) && !hasVariables) return []
-    const isAssumed = assumed.has(symbol) && [...usedBodies(model, [bodyOf(replacement) ?? null])].some(isTemporal)
+    const isAssumed = assumed.has(symbol) && [...usedBodies(model, [bodyOf(replacement) ?? null]).keys()].some(isTemporal)
     return {
       text: `${name} ${sign} ${module === null ? "" : `[${module}] `}${target}`,
       digest: "value" in line ? digest(symbol) + target : digest(symbol, replacement),

@@ -5,7 +5,7 @@ import { childOf } from "../../client/protocol/path.ts"
 import type { Accepted } from "../accepted.ts"
 import { NotAudited } from "../not-audited.ts"
 import { ok } from "./answers.ts"
-import { type Area, type Case, cases } from "./cases.ts"
+import { allAreas, type Area, type Case, cases } from "./cases.ts"
 import { ignorableFields } from "./comparison.ts"
 import { Broken, closedText, silentText, type Target } from "./connection.ts"
 import { type Conversation, isSlow } from "./conversation.ts"
@@ -295,9 +295,13 @@ const playAll = async (run: Run): Promise<void> => {
 /** The reasons why a finished suite without differences is no pass. */
 const gapsIn = (
   { rows, skipped, generated: { conversations }, unrepeated }: SuiteResult,
-  { caseIds = [] }: SuiteOptions,
+  { caseIds = [], areas }: SuiteOptions,
 ): readonly string[] => [
   ...skipped.flatMap(({ id, reason }) => (caseIds.includes(id) ? [`the selected case ${id} was skipped, because ${reason}`] : [])),
+  ...(areas.length === allAreas.length ? [] : areas).flatMap((area) => {
+    const first = rows.some((row) => row.area === area) ? undefined : skipped.find((one) => one.area === area)
+    return first === undefined ? [] : [`all cases of the selected area ${area} were skipped, because ${first.reason}`]
+  }),
   ...(rows.length + conversations === 0 ? ["no answers were compared"] : []),
   ...(unrepeated.length === 0 ? [] : ["the server has given different answers to the same conversation"]),
 ]

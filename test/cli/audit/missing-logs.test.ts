@@ -48,7 +48,7 @@ it.each([
 ])("%s needs no logs", async (_, files) => {
   const directory = only("snapshot.1", files)
   expect((await auditData([directory])).verdict).toBe("consistent")
-  expect((await auditDiff(directory, directory)).verdict).toBe("holds")
+  expect((await auditDiff(directory, only("snapshot.1", files))).verdict).toBe("holds")
   expect(await rescue([directory], newFolder())).toMatchObject({ missing: [], audit: { verdict: "consistent" } })
 })
 
@@ -72,12 +72,22 @@ it("believes --log and zoo.cfg, unless the files show that there were logs", asy
   const [directory, config] = [only("snapshot.1", epochs), join(newFolder(), "zoo.cfg")]
   writeFileSync(config, `dataDir=${directory}\n`)
   expect((await auditData([directory], { logPaths: [directory] })).verdict).toBe("consistent")
-  expect((await auditDiff(directory, config, { logPaths: [directory] })).verdict).toBe("holds")
+  const other = only("snapshot.1", epochs)
+  expect((await auditDiff(other, config, { logPaths: [other] })).verdict).toBe("holds")
   withFiles(directory, { "newest-log-2": "" })
-  await expect(auditDiff(config, config)).rejects.toThrow("--log")
+  await expect(auditDiff(other, config, { logPaths: [other] })).rejects.toThrow("--log")
 })
 
 it("needs no logs for the tree at the zxid of a snapshot", async () => {
   const directory = only("snapshot.1", epochs)
-  expect((await auditDiff(directory, directory, { at: { epoch: 0, counter: 1 } })).verdict).toBe("holds")
+  expect((await auditDiff(directory, only("snapshot.1", epochs), { at: { epoch: 0, counter: 1 } })).verdict).toBe("holds")
+})
+
+it("compares no tree with itself, and ignores no --at", async () => {
+  const [directory, other] = [whole(), whole()]
+  const snapshotIn = (one: string): string => join(one, "version-2", "snapshot.1")
+  await expect(auditDiff(directory, join(directory, "version-2"))).rejects.toThrow("name the same data")
+  await expect(auditDiff(snapshotIn(directory), snapshotIn(directory))).rejects.toThrow("name the same data")
+  await expect(auditDiff("127.0.0.1:1", "localhost:1")).rejects.toThrow("are both 127.0.0.1:1")
+  await expect(auditDiff(snapshotIn(directory), snapshotIn(other), { at: { epoch: 0, counter: 1 } })).rejects.toThrow("--at needs")
 })

@@ -5,7 +5,7 @@ import { runDiff } from "../../../src/cli/audit/diff.ts"
 import { runHistory } from "../../../src/cli/audit/history.ts"
 import { runRescue } from "../../../src/cli/audit/rescue.ts"
 import type { StepDisplay } from "../../../src/cli/audit/terminal.ts"
-import { golden, newFolder } from "./copies.ts"
+import { copyOf, golden, newFolder } from "./copies.ts"
 
 const directory = join(golden, "standalone-data")
 const format = { json: false, html: false } as const
@@ -14,7 +14,7 @@ const out = (): Promise<void> => Promise.resolve()
 const fail = (text: string): never => expect.fail(text)
 
 it.each([
-  ["diff", (steps: StepDisplay) => runDiff({ first: directory, second: directory, ...format }, out, fail, steps)],
+  ["diff", (steps: StepDisplay) => runDiff({ first: directory, second: copyOf("standalone-data"), ...format }, out, fail, steps)],
   ["history", (steps: StepDisplay) => runHistory({ directory, node: "/none", ...format }, out, fail, steps)],
   ["rescue", (steps: StepDisplay) => runRescue({ paths: [directory], logPaths: [], to: newFolder(), ...format }, out, fail, steps)],
 ] as const)("%s", async (_, run) => {

@@ -2,7 +2,7 @@
 import * as nodeModule from "node:module"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "vitest"
-import { editOf } from "../../../tools/check-changed/edits.ts"
+import { editOf, usersOf } from "../../../tools/check-changed/edits.ts"
 
 const stripTypes = Reflect.get(nodeModule, "stripTypeScriptTypes") as (source: string) => string
 
@@ -20,6 +20,9 @@ const pairOf = (n: number) => (m: number) => ({ n, m }) as const
 const isOdd = (n: number) =>
   n % 2 === 1 ||
   n % 2 === -1
+const told = (tell?: (n: number) => number) => tell?.(1 + 2)
+const firstOf = (rows?: string[][]) => rows?.[0]!.at(0)?.length
+const filled = (n?: number) => (n ??= 5)
 `
 
 /** Edits the source, evaluates a call, and returns its value with the edited lines that have not run. */
@@ -40,6 +43,11 @@ it.each([
   ["a case", '"seven"', '"7"', "kindOf(7)", '"7"', "kindOf(1)", 7],
   ["one side of a conditional", '"large"', '"big"', "kindOf(11)", '"big"', "kindOf(1)", 9],
   ["a default value", '"small"', '"tiny"', "kindOf(1)", '"tiny"', "isOdd(1)", 2],
+  ["a default value that is not needed", '"small"', '"tiny"', "kindOf(1)", '"tiny"', 'kindOf(1, "own")', 2],
+  ["an argument of an optional call", "1 + 2", "1 + 3", "told((n) => n)", "4", "told()", 15],
+  ["an optional key", "[0]!", "[1]!", 'firstOf([[], ["ab"]])', "2", "firstOf()", 16],
+  ["an optional field", "?.length", "?.size", "firstOf([[{ size: 3 }]])", "3", "firstOf([[]])", 16],
+  ["a logical assignment", "??= 5", "??= 6", "filled()", "6", "filled(1)", 17],
   ["an inner function", "{ n, m }", "{ m }", "pairOf(1)(2)", '{"m":2}', "pairOf(1)", 11],
   ["an operand on its own line", "=== -1", "< 0", "isOdd(-1)", "true", "isOdd(1)", 14],
   ["an operand beside another", "n > limit ?", "n > limit && n !== 12 ?", "kindOf(12)", '"small"', "kindOf(1)", 9],
@@ -50,6 +58,16 @@ it.each([
 ])("an edit of %s counts only if it runs", (_, from, to, reaching, value, other, line) => {
   expect(run(from, to, reaching)).toEqual({ value, missed: [] })
   expect(run(from, to, other).missed).toEqual([line])
+})
+
+it("a deleted module has users that the compiler does not see", () => {
+  const texts = new Map([
+    ["src/a/thread.ts", 'new Worker(new URL("./program.ts", import.meta.url))'],
+    ["src/b/thread.ts", 'new URL("program.ts", import.meta.url)'],
+    ["package.json", '"start": "node src/a/program.ts"'],
+    ["docs/a.md", "src/a/program.ts"],
+  ])
+  expect(usersOf("src/a/program.ts", texts)).toEqual(["src/a/thread.ts", "package.json"])
 })
 
 it("a removed function needs no run", () => {
@@ -63,7 +81,8 @@ it("an exported constant needs a use, too", () => {
 
 it("a new file runs as without its probes", () => {
   const { source: probed } = editOf("a.ts", "", source)
-  const call = "\n;JSON.stringify([[-1, 0, 7, 11, 1].map((n) => kindOf(n)), pairOf(1)(2), isOdd(-3)])"
+  const call =
+    "\n;JSON.stringify([[-1, 0, 7, 11, 1].map((n) => kindOf(n)), pairOf(1)(2), isOdd(-3), told(String), firstOf([['a']]), filled()])"
   expect(runInNewContext(stripTypes(probed!) + call)).toBe(runInNewContext(stripTypes(source) + call))
 })
 

@@ -1,6 +1,7 @@
 // Checks that a recorded trace of a program is a behaviour of a specification. The trace can lack variables, parameters and steps, so the
 // checker follows all states in which the program can be.
 import { TlaError } from "../error.ts"
+import { checkAssumptions } from "../explore/assumptions.ts"
 import { checkFor, holds, type Check } from "../explore/checks.ts"
 import { Model } from "../model/model.ts"
 import { toText } from "../value/text.ts"
@@ -19,8 +20,8 @@ export type NearestStep = {
 
 /** The reason why a line does not fit. */
 export type Rejection = {
-  readonly kind: "no such step" | "not enabled" | "invariant"
-  /** The violated invariant; null for a line without a step in the specification. */
+  readonly kind: "no such step" | "not enabled" | "invariant" | "property"
+  /** The violated invariant or property; null for a line without a step in the specification. */
   readonly invariant: string | null
   /** One state in which the program can have been before the line, as TLA+ text. Null for the first line. */
   readonly before: readonly (readonly [variable: string, text: string])[] | null
@@ -39,21 +40,31 @@ export type TraceOptions = {
 
 const defaultMaxStates = 100_000
 
-/** A candidate for the state after a line. */
-type Candidate = { readonly state: State; readonly action: string | null; readonly differences: readonly Difference[] }
+/** A false check, and the state in which it is false. */
+type Violation = { readonly check: Check; readonly state: State }
+
+/** A state in which the program can be. It has a violation if each behaviour that leads to it has one. */
+type Possible = { readonly state: State; readonly violation: Violation | null }
+
+/** A candidate for the state after a line. `from` is the state before its last step; null if there is no step. */
+type Candidate = Possible & { readonly from: State | null; readonly action: string | null; readonly differences: readonly Difference[] }
 
 /** Follows a trace line by line. */
 export class TraceChecker {
   readonly #model: Model
-  readonly #invariants: readonly Check[]
+  /** The checks of the first state, of each state, and of each step. */
+  readonly #checks: Readonly<Record<"first" | "states" | "steps", readonly Check[]>>
   readonly #hiddenSteps: number
   readonly #maxStates: number
   /** All states in which the program can be; null before the first line. */
-  #possible: readonly State[] | null = null
+  #possible: readonly Possible[] | null = null
+  #hasObserved = false
 
   constructor(model: Model, { hiddenSteps = 0, maxStates = defaultMaxStates }: TraceOptions = {}) {
     this.#model = model
-    this.#invariants = model.roles.invariants.map((key) => checkFor(model, key))
+    const { invariants, always, initially, steps } = model.roles
+    const checksFor = (keys: readonly string[]): readonly Check[] => keys.map((key) => checkFor(model, key))
+    this.#checks = { first: checksFor(initially), states: checksFor([...invariants, ...always]), steps: checksFor(steps) }
     this.#hiddenSteps = hiddenSteps
     this.#maxStates = maxStates
   }
@@ -63,11 +74,21 @@ export class TraceChecker {
     return this.#possible?.length ?? 0
   }
 
+  /** True if a line has named an action, a parameter or a variable. Other lines fit every specification. */
+  get hasObserved(): boolean {
+    return this.#hasObserved
+  }
+
+  /** The properties with temporal parts, which are not checked, because they are about infinite behaviours. */
+  get uncheckedProperties(): readonly string[] {
+    return [...new Set(this.#model.roles.temporal?.properties.map(({ name }) => name))]
+  }
+
   /**
    * Checks the next line. Returns null if the specification allows it. After a rejection, the checker stays before the line.
    *
    * @throws ObservationError if the line is not in the form of `observationOf`
-   * @throws TlaError if the specification cannot be evaluated, or if there are too many possible states
+   * @throws TlaError if the specification cannot be evaluated, if an assumption is false, or if there are too many possible states
    */
   next(line: unknown): Rejection | null {
     const observation = observationOf(line, this.#model.variables)
@@ -75,29 +96,36 @@ export class TraceChecker {
     const before = this.#possible ?? this.#initialStates()
     const candidates =
       isFirst && observation.action === null
-        ? before.map((state) => this.#compared(state, null, observation))
+        ? before.map((possible) => this.#compared(possible, null, null, observation))
         : this.#candidates(before, observation)
-    const fitting = this.#distinct(candidates.filter(({ differences }) => differences.length === 0).map(({ state }) => state))
+    const fitting = this.#distinct(
+      candidates.filter(({ differences }) => differences.length === 0).map((one) => this.#judged(one, one.from)),
+    )
     if (fitting.length === 0)
-      return this.#rejection(isFirst && observation.action === null ? null : (before[0] ?? null), observation, candidates)
-    const invariant = this.#violated(fitting)
-    if (invariant !== null) return { kind: "invariant", invariant, before: this.#text(fitting[0] ?? []), nearest: null, enabled: [] }
+      return this.#rejection(isFirst && observation.action === null ? null : (before[0]?.state ?? null), observation, candidates)
+    const violation = fitting.some((one) => one.violation === null) ? null : (fitting[0]?.violation ?? null)
+    if (violation !== null) {
+      const { check, state } = violation
+      const kind = check.name.startsWith("invariant:") ? "invariant" : "property"
+      return { kind, invariant: Model.nameOf(check.name), before: this.#text(state), nearest: null, enabled: [] }
+    }
     this.#possible = fitting
+    this.#hasObserved ||= observation.action !== null || Object.keys({ ...observation.parameters, ...observation.state }).length > 0
     return null
   }
 
   /** All states that can follow after the hidden steps and the logged one. */
-  #candidates(before: readonly State[], observation: Observation): readonly Candidate[] {
+  #candidates(before: readonly Possible[], observation: Observation): readonly Candidate[] {
     const found: Candidate[] = []
     // Without an action, the line can also repeat the same state.
-    if (observation.action === null) for (const state of before) found.push(this.#compared(state, null, observation))
+    if (observation.action === null) for (const possible of before) found.push(this.#compared(possible, null, null, observation))
     let from = before
     for (let hidden = 0; hidden <= this.#hiddenSteps; hidden++) {
-      const following: State[] = []
-      for (const state of from) {
+      const following: Possible[] = []
+      for (const { state, violation } of from) {
         this.#steps(state, (next, action, isLogged) => {
-          if (isLogged(observation)) found.push(this.#compared(next, action, observation))
-          if (hidden < this.#hiddenSteps) following.push(next)
+          if (isLogged(observation)) found.push(this.#compared({ state: next, violation }, state, action, observation))
+          if (hidden < this.#hiddenSteps) following.push(this.#judged({ state: next, violation }, state))
         })
       }
       from = this.#distinct(following)
@@ -105,20 +133,25 @@ export class TraceChecker {
     return found
   }
 
-  #compared(state: State, action: string | null, { state: logged }: Observation): Candidate {
+  #compared({ state, violation }: Possible, from: State | null, action: string | null, { state: logged }: Observation): Candidate {
     const differences = this.#model.variables.flatMap((name, i) =>
       Object.hasOwn(logged, name) ? differencesBetween(name, logged[name], state[i] ?? false) : [],
     )
-    return { state, action, differences }
+    return { state, violation, from, action, differences }
   }
 
-  #initialStates(): readonly State[] {
+  #initialStates(): readonly Possible[] {
     const { program } = this.#model
+    this.#run(() => {
+      const outcome = checkAssumptions(this.#model, () => undefined)
+      if (outcome?._tag === "AssumptionViolated") throw new TlaError("evaluation", "this assumption is false", outcome.at)
+    })
     const found: State[] = []
     program.load(this.#model.variables.map(() => false))
     program.setEmit(() => found.push(this.#model.withoutLazyValues(program.next())))
     this.#run(program.generate.get("Init"))
-    return this.#distinct(found)
+    const { first, states } = this.#checks
+    return this.#distinct(found.map((state) => ({ state, violation: this.#violation([...states, ...first], state) })))
   }
 
   /** Calls `visit` with each successor, the text of its action, and a function that compares the action with an observation. */
@@ -154,8 +187,12 @@ export class TraceChecker {
     }
   }
 
-  #distinct(states: readonly State[]): readonly State[] {
-    const known = new Map(states.map((state) => [state.map((value) => this.#model.valueTable.encode(value)).join(" "), state]))
+  #distinct(states: readonly Possible[]): readonly Possible[] {
+    const known = new Map<string, Possible>()
+    for (const possible of states) {
+      const key = possible.state.map((value) => this.#model.valueTable.encode(value)).join(" ")
+      if (known.get(key)?.violation !== null) known.set(key, possible)
+    }
     if (known.size <= this.#maxStates) return [...known.values()]
     throw new TlaError(
       "limit",
@@ -165,21 +202,22 @@ export class TraceChecker {
     )
   }
 
-  /** An invariant that is false in every possible state. */
-  #violated(states: readonly State[]): string | null {
+  /** Applies the checks to the step from `from`, unless the behaviour has a violation already. */
+  #judged({ state, violation }: Possible, from: State | null): Possible {
+    if (violation !== null || from === null) return { state, violation }
+    this.#model.program.load(from)
+    return { state, violation: this.#violation([...this.#checks.states, ...this.#checks.steps], state) }
+  }
+
+  #violation(checks: readonly Check[], state: State): Violation | null {
     const { program } = this.#model
-    for (const check of this.#invariants) {
-      const isViolated = states.every((state) => {
-        program.loadNext(state)
-        try {
-          return !holds(this.#model, check)
-        } catch (error) {
-          throw program.explain(error)
-        }
-      })
-      if (isViolated) return Model.nameOf(check.name)
+    program.loadNext(state)
+    try {
+      const check = checks.find((one) => !holds(this.#model, one))
+      return check === undefined ? null : { check, state }
+    } catch (error) {
+      throw program.explain(error)
     }
-    return null
   }
 
   #rejection(before: State | null, observation: Observation, candidates: readonly Candidate[]): Rejection {

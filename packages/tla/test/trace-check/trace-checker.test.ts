@@ -86,3 +86,36 @@ describe("a trace", () => {
     await expect(follow([line])).rejects.toThrow(message)
   })
 })
+
+describe("the checks of the configuration", () => {
+  const counter = String.raw`VARIABLE x
+Init == x = 0
+Next == x' = (x + 1) % 3 \/ (x = 0 /\ x' = 2)
+Small == [](x < 2)
+Rises == [][x' >= x]_x
+StartsHigh == x > 0
+NotOne == x # 1
+NotTwo == x # 2
+Ends == <>(x = 2)`
+  const checkerOf = async (checks: string, hiddenSteps = 0, more = "") =>
+    (await specOf(`${counter}\n${more}`, `INIT Init NEXT Next ${checks}`)).traceChecker({ hiddenSteps })
+
+  it.each([
+    ["PROPERTY Small", 0, [{ x: 0 }, { x: 2 }], "Small"],
+    ["PROPERTY Rises", 0, [{ x: 0 }, { x: 2 }, { x: 0 }], "Rises"],
+    ["PROPERTY StartsHigh", 0, [{ x: 0 }], "StartsHigh"],
+    ["INVARIANT StartsHigh", 0, [{ action: "Next" }], "StartsHigh"],
+    ["INVARIANT NotTwo", 1, [{ x: 0 }, { x: 1 }, { x: 0 }], "NotTwo"],
+    // The program can have skipped 1.
+    ["INVARIANT NotOne", 1, [{ x: 0 }, { x: 2 }], undefined],
+  ])("%s with %i hidden steps in %j: %s is violated", async (checks, hiddenSteps, lines, name) => {
+    const checker = await checkerOf(checks, hiddenSteps)
+    expect(lines.map((line) => checker.next(line)?.invariant)).toEqual([...lines.slice(1).map(() => undefined), name])
+  })
+
+  it("include the assumptions, and no liveness", async () => {
+    const checker = await checkerOf("PROPERTY Ends Small", 0, "ASSUME 1 > 2")
+    expect(checker.uncheckedProperties).toEqual(["Ends"])
+    expect(() => checker.next({ x: 0 })).toThrow("this assumption is false")
+  })
+})
