@@ -44,10 +44,14 @@ for file in "$root/opt/bitnami/zookeeper/conf/zoo.cfg" "$root/etc/kafka/zookeepe
 done
 
 # Without a mount, /datalog is an anonymous volume, which has a random name and ends with its container. The logs then belong beside the snapshots,
-# unless the volume has some already. Logs in /data are newer than those of a volume that returns later.
+# unless the volume has some already.
+has_logs() { ls "$1/version-2" 2>/dev/null | grep -q '^log\.'; }
 case $ZOO_DATA_LOG_DIR in /datalog | "${ZOO_CONF_DIR%/conf}/datalog")
   if [ -f "$config" ] && grep -qxF -e "dataLogDir=$ZOO_DATA_LOG_DIR" "$config"; then :
-  elif ls "$ZOO_DATA_DIR/version-2" 2>/dev/null | grep -q '^log\.'; then export ZOO_DATA_LOG_DIR="$ZOO_DATA_DIR"
+  elif has_logs "$ZOO_DATA_DIR"; then
+    [ "${1-}" != zkServer.sh ] || [ "$ZOO_DATA_DIR" = "$ZOO_DATA_LOG_DIR" ] || ! has_logs "$ZOO_DATA_LOG_DIR" ||
+      refuse "$ZOO_DATA_DIR and $ZOO_DATA_LOG_DIR both contain transaction logs, as after a start without that mount; move the unwanted files version-2/log.* away"
+    export ZOO_DATA_LOG_DIR="$ZOO_DATA_DIR"
   elif [ -d "$ZOO_DATA_LOG_DIR/version-2" ] || grep -sF " $ZOO_DATA_LOG_DIR " /proc/self/mountinfo | grep -qvE '/[0-9a-f]{64}(/_data)? '; then :
   else export ZOO_DATA_LOG_DIR="$ZOO_DATA_DIR"
   fi

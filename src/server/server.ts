@@ -34,7 +34,7 @@ import { endingOf } from "./parts/ending.ts"
 import { type EndpointOptions, openEndpoints } from "./parts/endpoints.ts"
 import { backupMembersOf } from "./members/backup-members.ts"
 import { type ChangeWarnings, changeWarningsOf } from "./members/changes-by-restarts.ts"
-import { textOfTree, whyUnreadable } from "./members/members.ts"
+import { whyTreeIsUnreadable } from "./members/members.ts"
 import { isOwnHost } from "./members/own-host.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
@@ -227,7 +227,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   })
   const tree = (): Tree => database.state().tree
   tree().progress = progress
-  const unreadable = settings.reconfigEnabled ? whyUnreadable(textOfTree(tree()), settings) : undefined
+  const unreadable = settings.reconfigEnabled ? whyTreeIsUnreadable(tree(), settings) : undefined
   if (unreadable !== undefined) return yield* new DiskError({ message: `${settings.dataDir}: ${unreadable}` })
   const reconfiguration = reconfigurationOf({
     files: system.files,
@@ -247,6 +247,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
   const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)
+  if (commitRecord.recorded !== undefined) database.wasCommitted(commitRecord.recorded.zxid)
   const handOver = yield* openHandOver(settings.dataDir, inbox, log)
   const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 

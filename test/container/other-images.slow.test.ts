@@ -136,6 +136,11 @@ describe("the entrypoint", () => {
   it("does not choose between two folders with data, and does not ignore a zoo.cfg in Bitnami's folder", async () => {
     const both = withFolders([`${bitnami}/version-2`, "/data/version-2"])
     expect(await resultOf(both, "true")).toMatchObject({ code: 2, err: expect.stringContaining(`/data and ${bitnami} both contain data`) })
+    const logs = withFolders(["/data/version-2/log.1", "/datalog/version-2/log.1"])
+    expect(await resultOf(logs, "zkServer.sh", "version")).toMatchObject({
+      code: 2,
+      err: expect.stringContaining("both contain transaction logs"),
+    })
     const mounted = withFolders(["/opt/bitnami/zookeeper/conf"])
     writeFileSync(join(mounted.folder, "opt/bitnami/zookeeper/conf/zoo.cfg"), "")
     expect(await resultOf(mounted, "true")).toMatchObject({ code: 2, err: expect.stringContaining("mount it as /conf/zoo.cfg") })

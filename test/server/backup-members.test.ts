@@ -37,6 +37,13 @@ it.each<readonly [string, string, string, boolean, Volume["lines"], boolean | un
   expect(backupMembersOf(settingsOf(hosts, version)).judge(tree, { hasValidEpochs, lines })?.drops).toBe(drops)
 })
 
+it("members that cannot be read are dropped from a backup, and from no other volume", () => {
+  const unreadable = emptyTree()
+  setConfiguration(unreadable, Buffer.from("server.1=a:2888:3888;0\nversion=200000005"), zero, 0n)
+  const { judge } = backupMembersOf(settingsOf("xyz", "0"))
+  expect([false, true].map((hasValidEpochs) => judge(unreadable, { hasValidEpochs, lines: "of Apache" })?.drops)).toEqual([true, undefined])
+})
+
 it("only the version of a reconfiguration raises the next epoch", () => {
   const settings = [
     settingsOf("a", "400000002"),

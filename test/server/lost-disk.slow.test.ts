@@ -74,22 +74,26 @@ it("they continue without it on request, and it saves its tree when it returns",
   expect(saved.map((name) => readFileSync(join(folderOf(leader), name)).includes("/new"))).toEqual([true])
 })
 
-it("a killed leader keeps its committed writes when it returns to a quorum with a rolled-back volume", async () => {
-  const { servers, leader, victim, other, through, nodesOn, folderOf, root } = await started()
-  await servers.kill(other)
-  cpSync(folderOf(victim), join(root, "volume"), { recursive: true })
-  const { stat } = await through(leader, (client) => client.create("/new"))
-  const recorded = (): bigint => BigInt(readFileSync(join(folderOf(leader), "last-commit"), "utf8").split(" ")[0]!)
-  await expect.poll(recorded, patiently).toBeGreaterThanOrEqual(stat.czxid)
-  for (const id of [leader, victim]) await servers.kill(id)
-  rmSync(folderOf(victim), { recursive: true })
-  cpSync(join(root, "volume"), folderOf(victim), { recursive: true })
-  await Promise.all([servers.start(victim), servers.start(other)])
-  await servers.start(leader)
-  expect(await nodesOn(leader)).toEqual(["old"])
-  const saved = readdirSync(folderOf(leader)).filter((name) => name.startsWith("discarded-snapshot."))
-  expect(saved.map((name) => readFileSync(join(folderOf(leader), name)).includes("/new"))).toEqual([true])
-})
+it.each([[["old"]], [["later", "old"]]])(
+  "a killed leader keeps its commits when it returns to a rolled-back quorum with %j",
+  async (nodes) => {
+    const { servers, leader, victim, other, through, nodesOn, folderOf, root } = await started()
+    await servers.kill(other)
+    cpSync(folderOf(victim), join(root, "volume"), { recursive: true })
+    const { stat } = await through(leader, (client) => client.create("/new"))
+    const recorded = (): bigint => BigInt(readFileSync(join(folderOf(leader), "last-commit"), "utf8").split(" ")[0]!)
+    await expect.poll(recorded, patiently).toBeGreaterThanOrEqual(stat.czxid)
+    for (const id of [leader, victim]) await servers.kill(id)
+    rmSync(folderOf(victim), { recursive: true })
+    cpSync(join(root, "volume"), folderOf(victim), { recursive: true })
+    await Promise.all([servers.start(victim), servers.start(other)])
+    if (nodes.includes("later")) await through(victim, (client) => client.create("/later"))
+    await servers.start(leader)
+    expect(await nodesOn(leader)).toEqual(nodes)
+    const saved = readdirSync(folderOf(leader)).filter((name) => name.startsWith("discarded-snapshot."))
+    expect(saved.map((name) => readFileSync(join(folderOf(leader), name)).includes("/new"))).toEqual([true])
+  },
+)
 
 it("a follower with a flipped byte repairs itself, keeps the damaged log, and counts again", async () => {
   const { servers, leader, victim, nodesOn, folderOf } = await started()

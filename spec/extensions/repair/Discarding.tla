@@ -44,7 +44,9 @@ SeemsSkipped(from, to) == to >= from + SkippedEpochs \div 2
 WasLeftOut(v) == v.current > 0 /\ v.last > 0 /\ SeemsSkipped(v.current, v.epoch)
 
 \* Apache's leader can take back its own last commits, and then sends them again.
-LosesKnownCommit(v, kept) == kept < v.known.zxid /\ (v.known.epoch # v.epoch \/ v.known.leader # v.leader)
+\* It also labels a snapshot with the marker of its epoch, which is no transaction.
+LosesKnownCommit(v, kept) ==
+    kept < v.known.zxid /\ v.known.zxid % 10 # 0 /\ (v.known.epoch # v.epoch \/ v.known.leader # v.leader)
 
 MustSave(v, kept) == LosesKnownCommit(v, kept) \/ WasLeftOut(v)
 -----------------------------------------------------------------------------
@@ -119,6 +121,10 @@ Packets ==
     {Last(term.history), Last(log \cap term.history)} \cup
         IF known.epoch = term.epoch /\ known.leader = term.leader THEN term.history ELSE {}
 
+\* The last zxid of a synchronized learner. Assumption: no rollback follows a marker, because
+\* only a comparison of the trees would show its loss.
+Labels == {Last(term.history)} \cup IF work # "past" \/ Last(term.history) > 10 * term.epoch THEN {} ELSE {10 * term.epoch}
+
 Synchronize(kept) ==
     LET v == [current |-> current, known |-> known, last |-> Last(log), epoch |-> term.epoch, leader |-> term.leader]
     IN  /\ outcome' = [isLoss   |-> (log \cap committed) \ term.history # {},
@@ -127,7 +133,7 @@ Synchronize(kept) ==
         /\ current' = term.epoch /\ log' = term.history /\ isConnected' = TRUE
         /\ work' = IF work = "unseen" THEN "past" ELSE work
         \* An outdated record could name a commit that this step removes, and cause a second alarm.
-        /\ recorded' = [zxid |-> Last(term.history), epoch |-> term.epoch, leader |-> term.leader]
+        /\ \E z \in Labels : recorded' = [zxid |-> z, epoch |-> term.epoch, leader |-> term.leader]
         /\ UNCHANGED <<term, known, committed, elections>>
 
 Next ==

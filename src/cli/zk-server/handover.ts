@@ -1,5 +1,5 @@
 /** The command `zoocheck server hand-over`, which lets a running leader pass its role to a follower. */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, renameSync, rmSync, statSync, utimes, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { parseSrvr } from "../../server/administration/srvr.ts"
@@ -11,6 +11,26 @@ import type { CommandContext } from "./control.ts"
 const doneWithinMs = 30_000
 
 const lookEveryMs = 50
+
+/** A running command renews its lock well within this time, in ms, so a killed one delays the next only briefly. */
+const lockLastsMs = 2000
+
+/** Returns the function that releases the lock; undefined if another command has it. Two commands would take each other's answer. */
+const tryLock = (file: string): (() => void) | undefined => {
+  const stat = statSync(file, { throwIfNoEntry: false })
+  if (stat !== undefined && Math.abs(Date.now() - stat.mtimeMs) >= lockLastsMs) rmSync(file, { force: true })
+  try {
+    writeFileSync(file, "", { flag: "wx" })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return undefined
+    throw error
+  }
+  const timer = setInterval(() => utimes(file, new Date(), new Date(), () => undefined), lockLastsMs / 8)
+  return () => {
+    clearInterval(timer)
+    rmSync(file, { force: true })
+  }
+}
 
 /** The server can remove the file at any time. */
 const textOf = (file: string): string | undefined => {
@@ -26,8 +46,9 @@ export const requestHandOver = async (
   file: string,
   to: number | undefined,
   ask: () => Promise<string>,
-  { out, err }: CommandContext,
+  context: CommandContext,
 ): Promise<number> => {
+  const { out, err } = context
   const fail = (line: string): number => {
     err(`${line}\n`)
     return 1
@@ -44,12 +65,16 @@ export const requestHandOver = async (
   const folders = readDataFolders(file, nodeSystem)
   if ("wrong" in folders) return fail(`${file}: ${folders.wrong}`)
   const [request, refusal] = [join(folders.dataDir, handOverFile), join(folders.dataDir, refusalFile)]
+  let unlock: (() => void) | undefined
   try {
+    unlock = tryLock(`${request}.lock`)
+    if (unlock === undefined) return sleep(lookEveryMs).then(() => requestHandOver(file, to, ask, context))
     rmSync(refusal, { force: true })
     // An empty file is a request, too, so the leader must not find this one before it is complete.
     writeFileSync(`${request}.tmp`, `${to ?? ""}\n`)
     renameSync(`${request}.tmp`, request)
   } catch (error) {
+    unlock?.()
     return fail(`${(error as Error).message}; run this command as the user that runs the server`)
   }
   let epoch = before.zxid?.epoch ?? Infinity
@@ -73,5 +98,6 @@ export const requestHandOver = async (
     return fail(`this server does not follow another one after ${doneWithinMs / 1000} s; check its status and its log`)
   } finally {
     for (const left of [request, refusal]) rmSync(left, { force: true })
+    unlock()
   }
 }

@@ -122,6 +122,8 @@ export type Database = {
   readonly deliver: (txn: Txn, isCommitted: boolean) => Applied
   /** Must be called when the server begins to lead or follow in an established epoch, or to run standalone. All transactions in the tree are then committed. */
   readonly established: () => void
+  /** Notes the last commit that an earlier process has recorded. */
+  readonly wasCommitted: (zxid: Zxid.Zxid) => void
   /** Adds a task to the queue. */
   readonly submit: (task: DiskTask | RepairTask) => void
   /**
@@ -216,6 +218,7 @@ export const openDatabase = async ({ waits = fileWaits(), ...options }: Database
     },
     deliver: history.deliver,
     established: history.established,
+    wasCommitted: history.wasCommitted,
     submit: queue.submit,
     purge: (retained) =>
       !queue.isRunning() || repair.hasDamagedFiles()

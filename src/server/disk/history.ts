@@ -29,7 +29,7 @@ import { FilesRefused, type RecoveredFiles } from "./recovered-files.ts"
 import type { Snapshots } from "./snapshots.ts"
 import { bytesOf, type TransactionLog } from "./transaction-log.ts"
 
-export type History = Pick<Database, "state" | "hasAlwaysBeenEmpty" | "deliver" | "established"> & {
+export type History = Pick<Database, "state" | "hasAlwaysBeenEmpty" | "deliver" | "established" | "wasCommitted"> & {
   /** The zxid of the last snapshot that the server has loaded or written. */
   readonly lastSnapshot: () => Zxid.Zxid | undefined
   /** Must be called when a periodic snapshot is complete. */
@@ -173,6 +173,7 @@ export const historyOf = (
       keeper.committed(lastZxid(state.tree))
       snapshots.committed()
     },
+    wasCommitted: keeper.committed,
     lastSnapshot: () => lastSnapshot,
     snapshotTaken: (label) => {
       lastSnapshot = label

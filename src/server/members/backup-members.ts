@@ -9,7 +9,7 @@ import { isInitial } from "../../protocol/zookeeper/reconfiguration/membership.t
 import type { ServerConfig } from "../config/load.ts"
 import { configurationText, type Membership } from "../config/membership.ts"
 import type { BackupMembers, Volume } from "../disk/restoring.ts"
-import { membershipOfTree } from "./members.ts"
+import { membershipOfTree, whyTreeIsUnreadable } from "./members.ts"
 
 type Settings = ServerConfig["settings"]
 
@@ -35,15 +35,19 @@ export const backupMembersOf = (settings: Settings): BackupMembers => ({
   areGenerated: !isInitial(settings),
   judge: (tree, volume) => {
     const stored = membershipOfTree(tree)
+    const isBackup = !volume.hasValidEpochs && volume.lines !== "same"
+    // With zoocheck's records, it can still be the server's own volume. A single voter would then lead beside its ensemble.
+    const mayDrop = volume.lines === "of Apache" || votersOf(settings.ensemble).length > 1
+    const dropping = (members: string) => ({
+      drops: true,
+      text: `the data looks like a restored backup, so this server takes its members from ${settings.file}, and ignores those in the data: ${members}`,
+    })
+    if (isBackup && mayDrop && settings.reconfigEnabled && whyTreeIsUnreadable(tree, settings) !== undefined)
+      return dropping("they cannot be read")
     if (stored === undefined || isInitial(stored) || configurationText(stored) === configurationText(settings)) return undefined
     const members = stored.servers.map(({ id, host }) => `${id} at ${host}`).join(", ")
     const isElsewhere = !addressesOf(stored).some((address) => addressesOf(settings).includes(address))
-    const looksRestored = (!volume.hasValidEpochs && volume.lines !== "same") || (isElsewhere && isForeign(settings, stored, volume))
-    // With zoocheck's records, it can still be the server's own volume. A single voter would then lead beside its ensemble.
-    if (looksRestored && (volume.lines === "of Apache" || votersOf(settings.ensemble).length > 1)) {
-      const text = `the data looks like a restored backup, so this server takes its members from ${settings.file}, and ignores those in the data: ${members}`
-      return { drops: true, text }
-    }
+    if (mayDrop && (isBackup || (isElsewhere && isForeign(settings, stored, volume)))) return dropping(members)
     const isUsed = settings.reconfigEnabled && (isInitial(settings) || stored.version >= settings.version)
     if (!isElsewhere || !isUsed || (volume.lines === "same" && volume.hasValidEpochs)) return undefined
     const remedy = "if the data is a copy from other machines, stop this server, and keep only the files snapshot.* and log.* in version-2"

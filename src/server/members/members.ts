@@ -67,9 +67,15 @@ export const membershipAfter = (txn: Txn): Membership | undefined => {
 }
 
 /** The data of the node `/zookeeper/config`; empty if it does not exist. */
-export const textOfTree = (tree: Tree): string => {
+const textOfTree = (tree: Tree): string => {
   const row = findText(tree, configPath)
   return row === Row.none ? "" : Buffer.from(dataView(tree, row) ?? []).toString()
+}
+
+/** `whyUnreadable` for the tree. A reconfiguration gives the node the data version -1. A text from a client's setData changes no members. */
+export const whyTreeIsUnreadable = (tree: Tree, known: Pick<Membership, "version">): string | undefined => {
+  const row = findText(tree, configPath)
+  return row !== Row.none && tree.table.rows[row + Row.version] === -1 ? whyUnreadable(textOfTree(tree), known) : undefined
 }
 
 /** The members in the tree; undefined if it has none, or invalid ones. */

@@ -267,7 +267,7 @@ const tailMsMax = 60_000
 export type Knowledge = {
   /** The last transaction, or the zxid of the snapshot if no transaction follows it. */
   readonly last: Zxid.Zxid
-  /** The last transaction that this process has seen committed. */
+  /** The last transaction that this server knows as committed. */
   readonly committed: Zxid.Zxid
   /** The end of the data that the server has found without valid epoch files, as in a restored backup. */
   readonly restored: Zxid.Zxid

@@ -1,5 +1,5 @@
 /** Tests the verdict of `hand-over` for sequences of answers to `srvr`. */
-import { rmSync, writeFileSync } from "node:fs"
+import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { requestHandOver } from "../../../src/cli/zk-server/handover.ts"
@@ -47,4 +47,19 @@ it("waits for the server's answer, and fails if another server has won", async (
 
 it("fails if the leader has lost its role before it has read the request", async () => {
   expect(await outcomeOf("leader 0x100000005", "follower 0x200000000")).toMatchObject({ code: 1 })
+})
+
+it("waits for a command that runs already", async () => {
+  const dataDir = newFolder()
+  const file = join(dataDir, "zoo.cfg")
+  writeFileSync(file, `dataDir=${dataDir}\nclientPort=2181\n`)
+  let [mode, asked] = ["leader", 0]
+  const ask = async (): Promise<string> => `Zxid: 0x100000001\nMode: ${mode}\n`
+  const context = { out: () => undefined, err: () => undefined, environment: {} }
+  const commands = [requestHandOver(file, 2, ask, context), requestHandOver(file, 3, () => ((asked += 1), ask()), context)]
+  await expect.poll(() => asked, { timeout: 20_000 }).toBeGreaterThan(1)
+  expect(readFileSync(join(dataDir, handOverFile), "utf8")).toBe("2\n")
+  rmSync(join(dataDir, handOverFile))
+  mode = "follower"
+  expect(await Promise.all(commands)).toEqual([0, 1])
 })

@@ -11,7 +11,7 @@ const situations = combinations({
   current: [0, 2],
   last: [at(0, 0), at(2, 5)],
   epoch: [2, 3, 501, 502, 1002],
-  knownCommit: [undefined, ...combinations({ zxid: [at(2, 4)], epoch: [2, 3], leader: [2, 3] })],
+  knownCommit: [undefined, ...combinations({ zxid: [at(2, 4), at(3, 0)], epoch: [2, 3], leader: [2, 3] })],
   kept: [at(2, 3), at(2, 4), at(2, 6)],
   _tag: ["TRUNC", "SNAP"],
 })

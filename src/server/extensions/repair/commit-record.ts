@@ -42,6 +42,7 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
   const file = join(folder, name)
   // The record is only a precaution. The log and the snapshots report a failing disk.
   let written = yield* Effect.promise(() => promises.readFile(file, "utf8").catch(() => textOf(undefined)))
+  written = written.slice(0, textOf(undefined).length)
   const recorded = commitIn(written, recovered)
 
   const renew = async (): Promise<void> => {
