@@ -1,7 +1,7 @@
 /** The decisions that module PartitionsContract judges. This file only finds the steps in which a server takes them. */
 import { mustAsk } from "../../../../src/protocol/extensions/bootstrap/bootstrap.ts"
 import { usesVotes } from "../../../../src/protocol/extensions/heartbeats/electing.ts"
-import { isUnderRepair } from "../../../../src/protocol/extensions/repair/state.ts"
+import { isPossiblyNew, isUnderRepair } from "../../../../src/protocol/extensions/repair/state.ts"
 import type { Notification } from "../../../../src/protocol/zookeeper/election/notification.ts"
 import type { State, Step } from "../../../../src/protocol/server/state.ts"
 import { type Decision, decisionOf } from "../contract.ts"
@@ -62,9 +62,11 @@ const rolesHaveGrounds: Property = {
         allows(course, state.nominee?.isChecked === false ? "Waits" : "Looks", state)
       )
     return moves.every(({ action, state: taken }, at) => {
-      const { zab, election, members, nominee } = moves[at - 1]?.state ?? before
+      const { zab, election, members, nominee, repair } = moves[at - 1]?.state ?? before
       if (election.state !== "LOOKING" || taken.election.state === "LOOKING" || taken.isAppointed) return true
-      const looking = { ...taken, zab, election, members }
+      // A new server that is a quorum alone promises its epoch in this move, and so ends its doubts after the decision.
+      const wasNew = isPossiblyNew(repair) && taken.zab.epoch !== 0
+      const looking = { ...taken, zab, election, members, ...(wasNew && { repair }) }
       if (action !== "Appoint") return allows(course, "CountsVotes", looking)
       const { leader } = taken.election.vote
       const mayHaveWaited = leader !== election.settings.self || nominee?.isChecked === true || endsOfWait.has(input?._tag)
