@@ -128,12 +128,11 @@ describe("a lock below a node without free sequence numbers", () => {
   /** A client whose sequential nodes get the numbers that Apache's servers would give. */
   const numbered = (client: Client, next: () => number): Client => ({
     ...client,
-    create: ((path, data, options) =>
-      client.create(options?.sequential ? path + next() : path, data, { ...options, sequential: false })) as Client["create"],
-    multi: ((parts) =>
+    create: (path, data, options) => client.create(options?.sequential ? path + next() : path, data, { ...options, sequential: false }),
+    multi: (parts) =>
       client.multi(
         parts.map((one) => (one._tag === "create" && one.sequential ? { ...one, path: one.path + next(), sequential: false } : one)),
-      )) as Client["multi"],
+      ),
   })
 
   it.each<[string, (client: Client) => Promise<unknown>]>([

@@ -112,6 +112,22 @@ export type Terms = {
   readonly loses: (leader: ServerId, learner: ServerId | undefined) => () => void
 }
 
+const newTerm = (leader: ServerId, epoch: number, isOlder: boolean): Term => ({
+  leader,
+  epoch,
+  promised: new Set(),
+  fillers: new Set(),
+  adopted: new Set(),
+  acknowledged: new Map(),
+  early: new Map(),
+  announced: new Map(),
+  reported: 0,
+  initial: Number.POSITIVE_INFINITY,
+  committed: 0,
+  isEstablished: false,
+  isOlder,
+})
+
 /** Creates the facts about an ensemble that was not observed yet. */
 export const termsOf = (options: TermsOptions): Terms => {
   const { isObserved, accepts, onLeader } = options
@@ -179,21 +195,7 @@ export const termsOf = (options: TermsOptions): Terms => {
       const { introduced, unobserved } = learnersOf(leader)
       // A leader has closed its earlier connections before it leads again.
       for (const one of unobserved) if (one.isClosed) unobserved.delete(one)
-      const term: Term = {
-        leader,
-        epoch,
-        promised: new Set(),
-        fillers: new Set(),
-        adopted: new Set(),
-        acknowledged: new Map(),
-        early: new Map(),
-        announced: new Map(),
-        reported: 0,
-        initial: Number.POSITIVE_INFINITY,
-        committed: 0,
-        isEstablished: false,
-        isOlder: [...introduced.values()].includes(epoch),
-      }
+      const term = newTerm(leader, epoch, [...introduced.values()].includes(epoch))
       terms.set(key, term)
       const own = disks.proposes(leader, epoch)
       const has = (server: ServerId): boolean => (introduced.get(server) ?? epoch) < epoch

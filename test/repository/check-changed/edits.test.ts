@@ -64,7 +64,7 @@ it("a deleted module has users that the compiler does not see", () => {
   const texts = new Map([
     ["src/a/thread.ts", 'new Worker(new URL("./program.ts", import.meta.url))'],
     ["src/b/thread.ts", 'new URL("program.ts", import.meta.url)'],
-    ["package.json", '"start": "node src/a/program.ts"'],
+    ["package.json", '"work": "node src/a/program.ts"'],
     ["docs/a.md", "src/a/program.ts"],
   ])
   expect(usersOf("src/a/program.ts", texts)).toEqual(["src/a/thread.ts", "package.json"])

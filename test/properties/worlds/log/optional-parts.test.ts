@@ -162,7 +162,8 @@ describe("Progress", () => {
   it("accepts a transfer to another server if the first target leads already", () => {
     const first = worldOf(
       (input, earlier) => {
-        if ("value" in input) return [deliver(input.value)]
+        if ("message" in input) return [deliver(Number(input.message))]
+        if ("value" in input) return [1, 2, 3].map((to) => ({ _tag: "Send", to, message: `${input.value}` }))
         const isServer3 = earlier.every(({ _tag }) => _tag !== "Compact")
         const leads = input._tag === "Compact" || ("leader" in input && input.leader === 3 && isServer3)
         return leads ? [{ _tag: "Lead", epoch: earlier.length }] : []
