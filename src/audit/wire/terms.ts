@@ -96,7 +96,7 @@ export type Terms = {
   readonly establishes: (term: Term) => Problem | undefined
   /** The leader commits a transaction. */
   readonly commits: (term: Term, zxid: number) => Problem | undefined
-  /** A transaction between these two that is known to be committed. */
+  /** A transaction between these two that is known to be committed. There is none if the loss of commits is accepted. */
   readonly committedBetween: (after: number, before: number) => number | undefined
   /** The reasons why the traffic has not exercised the rules about quorums and transactions. */
   readonly unexercised: () => readonly string[]
@@ -244,7 +244,8 @@ export const termsOf = (options: TermsOptions): Terms => {
       committed.set(epochOf(zxid), Math.max(zxid, committed.get(epochOf(zxid)) ?? 0))
       return undefined
     },
-    committedBetween: (after, before) => [...committed.values()].find((zxid) => after < zxid && zxid < before),
+    committedBetween: (after, before) =>
+      accepts?.has("committed-kept") === true ? undefined : [...committed.values()].find((zxid) => after < zxid && zxid < before),
     unexercised: () => [
       ...(hasCommitted ? [] : ["no leader has committed a new transaction; let a client write while the traffic is observed"]),
       ...[...terms.values()].flatMap(({ leader, epoch, isOlder, isEstablished }) =>

@@ -77,9 +77,10 @@ it("works below a root that needs a login", async () => {
   const given = { target, root: "/own", area: "permissions,quotas", conversations: 0 }
   expect(await runCommand(given)).toEqual({ code: 2, text: expect.stringContaining("NoAuth. Use --auth") })
   expect(await runCommand({ ...given, auth: ["ann:secret"] })).toEqual({
-    code: 0,
-    text: expect.stringMatching(/skipped: permissions\/auth, [^]*skipped: quotas\/usage, /),
+    code: 2,
+    text: expect.stringMatching(/skipped: permissions\/auth, [^]*all cases of the selected area quotas were skipped/),
   })
+  expect(await runCommand({ ...given, area: "permissions", auth: ["ann:secret"] })).toMatchObject({ code: 0 })
   await client.delete("/own")
 })
 

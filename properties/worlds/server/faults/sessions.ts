@@ -211,9 +211,11 @@ const deadClients = async (scene: Scene): Promise<void> => {
     for (; ; await sleep(10)) {
       const changes = ensemble.events
         .slice(firstEvent)
-        .filter(({ server, _tag }) => server === victim.id && (_tag === "Disconnected" || _tag === "Established"))
-      const returnAt = changes.findLastIndex(({ _tag }) => _tag === "Established")
+        .filter(({ server, _tag }) => server === victim.id && ["Disconnected", "Synchronizes", "Established"].includes(_tag))
+      // A learner whose role ends during its synchronization is never established, but can still report its sessions.
+      const returnAt = changes.findLastIndex(({ _tag }) => _tag !== "Disconnected")
       const left = changes[returnAt + 1]
+      if (changes.at(-1)?._tag === "Synchronizes") continue
       const sinceMs = (left ?? changes[returnAt])?.atMs ?? diedAtMs
       if (performance.now() - sinceMs >= (left === undefined ? 0.7 * tickMs + 3 * delayMs : awayMs)) return sinceMs
     }
