@@ -182,6 +182,9 @@ const outputsAreInOrder: Property = {
 const isRoutine = (output: Output, { state, input }: Step, leader: number): boolean => {
   if (output._tag === "Zab")
     return output.output._tag === "Send" && output.output.packet._tag === "PING" && output.output.packet.zxid.epoch >= 0
+  // Two learners can have missed each other at their start.
+  if (output._tag === "Call")
+    return input?._tag === "Beat" && (state.heartbeats?.beats ?? 0) % 10 === 0 && state.peers[output.peer]?.connection !== "open"
   if (output._tag !== "Heartbeat") return false
   const leads = state.zab.role === "LEADING"
   if (input?._tag === "HeartbeatReceived") return !leads && input.from === leader && output.to === leader && !output.heartbeat.asks
