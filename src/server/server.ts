@@ -243,7 +243,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
     },
   })
   // An operator who replaces the data after this stop has the members only in these files. A hung disk must not keep the process.
-  yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000), Effect.interruptible))
+  yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000)))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
   const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)

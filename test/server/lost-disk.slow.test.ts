@@ -95,6 +95,13 @@ it.each([[["old"]], [["later", "old"]]])(
   },
 )
 
+it("a stop waits for the record of the last commit", async () => {
+  const { servers, leader, through, folderOf } = await started()
+  const { stat } = await through(leader, (client) => client.create("/new"))
+  await servers.stop(leader)
+  expect(BigInt(readFileSync(join(folderOf(leader), "last-commit"), "utf8").split(" ")[0]!)).toBeGreaterThanOrEqual(stat.czxid)
+})
+
 it("a follower with a flipped byte repairs itself, keeps the damaged log, and counts again", async () => {
   const { servers, leader, victim, nodesOn, folderOf } = await started()
   await servers.kill(victim)

@@ -62,7 +62,7 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
   yield* Effect.addFinalizer(() => {
     clock.clearInterval(timer)
     // A running renewal has an earlier commit.
-    return Effect.promise(() => renewOnce().then(renewOnce)).pipe(Effect.timeoutOption(closingMs), Effect.interruptible)
+    return Effect.promise(() => renewOnce().then(renewOnce)).pipe(Effect.timeoutOption(closingMs))
   })
   return { recorded, renew: () => void renewOnce() }
 })
