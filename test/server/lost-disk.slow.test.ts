@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { expect, it, onTestFinished } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { connect } from "../../src/client/index.ts"
 import { ensemble } from "../../src/testing/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
@@ -96,9 +96,12 @@ it.each([[["old"]], [["later", "old"]]])(
 )
 
 it("a stop waits for the record of the last commit", async () => {
-  const { servers, leader, through, folderOf } = await started()
+  const { leader, through, folderOf } = await started()
   const { stat } = await through(leader, (client) => client.create("/new"))
-  await servers.stop(leader)
+  const pid = Number.parseInt(readFileSync(join(folderOf(leader), "zoocheck.pid"), "utf8"), 10)
+  expect(pid).not.toBe(process.pid)
+  process.kill(pid, "SIGTERM")
+  await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"), patiently)
   expect(BigInt(readFileSync(join(folderOf(leader), "last-commit"), "utf8").split(" ")[0]!)).toBeGreaterThanOrEqual(stat.czxid)
 })
 
