@@ -1,4 +1,5 @@
 /** The duties of the state machine towards its process: answers to its requests, and outputs in their order. */
+import { hasAnnounced } from "../../../../src/protocol/extensions/heartbeats/links.ts"
 import { isVoter } from "../../../../src/base/ensemble.ts"
 import * as Zxid from "../../../../src/base/zxid.ts"
 import type { Output, Step } from "../../../../src/protocol/server/state.ts"
@@ -184,7 +185,12 @@ const isRoutine = (output: Output, { state, input }: Step, leader: number): bool
     return output.output._tag === "Send" && output.output.packet._tag === "PING" && output.output.packet.zxid.epoch >= 0
   // Two learners can have missed each other at their start.
   if (output._tag === "Call")
-    return input?._tag === "Beat" && (state.heartbeats?.beats ?? 0) % 10 === 0 && state.peers[output.peer]?.connection !== "open"
+    return (
+      input?._tag === "Beat" &&
+      (state.heartbeats?.beats ?? 0) % 10 === 0 &&
+      state.peers[output.peer]?.connection !== "open" &&
+      hasAnnounced(state, output.peer) === undefined
+    )
   if (output._tag !== "Heartbeat") return false
   const leads = state.zab.role === "LEADING"
   if (input?._tag === "HeartbeatReceived") return !leads && input.from === leader && output.to === leader && !output.heartbeat.asks
