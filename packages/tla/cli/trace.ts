@@ -25,7 +25,8 @@ string or a model value. Variables, keys and parameters that a line lacks can ha
   --hidden NUMBER   allows this many steps between two lines that the program does not log; the default is 0
   --json            prints the result as one JSON object
 
-Exit codes: 0 the specification allows the trace, 12 it does not, 1 a line cannot be read.
+Exit codes: 0 the specification allows the trace, 12 it does not or a check is violated,
+1 a line cannot be read, or no line names an action or a variable.
 `
 
 type TraceArguments = {

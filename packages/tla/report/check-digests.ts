@@ -17,7 +17,7 @@ type Loaded = Pick<Model, "spec" | "config">
 const referenceIn = ({ spec }: Loaded, name: string, module: string | null = null): Reference | undefined =>
   (module === null ? spec.root : spec.modules.get(module))?.entries.get(name)?.reference
 
-/** What gives the names in a body their meaning: the parameters in their order, and the bounds of a function. */
+/** The parameters in their order, and the bounds of a function. An edit of them changes the meaning of an unchanged body. */
 const headerOf = (symbol: Symbol | undefined): readonly unknown[] =>
   symbol?.kind === "definition" ? [...namesOf(symbol.params), ...(symbol.body?.kind === "function" ? symbol.body.bounds : [])] : []
 
