@@ -85,7 +85,8 @@ MayFill(v, voters) ==
 \* A script that knows only ZooKeeper's files leaves the records of later logs behind, so each loss looks certain.
 LooksRestored(v) == \A s, t \in DOMAIN v : v[s].isBackup /\ v[s].history = v[t].history
 
-NobodyIsMissing(v, voters) == voters \subseteq DOMAIN v
+\* The own list can be outdated, so the records of the others count, too.
+NobodyIsMissing(v, voters) == (voters \cup UNION {v[t].voters : t \in InState(v, {"intact", "unproven"})}) \subseteq DOMAIN v
 
 NothingIsHidden(v) == LooksRestored(v) \/ \A t \in DOMAIN v : ~v[t].isCertain
 
@@ -128,7 +129,7 @@ Init ==
     /\ hasDropped = FALSE
 
 FilesAfter(fault, s) ==
-    CASE fault = "emptied"   -> {Lost(0, FALSE)}
+    CASE fault \in {"emptied", "recreated"} -> {Lost(0, FALSE)}
       [] fault = "restored"  -> {Lost(h, isCertain) : h \in 1..Kept(s), isCertain \in BOOLEAN}
       [] fault = "damaged"   -> {Lost(0, TRUE)}
       [] fault = "unmounted" -> {Lost(h, TRUE) : h \in 1..Kept(s)}
@@ -136,11 +137,14 @@ FilesAfter(fault, s) ==
       [] fault = "installed" -> {[Intact(Foreign, MaxWrites + 1, LastVoters) EXCEPT !.isEmpty = TRUE]}
 
 \* Assumptions: at most one volume is foreign, and it is attached before any server gives up.
+\* A recreated container has the first list again. That happens only after all servers have recorded the last one.
 \* Files that all look like the same backup hide nothing.
 LoseFiles(s, fault) ==
     /\ faults < MaxFaults
     /\ faults' = faults + 1
     /\ fault \in {"swapped", "installed"} => \A t \in Server : files[t].state # "unproven"
+    /\ fault = "recreated" => \A t \in Server : files[t].voters = LastVoters
+    /\ configured' = [configured EXCEPT ![s] = IF fault = "recreated" THEN FirstVoters ELSE @]
     /\ \E new \in FilesAfter(fault, s) : files' = [files EXCEPT ![s] = new]
     /\ hidden' = [hidden EXCEPT ![s] = IF fault \in {"damaged", "unmounted"} THEN Kept(s) ELSE 0]
     /\ atLeast' = [atLeast EXCEPT ![s] = 0]
@@ -148,7 +152,7 @@ LoseFiles(s, fault) ==
     /\ Cardinality({t \in Server : files'[t].id = Foreign}) <= 1
     /\ \/ \E t \in Server : ~files'[t].isBackup \/ files'[t].history # files'[s].history
        \/ \A t \in Server : hidden'[t] <= files'[t].history
-    /\ UNCHANGED <<configured, hasDropped>>
+    /\ UNCHANGED hasDropped
 
 \* Servers that stay voters are alike, so they restart in the order of their ids.
 Reconfigure(s) ==

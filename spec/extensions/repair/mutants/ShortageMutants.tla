@@ -17,6 +17,9 @@ ForgetsWithQuorum(own, reports) == IsMajority({t \in DOMAIN reports : HasChanged
 \* For NobodyIsMissing: a server gives up as soon as a quorum is present.
 GivesUpWithQuorum(v, voters) == IsMajority(DOMAIN v, voters)
 
+\* For NobodyIsMissing: only the own list counts.
+TrustsOwnList(v, voters) == voters \subseteq DOMAIN v
+
 \* For NothingIsHidden: a server gives up damaged files without an operator.
 GivesUpDamaged(v) == TRUE
 
