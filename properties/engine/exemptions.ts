@@ -25,8 +25,8 @@ export const exemptions = {
     run: "timed/exempt-BackupRestored.json",
   },
   EmptiedSeemsNew: {
-    reason: "An emptied server that hears only the first votes of its ensemble skips its repair. The history begins again as above",
-    limit: ["acknowledged-writes-can-be-lost", "before all others have joined the first leader"],
+    reason: "A server that is emptied during the first election of its ensemble skips its repair. The history begins again as above",
+    limit: ["acknowledged-writes-can-be-lost", "during the very first election"],
     run: "timed/exempt-EmptiedSeemsNew.json",
   },
   TooFewIntact: {

@@ -2,6 +2,7 @@
 import { standing } from "../protocol/zookeeper/election/election.ts"
 import type { Host } from "../protocol/server/executor.ts"
 import type { ExtendedService } from "../service/extensions/extended-service.ts"
+import { comparisonsOf } from "../store/storage/replica.ts"
 import type { ServerConfig } from "./config/load.ts"
 import type { Database } from "./disk/database.ts"
 import type { Inbox } from "./inputs/inbox.ts"
@@ -40,7 +41,12 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
     setTimer: timers.setTimer,
     stopTimer: timers.stopTimer,
     notify: electionPort.send,
-    sendHeartbeat: (to, heartbeat) => electionPort.sendHeartbeat(to, { ...heartbeat, isEmpty: database.hasAlwaysBeenEmpty() }),
+    sendHeartbeat: (to, heartbeat) =>
+      electionPort.sendHeartbeat(to, {
+        ...heartbeat,
+        isEmpty: database.hasAlwaysBeenEmpty(),
+        comparisons: comparisonsOf(database.state()),
+      }),
     call: electionPort.call,
     disconnect: (wasEstablished) => {
       if (wasEstablished) electionPort.lookingAgain()

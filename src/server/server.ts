@@ -12,6 +12,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
+import { votersOf } from "../base/ensemble.ts"
 import { type Progress, unreported } from "../base/progress.ts"
 import { isLeftOut } from "../protocol/extensions/heartbeats/reach.ts"
 import { earlyCommitOf } from "../protocol/extensions/early-commit/early-commit.ts"
@@ -39,10 +40,11 @@ import { isOwnHost } from "./members/own-host.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
-import { DiskError, openFiles } from "./parts/files.ts"
+import { DiskError, hasInitialize, openFiles } from "./parts/files.ts"
 import { foldersOf } from "./disk/folders.ts"
 import { openCommitRecord } from "./extensions/repair/commit-record.ts"
 import { openHandOver } from "./extensions/handover/handover.ts"
+import { undoneEpochOf } from "./extensions/identity/undone-epochs.ts"
 import { hostOf } from "./host.ts"
 import { type Inbox, newInbox } from "./inputs/inbox.ts"
 import type { Log } from "./log/log.ts"
@@ -202,6 +204,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   const eventLog = eventLogOf(log, config, clock, roleConflicts)
 
   // The data, the members that it names, and the files with an operator's requests.
+  const isInitialized = hasInitialize(settings.dataDir, system.files)
   const database = yield* openFiles(settings, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     backupMembers: backupMembersOf(settings),
@@ -245,11 +248,19 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   // An operator who replaces the data after this stop has the members only in these files. A hung disk must not keep the process.
   yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000)))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
-  const awaitIntact = yield* openShortage({ dataDir: settings.dataDir, hasLoss: database.recovered.loss !== undefined, inbox, log })
+  const { voters, joint = voters } = database.identity
+  const hasOtherVoters = [voters, joint].some(
+    (list) => list.length > 0 && list.join() !== votersOf(reconfiguration.members().ensemble).join(),
+  )
+  const mayWait = database.recovered.loss !== undefined || hasOtherVoters
+  const shortage = yield* openShortage({ dataDir: settings.dataDir, mayWait, inbox, log })
   const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)
   if (commitRecord.recorded !== undefined) database.wasCommitted(commitRecord.recorded.zxid)
   const handOver = yield* openHandOver(settings.dataDir, inbox, log)
-  const identity = { ...database.identity, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
+  // The data of a standalone server has no epochs.
+  const isRestored = database.identity.mayBeRestored && database.recovered.lastZxid.epoch > 0
+  const undoneEpoch = isRestored ? undoneEpochOf(settings.dataDir, clock.wallMs(), system.files) : undefined
+  const identity = { ...database.identity, undoneEpoch, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
 
   // The service for clients.
   const { service, pool } = yield* openMemberService(options, system, {
@@ -300,7 +311,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
       service,
       peerPorts,
       timers: yield* openTimers(inbox.feed),
-      awaitIntact,
+      awaitIntact: shortage.awaitIntact,
       handOver,
       renewCommitRecord: commitRecord.renew,
       startAnew: ending.startAnew,
@@ -321,7 +332,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
-    recovered: { ...database.recovered, identity, knownCommit: commitRecord.recorded },
+    recovered: { ...database.recovered, identity, isInitialized, knownCommit: commitRecord.recorded },
     host: () => host,
     onStep: (step) => {
       tracing?.record(step)
@@ -329,6 +340,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
       eventLog.step(step)
       peerPorts.obstacles.step(step)
       changeWarnings.step(step)
+      shortage.step(step)
       updateMetrics(step)
       zabHost.stepped()
       onStep(step)

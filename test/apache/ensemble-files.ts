@@ -1,4 +1,6 @@
 /** The settings of test ensembles, which both implementations read. */
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import type { Settings } from "../../src/testing/ensemble-files.ts"
 import { createLauncher, type Launcher, type LocalServer } from "../../src/testing/launcher.ts"
@@ -37,6 +39,11 @@ export const testLauncher = async (folder: string, ids: readonly number[], { mor
     settings: ({ id }) => ({ ...shared, ...settingsIn(more), ...(observers.includes(id) && { peerType: "observer" }) }),
     observers,
   })
+
+/** Lets these new servers found their ensemble without the other voters. A test can thus choose the first leader. */
+export const declareNew = (servers: readonly { readonly dataDir: string }[]): void => {
+  for (const { dataDir } of servers) writeFileSync(join(dataDir, "initialize"), "")
+}
 
 /** The servers of `testLauncher`, by their ids. */
 export const testServers = async (folder: string, ids: readonly number[], layout?: Layout): Promise<ReadonlyMap<number, LocalServer>> =>

@@ -10,7 +10,7 @@ import type { Launched } from "../../src/testing/launch.ts"
 import { type LocalServer, until as pollUntil } from "../../src/testing/launcher.ts"
 import type { Installation } from "../../src/testing/programs.ts"
 import { type Client, clientsFor } from "./client.ts"
-import { type Layout, testLauncher } from "./ensemble-files.ts"
+import { declareNew, type Layout, testLauncher } from "./ensemble-files.ts"
 import { fourLetters } from "./four-letter-words.ts"
 import { apacheOptions, zoocheckOptions } from "./server-process.ts"
 import { apacheFor, kept, laterApacheFor, newFolder } from "./servers.ts"
@@ -184,6 +184,7 @@ export const ensembleOf = async (
     expect(running()).not.toContain(id)
     present.set(id, kind)
   }
+  declareNew((first ?? []).map(place))
   start(...(first ?? ids))
   return { places, place, kindOf, running, process, start, kill, convert, status, untilServing, untilSame, until, traceOf, client }
 }

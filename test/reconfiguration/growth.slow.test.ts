@@ -154,7 +154,7 @@ describe("new servers that are a majority", () => {
     }
   })
 
-  it("begin without a standalone server that is lost for good, after all of them are restarted", async () => {
+  it("begin without a standalone server that is lost for good, after a restart and the consent of an operator", async () => {
     const all = (servers = await growing(3, ["reconfigEnabled=false"]))
     const ids = [1, 2, 3]
     await all.start(1, [1])
@@ -168,12 +168,11 @@ describe("new servers that are a majority", () => {
       await all.kill(id)
       await all.start(id, ids)
     }
-    await all.leads(2, 3)
-  })
-
-  it("do not wait for a server that never starts", async () => {
-    const all = (servers = await growing(3))
-    await Promise.all([2, 3].map((id) => all.start(id, [1, 2, 3])))
+    for (const id of [2, 3]) {
+      await expect.poll(() => all.log(id), { timeout: 60_000 }).toMatch(/needs all its voters.*; start server 1, or/)
+      const { status, stdout } = spawnSync("bin/zkServer.sh", ["continue", all.configFile(id)], { encoding: "utf8" })
+      expect([status, stdout]).toEqual([0, expect.stringContaining("The server votes now")])
+    }
     await all.leads(2, 3)
   })
 })

@@ -3,6 +3,7 @@ import type { TestContext } from "vitest"
 import { type Client, ConnectionLoss } from "../../src/client/index.ts"
 import { memberLine } from "../../src/testing/ensemble-files.ts"
 import { type Ensemble, ensembleOf, type Kind } from "../apache/ensemble.ts"
+import { declareNew } from "../apache/ensemble-files.ts"
 import { fourLetters } from "../apache/four-letter-words.ts"
 
 export type Mixed = Ensemble & {
@@ -49,6 +50,7 @@ export const mixedOf = async (context: TestContext, kinds: Readonly<Record<numbe
     ...ensemble,
     line,
     join: (ids, members) => {
+      if (running().length === 0) declareNew(ids.map(place))
       for (const id of ids)
         place(id).configure(
           [...new Set([...members, id])].map((member) => line(member)),

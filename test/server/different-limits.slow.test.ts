@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from "vitest"
 import { connect } from "../../src/client/index.ts"
 import { servingLeader } from "../../src/testing/launcher.ts"
 import { formatAddress } from "../../src/wire/address.ts"
-import { testLauncher } from "../apache/ensemble-files.ts"
+import { declareNew, testLauncher } from "../apache/ensemble-files.ts"
 import { folder } from "./running.ts"
 
 const eventually = <A>(value: () => A | Promise<A>) => expect.poll(value, { timeout: 120_000 })
@@ -19,6 +19,7 @@ const ensembleWith = async (...values: readonly number[]) => {
     server(id).configure([1, 2, 3], { "jute.maxbuffer": value })
     server(id).start({ logFile: server(id).logFile })
   }
+  declareNew(servers.slice(0, 2))
   for (const id of [1, 2]) start(id)
   await eventually(() => servingLeader(servers.slice(0, 2))).toBe(2)
   start(3)

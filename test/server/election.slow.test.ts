@@ -196,9 +196,7 @@ describe("an ensemble", () => {
     const lines = ["group.1=1:2:3", "weight.1=3", "weight.2=1", "weight.3=0"]
     const weighted = await ensemble({ participants: [1, 2, 3], lines })
     const followers: readonly ServerId[] = [2, 3]
-    await weighted.start(1)
-    await weighted.untilFollowing(1)
-    for (const id of followers) await weighted.start(id)
+    for (const id of [1, ...followers]) await weighted.start(id)
     await weighted.untilFollowing(1)
     for (const id of followers) await weighted.running.get(id)?.stop()
     await weighted.until(

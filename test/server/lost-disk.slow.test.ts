@@ -128,7 +128,7 @@ it("two empty servers take the data of the third if it runs", async () => {
   expect([await nodesOn(victim), await nodesOn(leader)]).toEqual([["old"], ["old"]])
 })
 
-it("a backup without epoch files starts on two of three servers, and the third joins", async () => {
+it("a backup without epoch files starts on all servers, and their zxids follow those before the restore", async () => {
   const { servers, leader, victim, other, nodesOn, folderOf, root } = await started()
   for (const id of [1, 2, 3]) await servers.kill(id)
   cpSync(folderOf(leader), join(root, "backup"), { recursive: true, filter: (path) => /version-2$|\/(?:log|snapshot)\.\w+$/.test(path) })
@@ -136,7 +136,7 @@ it("a backup without epoch files starts on two of three servers, and the third j
     rmSync(folderOf(id), { recursive: true })
     cpSync(join(root, "backup"), folderOf(id), { recursive: true })
   }
-  await Promise.all([servers.start(victim), servers.start(other)])
-  await servers.start(leader)
+  await Promise.all([victim, other, leader].map((id) => servers.start(id)))
   expect(await nodesOn(leader)).toEqual(["old"])
+  expect(Number(readFileSync(join(folderOf(leader), "currentEpoch"), "utf8"))).toBeGreaterThan(300_000)
 })

@@ -26,26 +26,26 @@ const newFolder = (): string => {
 
 const portOf = (server?: { readonly connectString: string }): number => Number(server?.connectString.split(":")[1])
 
-/** Writes a snapshot that lacks the node /a. With the digest of this tree, no file shows the loss. */
-const loseNode = (folder: string, digestOf: "this tree" | "the right tree"): void => {
+/** Writes a snapshot that lacks a node. With the digest of this tree, no file shows the loss. */
+const loseNode = (folder: string, digestOf: "this tree" | "the right tree", path = "/a"): void => {
   const replica = treeReplica()
   const found = recover(oneDirectory({ names: readdirSync(folder), read: (name) => readFileSync(join(folder, name)) }), replica)
   if (found._tag === "Refused") throw new Error(found.what)
   const right = replica.save(found.state).digest
   const header = { clientId: 0n, cxid: 0, zxid: found.last, time: 0n }
-  applyBytes(found.state.tree, encodeTxn({ header, txn: { _tag: "delete", path: "/a" }, digest: null, rest: new Uint8Array() }))
+  applyBytes(found.state.tree, encodeTxn({ header, txn: { _tag: "delete", path }, digest: null, rest: new Uint8Array() }))
   const { body, digest } = replica.save(found.state)
   writeFileSync(join(folder, snapshotName(found.last)), snapshotBytes(body, digestOf === "this tree" ? digest : right))
 }
 
-const createNode = async (connectString: string): Promise<void> => {
+const createNode = async (connectString: string, path = "/a"): Promise<void> => {
   await using client = await connect(connectString, { sessionTimeoutMs: 120_000, connectTimeoutMs: 120_000 })
-  await client.create("/a", "")
+  await client.create(path, "")
 }
 
 const eventually = <A>(value: () => Promise<A>) => expect.poll(value, { timeout: 120_000 })
 
-it("reports a member whose tree differs, also if it leads, until its data are replaced", async () => {
+it("replaces a tree that a quorum contradicts, also that of the leader, and otherwise only reports it", async () => {
   const root = newFolder()
   await using servers = await ensemble(3, { config: { dataDir: root }, startWithinMs: 120_000 })
   const word = (id: number, text: string): Promise<string> => ask(portOf(servers.servers[id - 1]), text)
@@ -65,44 +65,52 @@ it("reports a member whose tree differs, also if it leads, until its data are re
     }).toBe(to)
   const reports = () => Promise.all([1, 2, 3].map(async (id) => (await word(id, "srvr")).includes("Wrong digest: ")))
 
-  await lead(3)
-  await createNode(servers.connectString)
-  await eventually(() => word(3, "okts")).toMatch(/^yes/)
-  await servers.kill(1)
-  loseNode(folderOf(1), "this tree")
-  await servers.start(1)
-  // No transaction has shown the difference before this question.
-  expect(await word(2, "okts")).not.toMatch(/^yes/)
-  for (const id of [2, 3]) await eventually(() => word(id, "okts")).toMatch(/^not yet: wait for server 1, which has a wrong digest/)
-  expect(await word(3, "mntr")).toContain("zk_failure_tolerance\t0\n")
-  await eventually(() => word(1, "okts")).toMatch(/^yes/)
+  const savedTrees = (): readonly number[] => [1, 2, 3].filter((id) => readdirSync(folderOf(id)).join().includes("discarded-snapshot"))
+  const nodesAt = async (id: number): Promise<string> => {
+    await using client = await connect(servers.servers[id - 1]?.connectString ?? "", { connectTimeoutMs: 120_000 })
+    return (await client.getChildren("/")).children.toSorted().join()
+  }
 
-  await servers.restart(1)
-  await eventually(() => word(1, "okts").then(reports)).toEqual([true, false, false])
+  // Three different trees have no quorum.
+  await lead(3)
+  for (const path of ["/a", "/b"]) await createNode(servers.connectString, path)
+  await eventually(() => word(3, "okts")).toMatch(/^yes/)
+  for (const id of [1, 2]) await servers.kill(id)
+  loseNode(folderOf(1), "this tree", "/a")
+  loseNode(folderOf(2), "this tree", "/b")
+  await Promise.all([1, 2].map((id) => servers.start(id)))
+  await lead(3)
+  await eventually(() => word(3, "okts")).toMatch(/^not yet: wait for server \d, which has a wrong digest/)
+  await eventually(reports).toEqual([true, true, false])
+  expect(await word(3, "mntr")).toContain("zk_failure_tolerance\t0\n")
   printed = ""
   expect(await printStatus(fileOf(1), context)).toBe(0)
   expect(printed).toMatch(/\nWrong digest: since 0x[^:]*replace the data[^:]*\nZxid: .*\nMode: follower\n$/)
   expect(printed.match(/leader|follower|observer|standalone/g)).toEqual(["follower"])
   const { servers: lines } = await takeSample(new Map([["1", wordSource((text) => word(1, text))]]), "share")
   expect(lines[0]?.note).toMatch(/^WRONG DIGEST: .*replace the data/)
-
-  // The next log of server 2 begins with a wrong digest. That must not look like a lost log, which the wrong leader would repair.
+  // The next log of server 2 begins with a wrong digest. That must not look like a lost log.
   await servers.restart(2)
-  await lead(1)
-  await eventually(() => word(1, "okts").then(reports)).toEqual([false, true, true])
+  await eventually(() => nodesAt(3).then(reports)).toEqual([true, true, false])
   await servers.restart(2)
   expect(readdirSync(folderOf(2)).join()).not.toContain("damaged")
+  expect(savedTrees()).toEqual([])
 
+  // With the leader's tree on server 2, a quorum contradicts server 1.
+  await servers.kill(2)
+  renameSync(folderOf(2), `${folderOf(2)}-wrong`)
+  await servers.start(2)
+  await eventually(() => nodesAt(1).catch(() => "")).toBe("a,b,zookeeper")
+  await eventually(() => word(3, "okts")).toMatch(/^yes/)
+  expect([await reports(), savedTrees()]).toEqual([[false, false, false], [1]])
+
+  // The former leader has the newest history and the highest ID, so it leads again.
   await lead(3)
-  await eventually(() => word(1, "okts")).toMatch(/^yes/)
-  await eventually(reports).toEqual([true, false, false])
-  await servers.kill(1)
-  renameSync(folderOf(1), `${folderOf(1)}-wrong`)
-  await servers.start(1)
-  await eventually(() => word(2, "okts")).toMatch(/^yes/)
-  expect(await reports()).toEqual([false, false, false])
-  await using client = await connect(servers.servers[0]?.connectString ?? "", { connectTimeoutMs: 120_000 })
-  expect((await client.getChildren("/")).children).toContain("a")
+  for (const id of [1, 2, 3]) await servers.kill(id)
+  loseNode(folderOf(3), "this tree", "/a")
+  await Promise.all([3, 2, 1].map((id) => servers.start(id)))
+  await eventually(() => nodesAt(3).catch(() => "")).toBe("a,b,zookeeper")
+  expect([await nodesAt(2), savedTrees()]).toEqual(["a,b,zookeeper", [1, 3]])
 })
 
 it("reports a standalone server whose snapshot has another digest, also after its own writes", async () => {
@@ -120,7 +128,7 @@ it("waits for digests that may be Apache's to stay wrong, and logs the end of a 
   const levels: string[] = []
   let nowMs = 0
   const stats = { wrongDigestSince: undefined, clocks: { wallMs: () => 0, elapsedMs: () => nowMs } }
-  const wrong = { since: { epoch: 1, counter: 1 }, firstMs: 0, lastMs: 9999 }
+  const wrong = { since: { epoch: 1, counter: 1 }, firstMs: 0, lastMs: 9999, offset: 1 }
   const update = watchDigests(wrong, stats, (level) => void levels.push(level), true)
   expect(levels).toEqual([])
   update({ ...wrong, lastMs: 10_000 }, false)

@@ -7,6 +7,7 @@ import { arbitraryNotification } from "./arbitrary-messages.ts"
 
 const furtherFlags = ["needsFillers", "hasFollowers", "hearsOldVoter", "omitsReceiver", "isEmpty"]
 const [epoch, unsigned] = [fc.nat(2 ** 31 - 1), fc.nat(2 ** 32 - 1)]
+const zxid = fc.record({ epoch, counter: unsigned })
 const arbitraryHeartbeat = fc.record({
   ...Object.fromEntries(["asks", ...statusFlags, ...furtherFlags].map((flag) => [flag, fc.boolean()])),
   state: fc.constantFrom(...serverStates),
@@ -20,7 +21,8 @@ const arbitraryHeartbeat = fc.record({
   handicap: unsigned,
   epoch,
   peerEpoch: epoch,
-  zxid: fc.record({ epoch, counter: unsigned }),
+  zxid,
+  comparisons: fc.record({ since: zxid, until: zxid, offset: unsigned }),
 }) as fc.Arbitrary<Heartbeat>
 
 it("a heartbeat keeps all its fields, also if a later version appends others", () => {
@@ -33,11 +35,14 @@ it("a heartbeat keeps all its fields, also if a later version appends others", (
   )
 })
 
+const ofChoice = ["choice", "promised", "handicap", ...furtherFlags]
+
 it.each([
-  [41, []],
-  [36, ["failedTerms", "silentLeaders"]],
-])("the heartbeat of an earlier version, with %i bytes, has no choice", (length, others) => {
-  const lacking = new Set(["choice", "promised", "handicap", ...furtherFlags, ...others])
+  [58, []],
+  [41, ofChoice],
+  [36, [...ofChoice, "failedTerms", "silentLeaders"]],
+])("the heartbeat of an earlier version, with %i bytes, lacks the later fields", (length, others) => {
+  const lacking = new Set(["comparisons", ...others])
   fc.assert(
     fc.property(arbitraryHeartbeat, (heartbeat) => {
       const value = Object.fromEntries(Object.entries(heartbeat).filter(([name]) => !lacking.has(name)))

@@ -1,7 +1,9 @@
 /** Plays a scenario with full servers in a simulation thread. It judges nothing: the result is a recording for judge.ts. */
-import { readdirSync, readFileSync } from "node:fs"
+import { readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import * as Zxid from "../../../src/base/zxid.ts"
+import { initialize } from "../../../src/server/config/data-folders.ts"
 import { identityIn } from "../../../src/store/storage/identity-record.ts"
 import { scanLog } from "../../../src/store/storage/log-scan.ts"
 import { decodeTxn } from "../../../src/store/tree/txn-codec.ts"
@@ -139,7 +141,10 @@ const follow = async (surroundings: Surroundings, scenario: Scenario): Promise<O
   }
   if (scenario.hasLateVoter) {
     const early = members.slice(1)
-    for (const { process } of early) process.start()
+    for (const { process, folder } of early) {
+      writeFileSync(join(dirname(folder), initialize), "")
+      process.start()
+    }
     await until(() => serving().length === early.length)
     await sleep(tickMs)
     noteIds(early)

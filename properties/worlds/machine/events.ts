@@ -173,7 +173,7 @@ const situationOf = ({ peer, disk, todo, timers }: Server) => {
     phase: peer?.zab.phase,
     isLeaving: peer?.rolePhase._tag === "AwaitingDisk",
     isWithdrawn: peer && isWithdrawn(peer),
-    otherTimers: timers & (timerBits.readOnly | timerBits.repair | timerBits.founding),
+    otherTimers: timers & (timerBits.readOnly | timerBits.repair),
     hasTimer: (timers & timerBits.role) !== 0,
     isPausing: peer?.rolePhase._tag === "Pausing",
     hasPause: (peer?.end.pauseMs ?? 0) > 0,

@@ -72,9 +72,14 @@ export class Turn implements Host {
       ...recoveredFrom(zab, disk),
       ...(loss && { loss: loss.verdict }),
       ...(this.knowsIds() && { identity: this.#identity() }),
+      ...(this.isInitialized() && { isInitialized: true }),
     }
     if (own !== undefined && !refuses) this.done(undefined, undefined, machine.start(own, recovered))
     this.#run()
+  }
+
+  protected isInitialized(): boolean {
+    return false
   }
 
   protected settings(): Settings | undefined {

@@ -60,18 +60,15 @@ export const isAheadOfZab = ({ peer }: Server): boolean =>
   peer?.earlyCommit !== undefined && Zxid.compare(peer.earlyCommit.shown, peer.zab.processed) > 0
 
 /** The bits of the timers that can end here. The others are about a shutdown, members, and servers that cannot be reached. */
-export const timerBits: Readonly<
-  Partial<Record<Timer, number>> & Record<"election" | "role" | "readOnly" | "repair" | "founding", number>
-> = {
+export const timerBits: Readonly<Partial<Record<Timer, number>> & Record<"election" | "role" | "readOnly" | "repair", number>> = {
   election: 1,
   role: 2,
   readOnly: 4,
   repair: 16,
-  founding: 32,
 }
 
 /** The timers of the event `TimerEnds`, by its field `other`. 0 is the timer of the election or of the role. */
-export const otherTimers = [undefined, "readOnly", "repair", "founding"] as const
+export const otherTimers = [undefined, "readOnly", "repair"] as const
 
 /** The further bit of an election's timer of 0 ms. */
 export const atOnceBit = 8

@@ -4,7 +4,7 @@ import { limitOfRepair } from "../machine/loss.ts"
 import { readerOf } from "../machine/running.ts"
 import type { Ghosts } from "../machine/world.ts"
 import { historyOf } from "../zab/world/world.ts"
-import { isIntact, isQuorumIn, isSettled, learnersOf, workingLeader } from "./predicates.ts"
+import { haveAllHeartbeats, isIntact, isQuorumIn, isSettled, learnersOf, workingLeader } from "./predicates.ts"
 import { backup } from "../machine/replacements.ts"
 import { ghostsOf, type Moment, positionsOf, serverAt, surroundingsOf, surroundingsPlace, type World } from "./world.ts"
 
@@ -25,7 +25,9 @@ const lossIn = ({ event, after, taken }: Moment): ExemptionName | undefined => {
   if (ghostsOf(after).committed.length === 0 && taken.some(({ outputs }) => outputs.some(({ _tag }) => _tag === "StartAnew")))
     return "FirstWritesSeemBackup"
   if (stage.constants.spares !== undefined && hasGivenUpInChange(after)) return "DataGivenUp"
-  return stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage)
+  const limit = stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage)
+  // After a commit, some voter has an epoch, and only Apache's servers repeat their first votes.
+  return limit === "EmptiedSeemsNew" && ghostsOf(after).committed.length > 0 && haveAllHeartbeats(after) ? undefined : limit
 }
 
 /** The history with which an ensemble begins again; undefined until all servers are intact, and serve with one leader. */

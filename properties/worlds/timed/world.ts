@@ -66,7 +66,6 @@ export type Surroundings = {
 export const alarms = [
   "election",
   "role",
-  "founding",
   "calls",
   "members",
   "readOnly",

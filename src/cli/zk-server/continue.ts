@@ -1,4 +1,4 @@
-/** The command `zoocheck server continue`, which lets a server under repair vote although intact servers are missing. */
+/** The command `zoocheck server continue`, which lets a server go on without the servers for which it waits. */
 import { existsSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -6,7 +6,7 @@ import { continueFile, readDataFolders } from "../../server/config/data-folders.
 import { nodeSystem } from "../../server/system/system.ts"
 import type { CommandContext } from "./control.ts"
 
-/** The time within which a waiting server takes the file, in ms. It looks twice in a second, once it has waited for two seconds. */
+/** The time within which a waiting server takes the file, in ms. It looks twice in a tick, or in a second if it is under repair. */
 const takenWithinMs = 10_000
 
 const lookEveryMs = 50
@@ -21,9 +21,9 @@ export const requestContinue = async (file: string, answer: string, { out, err }
   const [, shortage] = /^Waiting: (?!for server )(.*?)(?:; start .*)?$/m.exec(answer) ?? []
   if (shortage === undefined) {
     const remedy = /^Repair: /m.test(answer) ? "; if other servers do, restart this one with the server lines of all members" : ""
-    return fail(`nothing was changed: this server does not wait for intact servers${remedy}`)
+    return fail(`nothing was changed: this server does not wait for missing servers${remedy}`)
   }
-  if (!/^Repair: /m.test(answer))
+  if (shortage.startsWith("too few intact") && !/^Repair: /m.test(answer))
     return fail(`nothing was changed: this server votes already; run this command on a server under repair (${shortage})`)
   const folders = readDataFolders(file, nodeSystem)
   if ("wrong" in folders) return fail(`${file}: ${folders.wrong}`)

@@ -40,7 +40,7 @@ export const initial = (settings: Settings, recovered: Recovered): State => {
     repair: undefined,
     knownCommit: recovered.knownCommit,
     identity: recovered.identity && identityAtStart(recovered.identity, recovered.loss === undefined),
-    founding: bootstrapOf(settings.role.asksStandalone),
+    founding: bootstrapOf(settings.role.asksStandalone, recovered.isInitialized),
     confirmation: undefined,
     hasServed: false,
     earlyCommit: undefined,

@@ -2,6 +2,7 @@
 import type { ServerId } from "../../base/ensemble.ts"
 import type * as Bootstrap from "../extensions/bootstrap/bootstrap.ts"
 import type { Decision, PeerView, RoleSettings } from "../extensions/border.ts"
+import type * as Digests from "../extensions/digests/digests.ts"
 import type * as EarlyCommit from "../extensions/early-commit/early-commit.ts"
 import type * as HandOver from "../extensions/handover/state.ts"
 import type * as Heartbeats from "../extensions/heartbeats/state.ts"
@@ -26,6 +27,8 @@ export type Settings = Peer.Settings & { readonly role: RoleSettings }
 export type Recovered = ZabRecovered & {
   readonly loss?: Repair.Loss | undefined
   readonly identity?: Identity.FoundIdentity | undefined
+  /** True if an operator has declared the server as new, so that it founds an ensemble with any quorum. */
+  readonly isInitialized?: boolean | undefined
   /** The last commit that an earlier process of this server has recorded. */
   readonly knownCommit?: Repair.KnownCommit | undefined
 }
@@ -35,6 +38,7 @@ export type State = PeerView &
   Repair.Own &
   Identity.Own &
   Bootstrap.Own &
+  Digests.Own &
   Leases.Own &
   Holds.Own &
   EarlyCommit.Own &
@@ -43,7 +47,7 @@ export type State = PeerView &
   Stalls.Own
 
 /** The timers of the peer and of the extensions, beside that of the election. */
-export const timerNames = ["role", "founding", "calls", "members", "readOnly", "repair", "handOver"] as const
+export const timerNames = ["role", "calls", "members", "readOnly", "repair", "handOver"] as const
 
 export type TimerName = (typeof timerNames)[number]
 

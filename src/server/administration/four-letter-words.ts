@@ -9,6 +9,7 @@ import { refusalTexts } from "../../protocol/extensions/identity/texts.ts"
 import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
 import { repairText, shortageText } from "../../protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../protocol/server/facts.ts"
+import { missingVotersText } from "../../protocol/server/waits.ts"
 import type { State } from "../../protocol/server/state.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import type { AdministrationSettings } from "../config/service-settings.ts"
@@ -71,7 +72,9 @@ const standaloneWaits = (state: State): readonly string[] =>
 const reasonLines = ({ ensemble }: ServerStatus): string => {
   if (ensemble === null) return ""
   const state = ensemble.state()
-  const waits = [shortageText(viewOf(state)) ?? [], standaloneWaits(state)].flat().map((text) => `Waiting: ${text}\n`)
+  const waits = [shortageText(viewOf(state)) ?? missingVotersText(viewOf(state)) ?? [], standaloneWaits(state)]
+    .flat()
+    .map((text) => `Waiting: ${text}\n`)
   return `${isUnderRepair(state.repair) ? `Repair: ${repairText}\n` : ""}${waits.join("")}`
 }
 

@@ -1,6 +1,7 @@
 /**
  * Reports a tree that differs from the leader's. Each transaction has the digest of its leader's whole tree, so the last comparison tells the
- * present state, and those after a restart find a difference again. Nothing is repaired, because the leader can be the wrong one.
+ * present state, and those after a restart find a difference again. The leader can be the wrong one, so only a quorum can replace a
+ * tree; see src/protocol/extensions/digests.
  */
 import { format, type Zxid } from "../../base/zxid.ts"
 import type { WrongDigests } from "../../store/storage/replica.ts"
@@ -11,7 +12,7 @@ import type { ServerStatus } from "./server-status.ts"
 /** Scripts search the output of `status` for the names of modes, and split the lines of `srvr` at colons. So the text has neither. */
 const textOf = (since: Zxid, isMember: boolean): string =>
   isMember
-    ? `since ${format(since)}, this tree differs from that of the server that leads; either can be wrong, so compare them with \`zoocheck audit diff\`, and replace the data of the wrong server (see docs/operations.md)`
+    ? `since ${format(since)}, this tree differs from that of the server that leads; unless a quorum decides, either can be wrong, so compare them with \`zoocheck audit diff\`, and replace the data of the wrong server (see docs/operations.md)`
     : `since ${format(since)}, this tree differs from the digests in its files; check them with \`zoocheck audit data\`, and restore a backup if nodes are wrong (see docs/operations.md)`
 
 /** The difference and its remedy; undefined if the server knows none. */

@@ -76,7 +76,9 @@ export const recoverFolders = async (
   const repair = repairOf({ folders, disk, names, read }, onDisk)
   const first = usableData(onDisk, sizes)
   const present = (await names()).data.names
-  const stored = identityIn(present, first.loss)
+  const found = identityIn(present, first.loss)
+  // A standalone server has left its voters, so it needs none of them if it grows again.
+  const stored = alone ? { id: found.id, voters: [] } : found
   // Outdated records are removed first, because they would count again beside new epoch files.
   await disk.run(recordIdentity(present, stored))
   await disk.run(first.steps)

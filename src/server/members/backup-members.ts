@@ -56,7 +56,7 @@ export const backupMembersOf = (settings: Settings): BackupMembers => ({
 })
 
 /** The highest epoch that a version can raise. The name of a dynamic file can also end with a date, or with any other number. */
-const usedEpochMax = 2 ** 30
+export const usedEpochMax = 2 ** 30
 
 /**
  * The epoch of the reconfiguration that the server's files name; 0 if there is none. After a restore, the data can be older than that. A

@@ -1,5 +1,5 @@
-/** Warns of a membership change by restarts that can lose writes, or that a dead member keeps from ending. Apache's servers report neither. */
-import { type ServerId, votersOf } from "../../base/ensemble.ts"
+/** Warns of a membership change by restarts that a dead member keeps from ending. */
+import type { ServerId } from "../../base/ensemble.ts"
 import type { Clock } from "../../platform/clock.ts"
 import { unchangedVoters } from "../../protocol/extensions/identity/former-voters.ts"
 import { peerOf } from "../../protocol/extensions/peers.ts"
@@ -7,7 +7,6 @@ import { serversText } from "../../protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../protocol/server/facts.ts"
 import type { State, Step } from "../../protocol/server/state.ts"
 import { servesInRole } from "../../protocol/zookeeper/peer/roles.ts"
-import { isInitial } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import type { Log } from "../log/log.ts"
 
 type Voters = readonly ServerId[]
@@ -16,24 +15,6 @@ type Voters = readonly ServerId[]
 const deadAfterMs = 30_000
 
 const repeatMs = 600_000
-
-/** True if a majority of one list and a majority of the other need no common server. */
-export const haveDisjointMajorities = (one: Voters, other: Voters): boolean => {
-  const common = one.filter((id) => other.includes(id)).length
-  const neededOfCommon = ({ length }: Voters): number => Math.max(0, Math.floor(length / 2) + 1 - (length - common))
-  return neededOfCommon(one) + neededOfCommon(other) <= common
-}
-
-/** Compares the server's list with that of its last leader, which its files record. */
-const disjointText = ({ identity, election, members }: State): string | undefined => {
-  const { ensemble, self } = election.settings
-  const [own, recorded] = [votersOf(members?.last.ensemble ?? ensemble), identity?.voters ?? []]
-  // A reconfiguration keeps the quorums together by itself, and the list of a server that joins by one is only a guess.
-  if (members !== undefined && (!isInitial(members.last) || !recorded.includes(self))) return undefined
-  if (recorded.length === 0 || !haveDisjointMajorities(own, recorded)) return undefined
-  const lists = `this server lists the voters ${own.join(", ")}, but the ensemble has had the voters ${recorded.join(", ")}`
-  return `${lists}; each list can have a quorum of its own, and acknowledged writes can then be lost; return to the former lines, and add or remove one server at a time`
-}
 
 /** The absent voters for which the record of the former voters stays. */
 const absentVoters = (state: State): Voters =>
@@ -65,7 +46,7 @@ export const changeWarningsOf = (clock: Clock, log: Log): ChangeWarnings => {
       const nowMs = clock.now()
       absentSinceMs = new Map(absentVoters(state).map((id) => [id, absentSinceMs.get(id) ?? nowMs]))
       const dead = [...absentSinceMs].flatMap(([id, sinceMs]) => (nowMs - sinceMs >= deadAfterMs ? id : []))
-      const texts = [disjointText(state) ?? [], dead.length === 0 ? [] : unfinishedText(state, dead)].flat()
+      const texts = dead.length === 0 ? [] : [unfinishedText(state, dead)]
       loggedAtMs = new Map(texts.map((text) => [text, loggedAtMs.get(text) ?? Number.NEGATIVE_INFINITY]))
       for (const [text, atMs] of loggedAtMs) {
         if (nowMs - atMs < repeatMs) continue

@@ -69,17 +69,23 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
   return waits
 })
 
+/** True if an operator has declared the server as new. `openFiles` deletes that file. */
+export const hasInitialize = (dataDir: string, files: Files): boolean => files.fs.existsSync(join(dataDir, initialize))
+
 /**
  * Deletes the file `initialize`, which permits a single start without data. The new database must already be on the disk: if a crash left
  * neither the file nor the database, the server could not start again. (Apache: FileTxnSnapLog.restore.)
  */
 const removeInitialize = (dataDir: string, log: Log, files: Files): void => {
-  const file = join(dataDir, initialize)
-  if (!files.fs.existsSync(file)) return
+  if (!hasInitialize(dataDir, files)) return
   try {
-    files.fs.rmSync(file)
+    files.fs.rmSync(join(dataDir, initialize))
   } catch (error) {
-    log("WARN", `${(error as Error).message}; delete this file, because db.autocreate=false has no effect while it exists`, "Database")
+    log(
+      "WARN",
+      `${(error as Error).message}; delete this file, because the server would hide a loss of its data while it exists`,
+      "Database",
+    )
   }
 }
 

@@ -2,7 +2,6 @@
 import type { Sizes } from "../../base/sizes.ts"
 import { epochMax } from "../../base/zxid.ts"
 import { usedEpochOf } from "../members/backup-members.ts"
-import { bootstrapMs } from "../../protocol/extensions/bootstrap/bootstrap.ts"
 import type { Settings } from "../../protocol/server/state.ts"
 import { times } from "../../protocol/zookeeper/election/election.ts"
 import { pauses } from "../../protocol/zookeeper/peer/roles.ts"
@@ -103,7 +102,9 @@ export const quorumPortSettings = (
     // 20 attempts take 2 seconds. On a busy machine, a new leader can need longer to accept connections than the default of half a second.
     // If the learner gave up, the leader might miss its quorum, and wait in vain until initLimit is over.
     connectAttempts: 20,
-    ...(isNew ? { firstCallerWaitMs: bootstrapMs } : {}),
+    // An Apache server waits for no missing voter, so it may connect long before its leader leads. If the connection were closed, it would
+    // search in vain for another leader until initLimit is over.
+    ...(isNew ? { firstCallerWaitMs: settings.initLimitTicks * settings.tickTimeMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
     queueBytesMax: () => Math.min(queuesBytesMax(pool), queueBytesMax),

@@ -27,6 +27,7 @@ import type { RoleConflicts } from "../members/role-conflicts.ts"
 import type { ServerError } from "./server-error.ts"
 import { Network, type Services, SystemClock } from "../system/services.ts"
 import { type OpenZabHost, openZabHost } from "../replication/zab-host.ts"
+import { comparisonsOf } from "../../store/storage/replica.ts"
 import type { Pool } from "../../store/tree/pool.ts"
 import { bytesIn } from "../../protocol/zookeeper/zab/txn-list.ts"
 
@@ -150,7 +151,14 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
         isEmpty: database.hasAlwaysBeenEmpty(),
       })),
     onHeartbeat: hasHeartbeats
-      ? (from, heartbeat) => feed(() => ({ _tag: "HeartbeatReceived", from, heartbeat, isEmpty: database.hasAlwaysBeenEmpty() }))
+      ? (from, heartbeat) =>
+          feed(() => ({
+            _tag: "HeartbeatReceived",
+            from,
+            heartbeat,
+            isEmpty: database.hasAlwaysBeenEmpty(),
+            comparisons: comparisonsOf(database.state()),
+          }))
       : undefined,
     onEvent: (event) => {
       if (event._tag === "Connected") feed({ _tag: "PeerConnected", peer: event.peer })

@@ -1,7 +1,7 @@
 /**
  * The records of a member's ensemble: empty files in dataDir. The name `ensemble-ID` contains the id of the ensemble, `voters-1-2-3` the voters
- * of the server's last leader, and `voters-before-1-2` the former voters during a membership change by restarts. Apache ZooKeeper and earlier
- * versions ignore these files, and backups do not contain them.
+ * of the server's last leader, and `voters-before-1-2` and `voters-joint-1-2` the former voters during a membership change by restarts. Apache
+ * ZooKeeper and earlier versions ignore these files, and backups do not contain them.
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { durably, type FileStep, renewRecord } from "./file-step.ts"
@@ -12,11 +12,13 @@ export type IdentityRecord = {
   readonly id: number
   readonly voters: readonly ServerId[]
   readonly former?: readonly ServerId[] | undefined
+  readonly joint?: readonly ServerId[] | undefined
 }
 
 const idPattern = /^ensemble-([\da-f]{8})$/
 const votersPattern = /^voters((?:-\d{1,16})+)$/
 const formerPattern = /^voters-before((?:-\d{1,16})+)$/
+const jointPattern = /^voters-joint((?:-\d{1,16})+)$/
 
 /** File systems allow 255 bytes. Voters with a longer name are not recorded. */
 const nameLengthMax = 255
@@ -39,16 +41,17 @@ export const identityIn = (names: readonly string[], loss?: { readonly epochDefe
   const isMixed = names.filter((name) => idPattern.test(name)).length > 1
   const valid = !isMixed && loss?.epochDefect === undefined && epochFiles.some((file) => names.includes(file)) ? names : []
   const votersIn = (pattern: RegExp) => onlyMatch(valid, pattern)?.slice(1).split("-").map(Number)
-  const former = votersIn(formerPattern)
+  const [former, joint] = [votersIn(formerPattern), votersIn(jointPattern)]
   return {
     id: Number.parseInt(onlyMatch(valid, idPattern) ?? "0", 16),
     voters: votersIn(votersPattern) ?? [],
     ...(former && { former }),
+    ...(joint && { joint }),
   }
 }
 
 /** The steps that durably replace the records. `names` are the files in dataDir. */
-export const recordIdentity = (names: readonly string[], { id, voters, former = [] }: IdentityRecord): readonly FileStep[] => {
+export const recordIdentity = (names: readonly string[], { id, voters, former = [], joint = [] }: IdentityRecord): readonly FileStep[] => {
   const renew = (pattern: RegExp, wanted: string | undefined): readonly FileStep[] =>
     renewRecord(
       names.filter((name) => pattern.test(name)),
@@ -60,7 +63,7 @@ export const recordIdentity = (names: readonly string[], { id, voters, former = 
   }
   return [
     // A power loss must not leave the new voters without the former ones.
-    ...durably(renew(formerPattern, nameOf("voters-before", former))),
+    ...durably([...renew(formerPattern, nameOf("voters-before", former)), ...renew(jointPattern, nameOf("voters-joint", joint))]),
     ...durably([...renew(idPattern, id === 0 ? undefined : idRecordName(id)), ...renew(votersPattern, nameOf("voters", voters))]),
   ]
 }

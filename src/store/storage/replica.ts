@@ -58,8 +58,11 @@ export type Replica<S> = {
   readonly finish: (state: S) => readonly string[]
 }
 
-/** Wrong digests without a matching one between them: the first transaction, and the times in the first and the last one. */
-export type WrongDigests = { readonly since: Zxid; readonly firstMs: number; lastMs: number }
+/**
+ * Wrong digests without a matching one between them: the first transaction, the times in the first and the last one, and the low
+ * half of the last difference, which is never 0.
+ */
+export type WrongDigests = { readonly since: Zxid; readonly firstMs: number; lastMs: number; offset: number }
 
 /** A tree during recovery, and the results of its digest checks. */
 export type ReplayedTree = {
@@ -72,16 +75,20 @@ export type ReplayedTree = {
   readonly differing: { count: number; first: Zxid | undefined }
   /** Undefined if the last comparison of digests has matched. */
   wrongDigests?: WrongDigests | undefined
+  /** The first of the transactions whose digests have all matched. The digest of a snapshot does not count: it is the tree's own one. */
+  matchesSince?: Zxid | undefined
   /** True if the digest of the tree has matched the digest of its snapshot or of a transaction. */
   hasMatched?: boolean
 }
 
 const replaying = (tree: Tree): ReplayedTree => ({ tree, reader: undefined, differing: { count: 0, first: undefined } })
 
-const differs = (state: ReplayedTree, timeMs = 0): void => {
+const differs = (state: ReplayedTree, timeMs = 0, expectedLow = 0): void => {
   const { tree, differing } = state
-  state.wrongDigests ??= { since: lastZxid(tree), firstMs: timeMs, lastMs: timeMs }
+  state.wrongDigests ??= { since: lastZxid(tree), firstMs: timeMs, lastMs: timeMs, offset: 1 }
   state.wrongDigests.lastMs = timeMs
+  state.wrongDigests.offset = (tree.digestLow - expectedLow) >>> 0 || 1
+  state.matchesSince = undefined
   differing.count += 1
   differing.first ??= lastZxid(tree)
 }
@@ -105,12 +112,19 @@ export const applyChecked = (
   else state.reader = Jute.readerOf(bytes, from, to, lengthMax)
   const result = apply(state.tree, state.reader, applied)
   if (result._tag === "Malformed") return problem(result)
-  if (result.digest === "differs") differs(state, result.txn.timeHigh * 2 ** 32 + (result.txn.timeLow >>> 0))
+  if (result.digest === "differs") differs(state, result.txn.timeHigh * 2 ** 32 + (result.txn.timeLow >>> 0), result.txn.digestLow)
   else if (result.digest === "matches") {
     state.hasMatched = true
     state.wrongDigests = undefined
+    state.matchesSince ??= lastZxid(state.tree)
   }
   return undefined
+}
+
+/** The latest comparisons with the digests of transactions, all with the same result; undefined if there was none. */
+export const comparisonsOf = ({ tree, wrongDigests, matchesSince }: ReplayedTree) => {
+  const since = wrongDigests?.since ?? matchesSince
+  return since && { since, until: lastZxid(tree), offset: wrongDigests?.offset ?? 0 }
 }
 
 /** Applies the transactions that a leader has sent after a fuzzy snapshot to its tree. Their digest mismatches are no errors. */

@@ -2,10 +2,11 @@
 import { describe, expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
 import { zero, type Zxid } from "../../../src/base/zxid.ts"
-import { startingMs } from "../../../src/protocol/extensions/bootstrap/bootstrap.ts"
 import { noId } from "../../../src/protocol/extensions/messages.ts"
+import { viewOf } from "../../../src/protocol/server/facts.ts"
 import { server as protocolServer } from "../../../src/protocol/server/server.ts"
-import type { Input, Output, State, StepResult } from "../../../src/protocol/server/state.ts"
+import type { Input, Output, Recovered, State, StepResult } from "../../../src/protocol/server/state.ts"
+import { missingVotersText } from "../../../src/protocol/server/waits.ts"
 import { says, settingsOf, voteFor } from "../zookeeper/election/conversation.ts"
 import { roleSettings } from "./role-settings.ts"
 
@@ -14,7 +15,7 @@ const { start, step } = protocolServer
 const five: Zxid = { epoch: 0, counter: 5 }
 
 /** Server 2 of three. Server 3 agrees with it that server 3 leads, and server 1 is missing. */
-const deciding = (lastZxid = zero): StepResult => {
+const deciding = (lastZxid = zero, files: Partial<Recovered> = {}): StepResult => {
   const election = settingsOf(2)
   const common = { ensemble: election.ensemble, self: 2, configuration: "" }
   const { state } = start(
@@ -23,7 +24,7 @@ const deciding = (lastZxid = zero): StepResult => {
       zab: { ...common, windowSize: 5, lastCounter: 9, lastEpoch: 9 },
       role: { ...roleSettings, asksStandalone: true },
     },
-    { currentEpoch: 0, acceptedEpoch: 0, lastZxid, base: zero, window: [] },
+    { currentEpoch: 0, acceptedEpoch: 0, lastZxid, base: zero, window: [], ...files },
   )
   return step(state, {
     _tag: "Notified",
@@ -32,7 +33,6 @@ const deciding = (lastZxid = zero): StepResult => {
 }
 
 const timerEnded: Input = { _tag: "TimerEnded" }
-const startingEnded: Input = { _tag: "TimePassed", timer: "founding" }
 const found = (zxids: Readonly<Record<number, Zxid>>): Input => ({ _tag: "StandaloneFound", zxids })
 
 const take = (first: State, ...inputs: readonly Input[]): { readonly state: State; readonly outputs: readonly Output[] } =>
@@ -43,36 +43,41 @@ const awaitOne = (zxid: Zxid): Output => ({ _tag: "AwaitStandalone", server: 1, 
 const again: Output = { _tag: "Election", output: { _tag: "SetTimer", afterMs: 1000 } }
 
 describe("a server that agrees on its first leader", () => {
-  it("waits for members that are about to start if there is no data, and then asks those that are missing", () => {
-    const { state, outputs } = deciding()
-    expect(outputs).toContainEqual({ _tag: "SetTimer", timer: "founding", afterMs: startingMs, randomMs: 0 })
-    const due = take(state, timerEnded)
-    expect(due).toMatchObject({ outputs: [], state: { election: { state: "LOOKING" } } })
-    expect(take(due.state, startingEnded).outputs).toEqual([ask(1000)])
-    expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
+  const waiting = (lastZxid: Zxid, files: Partial<Recovered> = {}) =>
+    take(deciding(lastZxid, { loss: "possible", ...files }).state, timerEnded, found({}))
+
+  it.each([zero, { epoch: 3, counter: 1 }])("waits for the missing voter if it is empty or restored, and calls it: %o", (lastZxid) => {
+    const { state, outputs } = waiting(lastZxid)
+    expect(outputs).toMatchObject([{ output: { _tag: "Send", to: 1 } }, again])
+    expect(take(state, timerEnded).outputs).toEqual([ask(1000)])
+    expect(take(state, timerEnded, found({})).state.election.state).toBe("LOOKING")
+    expect(missingVotersText(viewOf(state))).toMatch(/needs all its voters.*; start server 1, or .* `zkServer.sh continue`/)
   })
 
-  it("waits up to initLimit while a silent voter accepts connections", () => {
-    const first = deciding().state
-    const patient = { ...first, end: { ...first.end, settings: { ...first.end.settings, initLimitMs: startingMs + 1500 } } }
-    const { state } = take(patient, { _tag: "PeerConnected", peer: 1 }, timerEnded)
-    const waits = (afterMs: number): Output[] => [{ _tag: "SetTimer", timer: "founding", afterMs, randomMs: 0 }]
-    const after = (count: number) => take(state, ...Array.from({ length: count }, () => startingEnded)).outputs
-    expect([1, 2, 3].map(after)).toEqual([waits(1000), waits(500), [ask(1000)]])
-    const gone = take(state, startingEnded, { _tag: "PeerDisconnected", peer: 1 }, { _tag: "PeerUnreachable", peer: 1 }, timerEnded)
-    expect(take(gone.state, startingEnded).outputs).toEqual([ask(1000)])
+  it("does not wait with the data of a standalone server, or with the file initialize", () => {
+    expect(waiting(five).state.election.state).toBe("FOLLOWING")
+    expect(waiting(zero, { isInitialized: true }).state.election.state).toBe("FOLLOWING")
   })
 
-  it("also waits if the leader has the transactions of an ensemble, but no epoch", () => {
-    const due = take(deciding({ epoch: 3, counter: 1 }).state, timerEnded)
-    expect(due.outputs).toEqual([])
-    expect(take(due.state, startingEnded, found({})).state.election.state).toBe("FOLLOWING")
+  it("skips epochs after an operator's consent, and then waits no longer", () => {
+    const asked = take(waiting(zero).state, { _tag: "ContinueRequested" })
+    expect(asked.outputs).toContainEqual(
+      expect.objectContaining({ output: { _tag: "Do", task: { _tag: "WriteAcceptedEpoch", epoch: 8 } } }),
+    )
+    const { state } = take(asked.state, { _tag: "AcceptedEpochWritten", epoch: 8 }, { _tag: "LossCleared" })
+    const vote = says("LOOKING", voteFor(3), state.election.clock)
+    const agreed = take(state, { _tag: "Notified", notification: { _tag: "Received", from: 3, notification: vote } }, timerEnded)
+    expect(take(agreed.state, found({})).state.election.state).toBe("FOLLOWING")
   })
 
-  it("also asks if the wait ends before the election's timer", () => {
-    const { state } = deciding()
-    expect(take(state, startingEnded).outputs).toEqual([])
-    expect(take(state, startingEnded, timerEnded).outputs).toEqual([ask(1000)])
+  it("does not follow a leader that has the consent, but no quorum without it", () => {
+    const leads = { _tag: "Received", from: 3, notification: says("LEADING", voteFor(3), 1) } as const
+    const after = (files: Partial<Recovered>) => {
+      const { state } = deciding(zero, files)
+      const fresh = { ...state, election: { ...state.election, waiting: false } }
+      return take(fresh, { _tag: "Notified", notification: leads }).state.election.state
+    }
+    expect([after({ loss: "possible" }), after({})]).toEqual(["LOOKING", "FOLLOWING"])
   })
 
   it("asks at once, and only briefly, if the leader has data", () => {
@@ -123,7 +128,7 @@ describe("a server that agrees on its first leader", () => {
   })
 
   it("does not wait once it has heard from all members", () => {
-    const { state } = deciding()
+    const { state } = deciding(zero, { loss: "possible" })
     const notification = says("LOOKING", voteFor(3), 1)
     const all = take(state, { _tag: "Notified", notification: { _tag: "Received", from: 1, notification } })
     expect(take(all.state, timerEnded).state.election.state).toBe("FOLLOWING")

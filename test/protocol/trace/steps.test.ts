@@ -24,7 +24,6 @@ it("an election that waits for missing members has the event Finalize when it en
   const inputs: readonly Input[] = [
     { _tag: "Notified", notification: { _tag: "Received", from: 3, notification: says("LOOKING", voteFor(3), 1) } },
     { _tag: "TimerEnded" },
-    { _tag: "TimePassed", timer: "founding" },
     { _tag: "StandaloneFound", zxids: {} },
   ]
   for (const input of inputs) {
@@ -36,5 +35,5 @@ it("an election that waits for missing members has the event Finalize when it en
     )
     state = result.state
   }
-  expect(actions).toEqual(["HearProposal", "", "", "Finalize"])
+  expect(actions).toEqual(["HearProposal", "", "Finalize"])
 })

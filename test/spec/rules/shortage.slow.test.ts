@@ -44,6 +44,9 @@ const otherKinds: readonly (Files | undefined)[] = [
 /** New installations with an earlier and a later epoch than the backups. They are for three voters: a backup never fills their quorum. */
 const installed = [1, 3].map((history): Files => ({ ...intact, history, isEmpty: true }))
 
+/** It has recorded a voter that server 1 does not list. */
+const grown: Files = { ...intact, voters: [1, 2, 3, 4] }
+
 const recordsOf = ({ voters, former = [] }: Pick<Origin, "voters" | "former">) => ({ voters: setOf(voters), former: setOf(former) })
 
 const argumentsOf = (all: readonly (Files | undefined)[]) => ({
@@ -83,9 +86,10 @@ const decisionsOf = (own: Files, others: readonly (Files | undefined)[]) => {
   }
 }
 
-const situations = combinations({ own: lostKinds, others: [...listsOf([...otherKinds, ...installed], 2), ...listsOf(otherKinds, 3)] }).map(
-  ({ own, others }) => ({ given: argumentsOf([own, ...others]), ...decisionsOf(own, others) }),
-)
+const situations = combinations({
+  own: lostKinds,
+  others: [...listsOf([...otherKinds, ...installed, grown], 2), ...listsOf(otherKinds, 3)],
+}).map(({ own, others }) => ({ given: argumentsOf([own, ...others]), ...decisionsOf(own, others) }))
 
 const lacksQuorum = '~IsMajority(InState(view, {"intact", "unproven"}), members)'
 

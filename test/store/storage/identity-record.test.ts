@@ -19,10 +19,13 @@ it("voters that are too many for a name are not recorded", () => {
   expect(recordIdentity([], { id: 0, voters: Array.from({ length: 100 }, (_, at) => 1000 + at) })).toEqual([])
 })
 
-it("the former voters are durable before the new ones replace them", () => {
-  const identity = { id: 0xc0ffee, voters: [0, 2, 4, 30], former: [0, 2, 30] }
+it.each([
+  ["former", "voters-before-0-2-30"],
+  ["joint", "voters-joint-0-2-30"],
+])("the %s voters are durable before the new ones replace them", (list, name) => {
+  const identity = { id: 0xc0ffee, voters: [0, 2, 4, 30], [list]: [0, 2, 30] }
   const steps = recordIdentity(records, identity)
   expect(steps.map(({ _tag }) => _tag)).toEqual(["Create", "SyncDirectory", "Rename", "SyncDirectory"])
-  expect(steps[0]).toMatchObject({ file: { name: "voters-before-0-2-30" } })
-  expect(identityIn(["ensemble-00c0ffee", "voters-0-2-4-30", "voters-before-0-2-30", "currentEpoch"])).toEqual(identity)
+  expect(steps[0]).toMatchObject({ file: { name } })
+  expect(identityIn(["ensemble-00c0ffee", "voters-0-2-4-30", name, "currentEpoch"])).toEqual(identity)
 })

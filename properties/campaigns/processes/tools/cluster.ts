@@ -1,8 +1,9 @@
 /** Runs servers of a product on the loopback interface, and measures their CPU time and memory. */
-import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { copyFileSync, linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { leads, parseSrvr } from "../../../../src/server/administration/srvr.ts"
+import { initialize } from "../../../../src/server/config/data-folders.ts"
 import type { EnsemblePlan } from "../../../../src/testing/ensemble-files.ts"
 import { createLauncher, type Launcher, type LocalServer, until } from "../../../../src/testing/launcher.ts"
 import { assignPorts, idsUpTo } from "../../../../src/testing/ports.ts"
@@ -127,6 +128,7 @@ export const startMixed = async (products: readonly Product[], options: ClusterO
   const serverAt = (port: number): LocalServer => launcher.server(ports.indexOf(port) + 1)
   const present = servers.slice(0, servers.length - absent)
   if (data !== undefined) for (const { dataDir } of present) copyData(data, dataDir)
+  if (absent > 0) for (const { dataDir } of present) writeFileSync(join(dataDir, initialize), "")
   const configs = await reconfigure?.(servers.map(({ config }) => config))
   /** The files with the pauses of the servers. */
   const pauseFiles: { readonly server: number; readonly pauses: string }[] = []

@@ -72,6 +72,11 @@ export class DefaultTurn extends Turn {
 
   // The start
 
+  /** Without the file `initialize`, new servers would wait for the standalone one anyway, and their question would decide nothing. */
+  protected override isInitialized(): boolean {
+    return this.stage.constants.standalone !== undefined
+  }
+
   override start(): void {
     // The standalone server is down for a while before it starts as a member.
     if (this.server.isStandalone === true) {

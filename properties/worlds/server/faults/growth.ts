@@ -21,10 +21,7 @@ type Steps = StageSteps<SimulatedEnsemble>
 /** The time limit for each step for which an operator waits, in ms. */
 const stepMaxMs = 60_000
 
-/** Less than the three seconds for which new servers wait for a member that they cannot reach. */
-const togetherMs = 2000
-
-/** Much longer than these three seconds. */
+/** The longest time for which an operator leaves a server down. */
 const absentMaxMs = 10_000
 
 /** Waits until the condition holds. Returns false after the time limit. */
@@ -136,7 +133,7 @@ export const growthOf = ({ world, tree }: Simulation, { participants, shrinks, f
     if (!isNewer || (emptied.length === others.length && random.chance(0.25))) {
       count("standalone servers started together with new ones")
       await becomeMember()
-      await startWithin(steps, members, togetherMs)
+      await startWithin(steps, members, absentMaxMs)
       return wrong
     }
     count("standalone servers awaited by new ones")

@@ -368,10 +368,10 @@ server/members/backup-members.ts
 server/election-port/calls.ts
 -if (owner.isConnected() || !current.idle()) return current.close()
 +if (deadline !== undefined) return current.close()`,
-  PausedVoterOverlooked: mutant("new servers do not wait for a voter that accepts connections", withProcedures)`
+  PausedVoterOverlooked: mutant("a majority of empty servers founds an ensemble", withProcedures)`
 protocol/extensions/bootstrap/bootstrap.ts
--moreMs > 0 &&
-+moreMs > startingMs &&`,
+-view.mayBeNew() && looksNew(leader)
++false`,
   UnreachedSuccessor: mutant("a stopped leader names a successor that the others have not reached", withNames)`
 protocol/extensions/handover/choice.ts
 -tried.findLast((id) => hasQuorum(id, Boolean))

@@ -1,32 +1,28 @@
 /**
- * Bootstrap: prevents the loss of data when a standalone server becomes an ensemble. Before a server
- * first leads or follows, it asks all voters from which it has not received a notification since
- * its start. While one of them runs in standalone mode with newer data than the proposed leader,
- * the server waits. If that leader is empty or has lost its epoch files, the server also waits
- * for the other members, which may have the ensemble's history: briefly for those that seem to be
- * down, and up to initLimit for those whose election port accepts connections.
+ * Bootstrap: prevents a first election from replacing data that exists elsewhere.
  *
- * Apache's servers do not ask. Two new ones are a majority of three, and can elect a leader among
- * themselves. The old server must then discard its data to follow that leader.
+ * - Only all voters together *found* an ensemble. A server without a history may have lost it, so it
+ *   takes no role with a leader without one until it has heard every voter. The exceptions are the
+ *   data of a standalone server, and an operator's consent.
+ * - Before its first role, a server asks the voters that it has not heard if they run in standalone
+ *   mode. It waits for one with newer data than the proposed leader.
  *
- * This extension guards data. (Spec: module Bootstrap.)
+ * Apache's servers do neither. Two empty ones are a majority of three, and elect a leader among
+ * themselves. The third one must then discard its data.
+ *
+ * This extension guards data. (Spec: module Founding, and module Bootstrap.)
  */
-import { isQuorumOf, type ServerId } from "../../../base/ensemble.ts"
-import { compareHistories } from "../../../base/history.ts"
+import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
+import { compareHistories, type History } from "../../../base/history.ts"
 import * as Zxid from "../../../base/zxid.ts"
 import type { State as Election } from "../../zookeeper/election/election.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
-import { setTimer, type SetTimer } from "../../zookeeper/peer/state.ts"
 import type { Recovered } from "../../zookeeper/zab/state.ts"
 import { type PeerView, type SafetyStep, uncheckedLeader, type ViewOf } from "../border.ts"
 import { otherVoters, peerOf, type Peers } from "../peers.ts"
 
-/** The time for which a new ensemble waits for members that are about to start. */
-export const startingMs = 3000
-
 /**
- * The time limit for the answers of other servers, and the pause before a standalone server is
- * asked again.
+ * The time limit for the answers of other servers, and the pause before they are asked again.
  */
 const askEveryMs = 1000
 
@@ -36,14 +32,6 @@ const askEveryMs = 1000
  */
 const askBrieflyMs = 500
 
-/**
- * The time that servers without data need to elect a leader. During this time, the quorum port of a
- * new server keeps incoming connections open. An Apache server in the same ensemble does not wait
- * for missing members, so it may connect to its leader before that server leads. If the connection
- * were closed, the Apache server would search in vain for another leader until initLimit is over.
- */
-export const bootstrapMs = startingMs + 2 * askEveryMs
-
 /** The checks of a server that has not had an established leader since its start. */
 export type Bootstrap = {
   /**
@@ -51,13 +39,8 @@ export type Bootstrap = {
    * wait for members that are down.
    */
   readonly isActive: boolean
-  /**
-   * The wait for members that are about to start. It begins when a quorum first agrees on a leader
-   * that looks new.
-   */
-  readonly starting: "later" | "now" | "over"
-  /** The time by which this wait was extended for voters that accept connections, in ms. */
-  readonly extendedMs?: number
+  /** True if an operator has declared this server as new, so that it has lost nothing. */
+  readonly isInitialized: boolean
   /** True if the timer of the election has ended, but the checks have not. */
   readonly isDue: boolean
   /**
@@ -86,17 +69,21 @@ export type Output =
    * be logged.
    */
   | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid.Zxid }
-  /** The wait for members that are about to start. */
-  | SetTimer<"founding">
 
 type State = PeerView & Own
-type Step = ViewOf<Own, "originOf"> & SafetyStep<Own, Output>
+type View = ViewOf<Own, "ensembleId" | "originOf" | "mayBeNew">
+type Step = View & SafetyStep<Own, Output>
 
 /** True for a server that has never led or followed in an established epoch. */
 export const isNew = ({ currentEpoch }: Pick<Recovered, "currentEpoch">): boolean => currentEpoch === 0
 
 /** The checks of a server that has just started. */
-export const bootstrapOf = (isActive: boolean): Bootstrap => ({ isActive, starting: "later", isDue: false, newer: {} })
+export const bootstrapOf = (isActive: boolean, isInitialized = false): Bootstrap => ({
+  isActive,
+  isInitialized,
+  isDue: false,
+  newer: {},
+})
 
 /** The voters from which no notification has arrived since this server started. */
 const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
@@ -122,24 +109,41 @@ export const ahead = ({ founding, election, peers, nominee }: State): readonly O
 export const mustAsk = (state: State): boolean =>
   state.founding.isActive && (unheard(state.peers, state.election).length > 0 || ahead(state).length > 0)
 
+/** True for a leader that has no epoch, if no transaction of a standalone server explains that. */
+const looksNew = (leader: History | undefined): boolean =>
+  leader?.peerEpoch === 0 && (leader.zxid.epoch > 0 || Zxid.equal(leader.zxid, Zxid.zero))
+
+/**
+ * The voters that this server must hear before it takes a role with this leader. Each server checks
+ * this itself, because only a message after its own start can show the history that it has lost.
+ * (Spec: MayFound in module Founding.)
+ */
+export const missingFounders = (
+  view: ViewOf<Own, "mayBeNew">,
+  leader: History | undefined = uncheckedLeader(view.state),
+): readonly ServerId[] => {
+  const { founding, peers, election } = view.state
+  const founds = founding.isActive && !founding.isInitialized && view.mayBeNew() && looksNew(leader)
+  const votes = isVoter(election.settings.ensemble, election.settings.self)
+  return founds && votes && ahead(view.state).length === 0 ? unheard(peers, election) : []
+}
+
 /**
  * True if another server's decision for the first leader of an ensemble must wait. The election
  * takes a role at once if a decision completes a quorum of its own round, even with outdated votes.
  * That would skip the checks, or pass over the standalone member that has just joined. Servers of
- * zoocheck have made the checks, but Apache's have not. So their decision waits until they begin
- * another round, or until their leader has a quorum without this server. (Spec: HoldsDecision.)
+ * zoocheck have asked for standalone members, but Apache's have not. So their decision waits until
+ * they begin another round, or until their leader has a quorum without this server. So does any
+ * decision while this server misses founders. (Spec: HoldsDecision.)
  */
-export const holdsDecision = (
-  view: ViewOf<Own, "ensembleId" | "originOf">,
-  from: ServerId,
-  arrived: Notification,
-): boolean => {
+export const holdsDecision = (view: View, from: ServerId, arrived: Notification): boolean => {
   const { election, founding, peers } = view.state
   const foundsEnsemble = founding.isActive && arrived.state !== "LOOKING" && arrived.peerEpoch === 0
   if (!foundsEnsemble || arrived.electionEpoch !== election.clock) return false
   // Servers of zoocheck send an origin, but only a receiver with ensemble IDs reads it.
   const isOfApache = view.ensembleId() !== undefined && view.originOf(from) === undefined
-  if (election.state !== "LOOKING" || election.waiting || !isOfApache) return false
+  const isUnchecked = isOfApache || missingFounders(view, arrived).length > 0
+  if (election.state !== "LOOKING" || election.waiting || !isUnchecked) return false
   if (!mustAsk(view.state) && compareHistories(election.vote, arrived) <= 0) return false
   const hasDecided = (id: ServerId): boolean => {
     const { last } = peerOf(peers, id)
@@ -152,55 +156,13 @@ export const holdsDecision = (
 /** True if a quorum agrees on a leader, but the checks are not complete. */
 export const isDeciding = (state: State): boolean => uncheckedLeader(state) !== undefined && mustAsk(state)
 
-/**
- * True if `isDeciding` returns true, and the proposed leader looks new: it has no epoch, and no
- * transaction of a standalone server explains that.
- */
-const isBootstrapping = (state: State): boolean => {
-  const vote = uncheckedLeader(state)
-  return vote?.peerEpoch === 0 && mustAsk(state) && (vote.zxid.epoch > 0 || Zxid.equal(vote.zxid, Zxid.zero))
-}
-
 const change = (step: Step, changed: Partial<Bootstrap>): void =>
   step.set({ founding: { ...step.state.founding, ...changed } })
 
 /** Handles the start of the election's timer. */
 export const electionTimerSet = (step: Step): void => {
-  const { isActive, isDue, starting } = step.state.founding
+  const { isActive, isDue } = step.state.founding
   if (isActive && isDue) change(step, { isDue: false })
-  if (starting !== "later" || !isBootstrapping(step.state)) return
-  change(step, { starting: "now" })
-  step.emit(setTimer("founding", startingMs))
-}
-
-/**
- * True if a voter accepts connections, but has sent nothing. Its process may pause, or a proxy may
- * stand in for it.
- */
-const hasSilentVoter = (step: Step): boolean =>
-  unheard(step.state.peers, step.state.election).some((id) => {
-    const { connection } = peerOf(step.state.peers, id)
-    return (connection === "open" || connection === "lost") && step.originOf(id) === undefined
-  })
-
-/** True during the wait for members that are about to start. */
-const awaitsMembers = ({ founding }: State): boolean => founding.starting === "now"
-
-/**
- * Ends the wait for members that are about to start, unless a silent voter extends it. Returns true
- * if the election has waited for this end.
- */
-export const startingEnded = (step: Step): boolean => {
-  const { founding, end } = step.state
-  const { extendedMs = 0 } = founding
-  const moreMs = Math.min(askEveryMs, end.settings.initLimitMs - startingMs - extendedMs)
-  if (moreMs > 0 && awaitsMembers(step.state) && isBootstrapping(step.state) && hasSilentVoter(step)) {
-    change(step, { extendedMs: extendedMs + moreMs })
-    step.emit(setTimer("founding", moreMs))
-    return false
-  }
-  change(step, { starting: "over" })
-  return step.state.founding.isDue
 }
 
 /**
@@ -220,6 +182,12 @@ const isLeftBehind = (step: Step): boolean => {
   })
 }
 
+/** Repeats the checks after a pause. */
+const wait = (step: Step): void => {
+  if (step.state.election.waiting && isLeftBehind(step)) step.newRound()
+  else step.setElectionTimer(askEveryMs)
+}
+
 /**
  * Lets the election wait, and returns true, if a standalone member has newer data than the proposed
  * leader. `zxids` are the latest answers of such members.
@@ -231,19 +199,27 @@ export const awaitsStandalone = (step: Step, zxids: Bootstrap["newer"] = {}): bo
   if (awaited.length === 0) return false
   step.set({ founding })
   for (const output of awaited) step.emit(output)
-  if (state.election.waiting && isLeftBehind(step)) step.newRound()
-  else step.setElectionTimer(askEveryMs)
+  wait(step)
+  return true
+}
+
+/** Lets the election wait, and returns true, if a voter is missing for the first leader. */
+export const awaitsFounders = (step: Step): boolean => {
+  const missing = missingFounders(step)
+  if (missing.length === 0) return false
+  change(step, { isDue: false })
+  // The election repeats no vote meanwhile, and the call of a voter that starts can fail.
+  for (const id of missing) step.greet(id)
+  wait(step)
   return true
 }
 
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (step: Step): void => {
   change(step, { isDue: true })
-  const looksNew = isBootstrapping(step.state)
-  if (looksNew && awaitsMembers(step.state)) return
   const servers = unheard(step.state.peers, step.state.election)
-  if (!awaitsStandalone(step))
-    step.emit({ _tag: "AskStandalone", servers, withinMs: looksNew ? askEveryMs : askBrieflyMs })
+  const withinMs = looksNew(uncheckedLeader(step.state)) ? askEveryMs : askBrieflyMs
+  if (!awaitsStandalone(step)) step.emit({ _tag: "AskStandalone", servers, withinMs })
 }
 
 /** Ends the checks for the life of this process. */

@@ -1,5 +1,5 @@
 /** The identity of a server, its inputs and its outputs. */
-import type { ServerId } from "../../../base/ensemble.ts"
+import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
 import type { PeerView, SafetyStep, ViewOf } from "../border.ts"
 import { noId, type Origin } from "../messages.ts"
 
@@ -14,6 +14,8 @@ export type StoredIdentity = {
   readonly voters: readonly ServerId[]
   /** The voters before such a change, while they may still elect a leader; see former-voters.ts. */
   readonly former?: readonly ServerId[] | undefined
+  /** The voters before a change of several ones, until an epoch with `voters` is established; see last-voters.ts. */
+  readonly joint?: readonly ServerId[] | undefined
 }
 
 /** The identity at a start. */
@@ -22,6 +24,18 @@ export type FoundIdentity = StoredIdentity & {
   readonly newId: number
   /** True if the files are not damaged, and a restored backup explains their defects. */
   readonly mayBeRestored: boolean
+  /** With such a backup: the latest epoch that the ensemble can have used after it. */
+  readonly undoneEpoch?: number | undefined
+}
+
+declare module "../../zookeeper/zab/state.ts" {
+  interface Settings {
+    /**
+     * What the history of a leader does not show: the lists whose quorums it must meet until its epoch
+     * is established, and an epoch that may have been used.
+     */
+    readonly past?: { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number } | undefined
+  }
 }
 
 /**
@@ -51,6 +65,11 @@ export type Identity = FoundIdentity & {
    */
   readonly learners: Readonly<Record<ServerId, number | undefined>>
   readonly startsAnew: boolean
+  /**
+   * The latest epoch that the missing last voters can have used. Present from an operator's consent to
+   * lead without them until the next established epoch.
+   */
+  readonly givenUpEpoch?: number | undefined
 }
 
 /** The state at the start. */
@@ -95,7 +114,7 @@ export type Output =
   | { readonly _tag: "StartAnew"; readonly why: string }
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "files" | "hasCertainLoss" | "reportOf">
+export type View = ViewOf<Own, "files" | "history" | "hasCertainLoss" | "reportOf">
 
 export type Step = View &
   SafetyStep<Own, Output> & {

@@ -10,6 +10,7 @@ import type { Ensemble, ServerId } from "../../../base/ensemble.ts"
 import { compareHistories } from "../../../base/history.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
 import type { State as Zab } from "../../zookeeper/zab/state.ts"
+import { skippedEpochs } from "../messages.ts"
 import { peerOf, type Peers } from "../peers.ts"
 import type { Step } from "./quick-election.ts"
 
@@ -30,12 +31,10 @@ export const needsElection = (
 ): boolean => {
   const { role, phase, epoch, currentEpoch, processed, settings } = leader
   // Each failed leader raises the promised epoch by one, so a large distance is unlikely within one
-  // ensemble. The files then probably belong to another one, and must not cause an election.
-  const isPossible =
-    role === "LEADING" &&
-    phase === "BROADCAST" &&
-    acceptedEpoch > epoch &&
-    acceptedEpoch - epoch <= configured.members.length
+  // ensemble. The files then probably belong to another one, and must not cause an election. But
+  // an operator can have told the learner to continue just before the missing server returned.
+  const isNear = (skipped: number): boolean => Math.abs(acceptedEpoch - epoch - skipped) <= configured.members.length
+  const isPossible = role === "LEADING" && phase === "BROADCAST" && acceptedEpoch > epoch && (isNear(0) || isNear(skippedEpochs))
   // Any server can connect as a learner, but only members and former members may cause an election.
   if (!isPossible || !(configured.positions.has(learner) || former.positions.has(learner))) return false
   // The leader's own state contains a removed server as a participant without weight. A server that

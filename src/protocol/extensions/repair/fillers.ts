@@ -28,23 +28,23 @@ const intactMeetEveryQuorum = (
   })
 
 /** Counts fillers for the quorums of the discovery. (Spec: DoAdoptEpoch in module RepairCore.) */
-export const epochQuorum =
-  (rules: Rules): ZabHooks["epochQuorum"] =>
-  (usual, leader, packet, has) => {
-    if (!leader.learners.some((learner) => learner?.fills)) return usual
-    const { ensemble, self } = leader.settings
-    const filled = packet === "FOLLOWERINFO" ? "INFO" : "REJOINED"
-    const counts = (position: number): boolean => {
-      const learner = leader.learners[position]
-      if (learner === undefined) return position === positionOf(ensemble, self)
-      return learner.fills ? learner.progress === filled : has(learner.progress)
-    }
-    return rules.counts(ensemble, counts) && intactMeetEveryQuorum(leader, has)
+export const epochQuorum = (
+  rules: Rules,
+  ...[usual, leader, packet, has]: Parameters<ZabHooks["epochQuorum"]>
+): boolean => {
+  if (!leader.learners.some((learner) => learner?.fills)) return usual
+  const { ensemble, self } = leader.settings
+  const filled = packet === "FOLLOWERINFO" ? "INFO" : "REJOINED"
+  const counts = (position: number): boolean => {
+    const learner = leader.learners[position]
+    if (learner === undefined) return position === positionOf(ensemble, self)
+    return learner.fills ? learner.progress === filled : has(learner.progress)
   }
+  return rules.counts(ensemble, counts) && intactMeetEveryQuorum(leader, has)
+}
 
 /** A filler may count only when no older history can win an election. */
-export const maySynchronize: ZabHooks["maySynchronize"] = (leader, { fills }) =>
-  fills !== true || intactMeetEveryQuorum(leader, isSynchronized)
+export const maySynchronize = (leader: State): boolean => intactMeetEveryQuorum(leader, isSynchronized)
 
 /** The files of a filler prove nothing, so it reports no history. */
 export const wantsSnapshot: ZabHooks["wantsSnapshot"] = (version) => version === fillerVersion

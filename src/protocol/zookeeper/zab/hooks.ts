@@ -22,6 +22,10 @@ export type ZabHooks = {
     packet: "FOLLOWERINFO" | "ACKEPOCH",
     has: (progress: LearnerProgress) => boolean,
   ) => boolean
+  /** The latest epoch that the leader itself knows to be used. */
+  readonly usedEpoch: (usual: number, leader: State) => number
+  /** False lets a leader wait for further ACKs of NEWLEADER, although it has those of a quorum. */
+  readonly mayEstablish: (leader: State) => boolean
   /** The leader's record of a learner once the epoch is established. `usual` has no notes. */
   readonly established: (usual: LearnerState, before: LearnerState) => LearnerState
   /** The protocol version in the LEADERINFO for a learner. */
@@ -38,6 +42,8 @@ export type ZabHooks = {
 export const noZabHooks: ZabHooks = {
   introduced: (usual) => usual,
   epochQuorum: (usual) => usual,
+  usedEpoch: (usual) => usual,
+  mayEstablish: () => true,
   established: (usual) => usual,
   versionFor: (usual) => usual,
   maySynchronize: () => true,

@@ -200,7 +200,7 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
       return { state, outputs: [] }
     assert(state.pending.length === 0, "a leader proposes nothing before it has chosen its epoch")
     const told = state.learners.flatMap((learner) => (learner?.progress === "INFO" ? [learner.told.epoch] : []))
-    const own = Math.max(state.acceptedEpoch, state.settings.usedEpoch ?? 0)
+    const own = hooks.usedEpoch(Math.max(state.acceptedEpoch, state.settings.usedEpoch ?? 0), state)
     const epoch = rules.proposedEpoch(state.processed, [own, ...told])
     assert(epoch > 0, "the epoch of a leader is not 0, which stands for no epoch")
     if (epoch > state.settings.lastEpoch) return { state, outputs: [] }
@@ -374,7 +374,7 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
     const { state: synced, outputs } = synchronizeWaiting(
       withLearner(state, position, { ...learner, progress: "SYNCED" }),
     )
-    const enough = quorumOf(synced, (at) => at === "SYNCED" || at === "SERVING")
+    const enough = quorumOf(synced, (at) => at === "SYNCED" || at === "SERVING") && hooks.mayEstablish(synced)
     const next = enough ? establish(synced, hooks) : { state: synced, outputs: [] }
     return { state: next.state, outputs: [...outputs, ...next.outputs], action: "HearNewLeaderAck" }
   }
@@ -484,7 +484,7 @@ export const createLeader = (rules: Rules, hooks: ZabHooks) => {
    * (Spec: LeaderAdopted.)
    */
   const adopted = (state: State): StepResult => {
-    const alone = quorumOf(state, () => false)
+    const alone = quorumOf(state, () => false) && hooks.mayEstablish(state)
     const next: State = { ...state, phase: alone ? "BROADCAST" : "SYNCHRONIZATION", adopting: false }
     return { ...synchronizeWaiting(next), action: "WriteCurrentEpoch" }
   }

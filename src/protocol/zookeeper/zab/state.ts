@@ -9,7 +9,7 @@ import type { LearnerInfo, NewMembers, Packet, Txn } from "./packet.ts"
 import { arrayOf, type TxnList } from "./txn-list.ts"
 
 /** The settings of a server. Only a reconfiguration changes them. */
-export type Settings = {
+export interface Settings {
   readonly ensemble: Ensemble
   readonly self: ServerId
   /** The text of the quorum configuration, sent in NEWLEADER. */

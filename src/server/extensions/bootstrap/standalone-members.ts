@@ -67,7 +67,7 @@ export const standaloneMembers = (clientsOf: (id: ServerId) => Address | undefin
         )
       } else {
         const remedy = `restart server ${server} with the server.N lines of the ensemble`
-        const loss = "if that server is lost for good, restart all servers that log this line, and they begin without its data"
+        const loss = "if that server is lost for good, restart all servers that log this line, and run `zkServer.sh continue` on them"
         log("WARN", `still waiting for server ${server}, which has newer data, up to ${format(zxid)}; ${remedy}; ${loss}`)
       }
     },

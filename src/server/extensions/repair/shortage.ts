@@ -1,11 +1,13 @@
 /**
- * Tells the operator that too few intact servers exist for a quorum, and takes the decision to continue without the missing ones. That decision
+ * Tells the operator that this server waits for missing servers, and takes the decision to continue without them. That decision
  * can lose acknowledged writes. So it arrives as a file in dataDir, and nobody can send it over the network.
  */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { shortageText } from "../../../protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../protocol/server/facts.ts"
+import type { Step } from "../../../protocol/server/state.ts"
+import { missingVotersText } from "../../../protocol/server/waits.ts"
 import { continueFile } from "../../config/data-folders.ts"
 import type { Inbox } from "../../inputs/inbox.ts"
 import type { Log } from "../../log/log.ts"
@@ -14,21 +16,24 @@ import { Files, SystemClock } from "../../system/services.ts"
 /** The pause between two equal warnings, in ms. */
 const warnEveryMs = 60_000
 
+/** The time for which a missing voter is only taken to be starting, in ms. */
+const startingMs = 3000
+
 export type ShortageOptions = {
   readonly dataDir: string
-  /** False for an intact server, which never waits for its own repair. */
-  readonly hasLoss: boolean
+  /** False for an intact server with the voters of its last leader, which needs no such decision. */
+  readonly mayWait: boolean
   readonly inbox: Inbox
   readonly log: Log
 }
 
-/** Returns the function that carries out `AwaitIntact`. */
-export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, inbox, log }: ShortageOptions) {
+/** Returns the function that carries out `AwaitIntact`, and one that must be called after every step. */
+export const openShortage = Effect.fnUntraced(function* ({ dataDir, mayWait, inbox, log }: ShortageOptions) {
   const files = yield* Files
   const clock = yield* SystemClock
   const file = join(dataDir, continueFile)
   // A command that was killed leaves its file, which is no decision about the next shortage.
-  if (hasLoss) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))
+  if (mayWait) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))
   let warned: { readonly text: string; readonly atMs: number } | undefined
   let isLooking = false
 
@@ -44,13 +49,24 @@ export const openShortage = Effect.fnUntraced(function* ({ dataDir, hasLoss, inb
     inbox.feed({ _tag: "ContinueRequested" })
   }
 
-  return (): void => {
-    const text = shortageText(viewOf(inbox.state()))
-    const atMs = clock.now()
+  const awaitOperator = (text: string | undefined, atMs: number): void => {
     if (text !== undefined && (warned?.text !== text || atMs - warned.atMs >= warnEveryMs)) {
       warned = { text, atMs }
       log("WARN", text)
     }
     if (!isLooking) void lookForFile()
+  }
+
+  let missingSinceMs: number | undefined
+  return {
+    awaitIntact: (): void => awaitOperator(shortageText(viewOf(inbox.state())), clock.now()),
+    step: ({ input, state }: Step): void => {
+      if (input?._tag !== "HalfTick") return
+      const text = missingVotersText(viewOf(state))
+      if (text === undefined) return void (missingSinceMs = undefined)
+      const atMs = clock.now()
+      missingSinceMs ??= atMs
+      awaitOperator(atMs - missingSinceMs < startingMs ? undefined : text, atMs)
+    },
   }
 })

@@ -1,0 +1,98 @@
+/**
+ * A new list needs the old one, once. If restarts change several voters, the old and the new list
+ * can each have a quorum. So a leader whose list differs from that of its last leader also needs a
+ * member of each old quorum: for its election, for the promises, and for NEWLEADER. Every old quorum
+ * then has a server that refuses the old epoch, and knows the new list. After a change of one voter,
+ * any quorum does that anyway. (Spec: module Lists.)
+ */
+import {
+  type Ensemble,
+  isQuorumOf,
+  majority,
+  meetsEveryQuorum,
+  positionOf,
+  quorumsMeet,
+  type ServerId,
+  votersOf,
+} from "../../../base/ensemble.ts"
+import { compareHistories } from "../../../base/history.ts"
+import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
+import { isEstablished, type LearnerProgress, type State as Zab } from "../../zookeeper/zab/state.ts"
+import { isWithoutVote } from "../messages.ts"
+import { originOfPeer } from "./origins.ts"
+import type { Identity, State, Step, View } from "./state.ts"
+
+type Voters = readonly ServerId[]
+
+/** True if a majority of one list and a majority of the other need no common server. */
+const canSplit = (one: Voters, other: Voters): boolean =>
+  one.length > 0 && one.join() !== other.join() && !quorumsMeet(majority(one), majority(other))
+
+/** A reconfiguration keeps the quorums together by itself, and the list of a server that joins by one is only a guess. */
+const changesByRestarts = ({ members, zab }: State, { voters }: Identity): boolean =>
+  members === undefined || (isInitial(members.last) && voters.includes(zab.settings.self))
+
+/** The lists that this server needs beside its own one. (Spec: Needed.) */
+export const lastListsOf = (state: State): readonly Ensemble[] => {
+  const { identity, election } = state
+  if (identity === undefined || identity.givenUpEpoch !== undefined || !changesByRestarts(state, identity)) return []
+  const own = votersOf(election.settings.ensemble)
+  return [identity.voters, identity.joint ?? []].filter((list) => canSplit(list, own)).map((list) => majority(list))
+}
+
+/**
+ * The list that a server records beside the voters of its leader. Until that leader's epoch is
+ * established, the list before can still have a quorum without it. (Spec: Record.)
+ */
+export const jointBeside = (state: State, identity: Identity, voters: Voters): Voters | undefined => {
+  if (isEstablished(state.zab) || !changesByRestarts(state, identity)) return undefined
+  return canSplit(identity.voters, voters) ? identity.voters : identity.joint
+}
+
+/** True for this server, and for one that it reaches and that is not under repair. */
+const isPresent = (view: View, id: ServerId): boolean => {
+  if (id === view.state.zab.settings.self) return true
+  const report = view.reportOf(id)
+  return report !== undefined && !isWithoutVote(report) && originOfPeer(view.state, id)?.files !== "lost"
+}
+
+/** The test of the election: true if the servers that can follow this one meet the quorums of its last lists. */
+export const canEndLastEpoch = (view: View): boolean =>
+  lastListsOf(view.state).every((list) =>
+    meetsEveryQuorum(list, (id) => {
+      const report = view.reportOf(id)
+      if (report === undefined || !isPresent(view, id)) return isPresent(view, id)
+      return (
+        report.state === "LOOKING" && report.omitsReceiver !== true && compareHistories(report, view.history()) <= 0
+      )
+    }),
+  )
+
+/** The test of Zab: true if the leader and its learners with this progress meet these quorums. Fillers do not count. */
+export const areMet = (
+  { settings: { ensemble, self, past }, learners }: Zab,
+  has: (progress: LearnerProgress) => boolean,
+): boolean =>
+  (past?.lastLists ?? []).every((list) =>
+    meetsEveryQuorum(list, (id) => {
+      const learner = learners[positionOf(ensemble, id) ?? -1]
+      return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
+    }),
+  )
+
+/** The voters of the last lists for which this server waits, although it has a quorum of its own list. */
+export const missingLastVoters = (view: View): Voters => {
+  const { state } = view
+  if (view.files() !== "intact" || isEstablished(state.zab)) return []
+  const unmet = lastListsOf(state).filter((list) => !meetsEveryQuorum(list, (id) => isPresent(view, id)))
+  if (unmet.length === 0 || !isQuorumOf(state.election.settings.ensemble, (id) => isPresent(view, id))) return []
+  return [...new Set(unmet.flatMap(votersOf))].filter((id) => !isPresent(view, id))
+}
+
+/** Gives up the missing voters. They cannot have used an epoch after `usedEpoch`. */
+export const continueRequested = (step: Step, usedEpoch: number): void => {
+  const { identity, zab } = step.state
+  if (identity === undefined || missingLastVoters(step).length === 0) return
+  step.set({ identity: { ...identity, givenUpEpoch: usedEpoch } })
+  if (zab.role === "LEADING") step.endRole("Leaderless", "resigned: the next attempt needs only the present voters")
+}

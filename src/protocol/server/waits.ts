@@ -1,0 +1,20 @@
+/** Explains the waits for missing voters that `zkServer.sh continue` can end, for the status and the log. */
+import { votersOf } from "../../base/ensemble.ts"
+import { missingFounders } from "../extensions/bootstrap/bootstrap.ts"
+import { lastListsOf, missingLastVoters } from "../extensions/identity/last-voters.ts"
+import { serversText } from "../extensions/repair/texts.ts"
+import type { View } from "./facts.ts"
+
+const consent = "with `zkServer.sh continue` on each waiting server"
+
+/** Undefined unless this server waits for the founders of its ensemble, or for the voters of its last leader. */
+export const missingVotersText = (view: View): string | undefined => {
+  const [founders, last] = [missingFounders(view), missingLastVoters(view)]
+  const missing = founders.length > 0 ? founders : last
+  if (missing.length === 0) return undefined
+  const [servers, them] = [serversText(missing), missing.length === 1 ? "it" : "them"]
+  if (founders.length > 0)
+    return `a new or restored ensemble needs all its voters, because ${servers} may have the only copy of its data; start ${servers}, or begin without ${them} ${consent}`
+  const lists = lastListsOf(view.state).map((list) => votersOf(list).join(", "))
+  return `the new server lines need a majority of the former voters ${lists.join(" and ")} once, because ${servers} may have later writes or a leader; start ${servers}, or stop ${them} for good and give up these writes ${consent}`
+}
