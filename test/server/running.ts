@@ -37,7 +37,13 @@ export const folder = (): string => {
 }
 
 /** The existing data of a server: its epochs, and the transactions in its log. */
-export type Past = { readonly currentEpoch: number; readonly acceptedEpoch: number; readonly zxids: readonly Zxid[] }
+export type Past = {
+  readonly currentEpoch: number
+  readonly acceptedEpoch: number
+  readonly zxids: readonly Zxid[]
+  /** Returns the bytes of a transaction; by default `txnOf`. */
+  readonly payloadOf?: (zxid: Zxid) => Uint8Array
+}
 
 /** The bytes of a transaction that creates a znode named after its zxid. */
 export const txnOf = (zxid: Zxid): Uint8Array =>
@@ -56,11 +62,11 @@ export const txnOf = (zxid: Zxid): Uint8Array =>
   })
 
 /** Writes existing data into the folders of a server. */
-export const writePast = async (dataDir: string, { currentEpoch, acceptedEpoch, zxids }: Past): Promise<void> => {
+export const writePast = async (dataDir: string, { currentEpoch, acceptedEpoch, zxids, payloadOf = txnOf }: Past): Promise<void> => {
   const tasks: readonly (DiskTask | RepairTask)[] = [
     { _tag: "ClearLoss" },
     { _tag: "WriteAcceptedEpoch", epoch: acceptedEpoch },
-    ...zxids.map((zxid): DiskTask => ({ _tag: "Append", txn: { zxid, payload: txnOf(zxid) } })),
+    ...zxids.map((zxid): DiskTask => ({ _tag: "Append", txn: { zxid, payload: payloadOf(zxid) } })),
     { _tag: "WriteCurrentEpoch", epoch: currentEpoch },
   ]
   await new Promise<void>((resolve, reject) => {

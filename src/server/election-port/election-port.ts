@@ -176,6 +176,8 @@ export type ElectionPort = {
   readonly established: (standing: Notification) => void
   /** Replaces the members. The port continues to listen on the same address. */
   readonly configure: (members: readonly Elector[]) => void
+  /** Replaces the further addresses at which the port listens, as far as this machine has them. */
+  readonly listenAlsoAt: (addresses: readonly Address[]) => void
   /** Live counters. */
   readonly counters: Counters
 }
@@ -279,6 +281,7 @@ export const open = Effect.fnUntraced(function* ({
     lookingAgain,
     established,
     configure: (now) => peers.configure(addressesOf(now)),
+    listenAlsoAt: listener.listenAlsoAt,
     counters,
   }
 })

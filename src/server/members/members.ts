@@ -122,13 +122,17 @@ export const lastMembers = ({ last }: Known): Membership => membershipOf(last)
 /** The members in the last committed configuration of a server that leads or follows in an established epoch. */
 export const committedMembers = (known: Known): Membership => membershipOf(committedConfiguration(known))
 
-/** The addresses of all servers that this server may need to reach. The newest configuration that contains a server has its address. */
-export const reachableServers = (known: Known): readonly ServerLine[] => {
-  const oldestFirst = addressBook(known)
+/** The lines in all configurations whose addresses this server can call, oldest first. */
+export const knownLines = (known: Known): readonly ServerLine[] =>
+  addressBook(known)
     .map(membershipOf)
     .sort((a, b) => (a.version < b.version ? -1 : Number(a.version > b.version)))
-  return [...new Map(oldestFirst.flatMap(({ servers }) => servers).map((line) => [line.id, line])).values()]
-}
+    .flatMap(({ servers }) => servers)
+
+/** The addresses of all servers that this server may need to reach. The newest configuration that contains a server has its address. */
+export const reachableServers = (known: Known): readonly ServerLine[] => [
+  ...new Map(knownLines(known).map((line) => [line.id, line])).values(),
+]
 
 /** Lists the ids of the members for the log. */
 export const idsText = ({ servers }: Membership): string =>

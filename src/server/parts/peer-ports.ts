@@ -12,11 +12,13 @@ import { type StopCheck, stopCheckOf } from "../extensions/ok-to-stop/ok-to-stop
 import type { ServerStats } from "../administration/server-stats.ts"
 import { watchDigests } from "../administration/wrong-digest.ts"
 import type { ServerConfig } from "../config/load.ts"
+import type { ServerLine } from "../config/server-line.ts"
 import type { Database } from "../disk/database.ts"
 import * as ElectionPort from "../election-port/election-port.ts"
 import type { EventLog } from "./event-log.ts"
 import type { Inbox } from "../inputs/inbox.ts"
 import { openKnownHosts } from "../members/known-hosts.ts"
+import { announcedAddress, calledLines } from "../members/moves.ts"
 import { type Obstacles, obstaclesOf } from "../members/obstacles.ts"
 import { type Log, warnOnce } from "../log/log.ts"
 import { openPeerLogins } from "./logins.ts"
@@ -101,6 +103,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
+    announcedAddress: (leader) => announcedAddress(state(), leader),
     tickTimeMs: settings.tickTimeMs,
     database,
     state,
@@ -170,6 +173,12 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     settings: { ...electionPortSettings(config), security },
   }).pipe(Scope.provide(scope), Effect.provideService(Network, knownHosts.forConnections))
 
+  const listenAlsoAt = (lines: readonly ServerLine[]): void => {
+    electionPort.listenAlsoAt(lines.map(({ host, electionPort: port }) => ({ host, port })))
+    zabHost.connections.listenAlsoAt(lines.map(({ host, quorumPort: port }) => ({ host, port })))
+  }
+  if (settings.reconfigEnabled) listenAlsoAt(calledLines(reconfiguration.first))
+
   return {
     zabHost,
     electionPort,
@@ -186,6 +195,8 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
       electionPort.configure(servers)
       zabHost.connections.configure(servers)
       knownHosts.learn()
+      const { members, election } = state()
+      if (members !== undefined) listenAlsoAt(calledLines(members, election.settings.configuration))
     },
     close: Effect.suspend(() => {
       zabHost.stop()

@@ -46,6 +46,8 @@ export type ConnectionsOptions = {
   readonly self: ServerId
   /** All servers of the configuration, including this one. */
   readonly members: readonly QuorumServer[]
+  /** The address that a leader gives itself. A learner tries it in turn with the one in `members`. */
+  readonly announcedAddress?: ((leader: ServerId) => Address | undefined) | undefined
   readonly on: (event: ConnectionEvent) => void
   readonly settings: Partial<Omit<Settings, "system">> & Pick<Settings, "initLimitMs" | "syncLimitMs" | "idleMs">
 }
@@ -71,6 +73,8 @@ export type Connections = {
   readonly limitQueues: LearnerConnections["limitQueues"]
   /** Replaces the members. Existing connections stay open, and the port continues to listen on the same address. */
   readonly configure: (members: readonly QuorumServer[]) => void
+  /** Replaces the further addresses at which the port listens, as far as this machine has them. */
+  readonly listenAlsoAt: (addresses: readonly Address[]) => void
   /** Live counters. */
   readonly counters: Readonly<ChannelCounters>
 }
@@ -82,6 +86,7 @@ const addressesOf = (members: readonly QuorumServer[]): ReadonlyMap<ServerId, Ad
 export const open = Effect.fnUntraced(function* ({
   self,
   members,
+  announcedAddress,
   on,
   settings: given,
 }: ConnectionsOptions): Effect.fn.Return<Connections, QuorumPortError, Services | Scope.Scope> {
@@ -132,12 +137,20 @@ export const open = Effect.fnUntraced(function* ({
     disconnectFromLeader()
     learners.setRole("leading")
   }
+  /** Changes with each leader that has two addresses, because another server can accept connections at the first one. */
+  let prefersAnnounced = false
+  const addressesOfLeader = (peer: ServerId, listed: Address): { readonly address: Address; readonly alternative?: Address } => {
+    const announced = announcedAddress?.(peer)
+    if (announced === undefined || formatAddress(announced) === formatAddress(listed)) return { address: listed }
+    prefersAnnounced = !prefersAnnounced
+    return prefersAnnounced ? { address: announced, alternative: listed } : { address: listed, alternative: announced }
+  }
   const follow = (peer: ServerId): void => {
     disconnectFromLeader()
     learners.setRole("learning")
     const address = addresses.get(peer)
     assert(address !== undefined && peer !== self, "a server follows only other members of its configuration")
-    leader = connectToLeader({ leader: peer, address, settings, counters, id: newId(), on: report })
+    leader = connectToLeader({ leader: peer, ...addressesOfLeader(peer, address), settings, counters, id: newId(), on: report })
   }
 
   const secured = settings.security?.accept({
@@ -190,6 +203,7 @@ export const open = Effect.fnUntraced(function* ({
     configure: (now) => {
       addresses = addressesOf(now)
     },
+    listenAlsoAt: listener.listenAlsoAt,
     counters,
   }
 })

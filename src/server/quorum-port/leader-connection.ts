@@ -11,6 +11,8 @@ import type { Settings } from "./settings.ts"
 export type LeaderConnectionOptions = {
   readonly leader: ServerId
   readonly address: Address
+  /** Another address at which the leader may listen. Every second attempt uses it. */
+  readonly alternative?: Address | undefined
   readonly settings: Settings
   readonly counters: ChannelCounters
   readonly id: number
@@ -18,9 +20,9 @@ export type LeaderConnectionOptions = {
 }
 
 /** Connects to the leader. `on` is called only after this function has returned. */
-export const connectToLeader = ({ leader, address, settings, counters, id, on }: LeaderConnectionOptions): Connection => {
+export const connectToLeader = ({ leader, address, alternative, settings, counters, id, on }: LeaderConnectionOptions): Connection => {
   const { system } = settings
-  const place = formatAddress(address)
+  let place = formatAddress(address)
   let over = false
   let channel: Channel | null = null
   let synchronized = false
@@ -36,7 +38,8 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
     on({ _tag: "Disconnected", connection, ending: { reason, detail } })
   }
 
-  const reached = (connected: Socket): void => {
+  const reached = (connected: Socket, at: Address): void => {
+    place = formatAddress(at)
     channel = channelOver({
       system,
       socket: connected,
@@ -103,6 +106,6 @@ export const connectToLeader = ({ leader, address, settings, counters, id, on }:
       dialer.cancel()
     },
   }
-  const dialer = dialLeader({ address, settings, counters, reached, unreachable })
+  const dialer = dialLeader({ address, alternative, settings, counters, reached, unreachable })
   return connection
 }

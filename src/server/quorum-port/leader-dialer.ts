@@ -1,12 +1,13 @@
 /** Opens a learner's socket to its leader: looks up the addresses, tries them in turn, and completes TLS and the login. */
 import type { Socket } from "node:net"
 import { findAddresses } from "../../platform/host-addresses.ts"
+import type { Address } from "../../wire/address.ts"
 import { placeText } from "../election-port/dialing.ts"
 import { tcpOptions } from "./settings.ts"
 import type { LeaderConnectionOptions } from "./leader-connection.ts"
 
-type DialerOptions = Pick<LeaderConnectionOptions, "address" | "settings" | "counters"> & {
-  readonly reached: (socket: Socket) => void
+type DialerOptions = Pick<LeaderConnectionOptions, "address" | "alternative" | "settings" | "counters"> & {
+  readonly reached: (socket: Socket, address: Address) => void
   /** Called when all attempts have failed, or `initLimit` is over. The caller must then cancel the dialer. */
   readonly unreachable: (detail: string) => void
 }
@@ -15,10 +16,13 @@ type DialerOptions = Pick<LeaderConnectionOptions, "address" | "settings" | "cou
 const lookAgainMs = 1000
 
 /** Begins the first attempt. `cancel` ends the attempts, and destroys the socket. */
-export const dialLeader = ({ address, settings, counters, reached, unreachable }: DialerOptions): { readonly cancel: () => void } => {
+export const dialLeader = (options: DialerOptions): { readonly cancel: () => void } => {
+  const { address: first, alternative, settings, counters, reached, unreachable } = options
   const { clock, network } = settings.system
   let isCancelled = false
   let attempts = 0
+  /** The address of the last attempt. */
+  let address = first
   /** The IP address of the last attempt. */
   let tried: string | undefined
   let socket: Socket | null = null
@@ -49,7 +53,8 @@ export const dialLeader = ({ address, settings, counters, reached, unreachable }
     let why = "the connection was closed"
     socket = dialed
     const shareMs = settings.initLimitMs / settings.connectAttempts / count
-    if (count > 1) shareEnds = clock.setTimeout(() => dialed.destroy(new Error(`no answer within ${Math.round(shareMs)} ms`)), shareMs)
+    const hasOthers = count > 1 || alternative !== undefined
+    if (hasOthers) shareEnds = clock.setTimeout(() => dialed.destroy(new Error(`no answer within ${Math.round(shareMs)} ms`)), shareMs)
     // An old address is often silent, and the name service may have the new one long before initLimit is over.
     const lookAgain = (): void => {
       shareEnds = clock.setTimeout(lookAgain, lookAgainMs)
@@ -57,7 +62,7 @@ export const dialLeader = ({ address, settings, counters, reached, unreachable }
         if (dialed.connecting && now.length > 0 && !now.includes(host)) dialed.destroy(new Error(`${host} is its former address`))
       })
     }
-    if (count === 1 && host !== address.host) shareEnds = clock.setTimeout(lookAgain, lookAgainMs)
+    if (!hasOthers && host !== address.host) shareEnds = clock.setTimeout(lookAgain, lookAgainMs)
     const noted = (error: NodeJS.ErrnoException): void => {
       why = error.code ?? error.message
     }
@@ -73,7 +78,7 @@ export const dialLeader = ({ address, settings, counters, reached, unreachable }
       if (isCancelled) return
       dialed.off("close", closed)
       stopTimers()
-      reached(ready)
+      reached(ready, address)
       // The channel has its own error listener. With TLS, it listens to another socket, so this listener stays.
       if (ready === dialed) dialed.off("error", noted)
     }
@@ -97,6 +102,7 @@ export const dialLeader = ({ address, settings, counters, reached, unreachable }
   }
   const attempt = (): void => {
     attempts += 1
+    if (alternative !== undefined) [address, tried] = [attempts % 2 === 0 ? alternative : first, undefined]
     counters.dialed += 1
     findAddresses(address.host, network.lookup, (addresses, reason) => open(addresses, reason))
   }

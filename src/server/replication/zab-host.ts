@@ -37,6 +37,7 @@ import { type Services, Machine, readSizes, SystemClock } from "../system/servic
 export type ZabHostOptions = ClientTrafficOptions & {
   readonly self: ServerId
   readonly members: ConnectionsOptions["members"]
+  readonly announcedAddress?: ConnectionsOptions["announcedAddress"]
   readonly settings: ConnectionsOptions["settings"]
   readonly tickTimeMs: number
   readonly database: Database
@@ -250,7 +251,13 @@ export const openZabHost = Effect.fnUntraced(function* (
     }
   }
 
-  const connections = yield* openConnections({ self: options.self, members: options.members, on, settings: options.settings })
+  const connections = yield* openConnections({
+    self: options.self,
+    members: options.members,
+    announcedAddress: options.announcedAddress,
+    on,
+    settings: options.settings,
+  })
   const ticking = clock.setInterval(() => {
     deliveries.proceed()
     feed({ _tag: "HalfTick", unloggedBytes: database.waitingBytes() })

@@ -218,7 +218,7 @@ class SimulatedServer extends EventEmitter {
     })
   }
 
-  listen({ port }: ListenOptions, listening: () => void): this {
+  listen({ port }: ListenOptions, listening: () => void = () => undefined): this {
     const owner = this.#scene.world.enterCall()
     this.#port = port
     this.#stop = this.#scene.network.listen(owner, port, (handle) => this.#accept(handle))

@@ -1,0 +1,34 @@
+/**
+ * Keeps a server reachable while the members disagree about its addresses. They call those in the last configuration of their logs, but a moved
+ * server takes them only after the commit, and a container has its first ones again at each start. So a server also listens at its logged
+ * addresses, and a learner also calls the address that its leader announces. (Apache: calls the addresses in its files.)
+ */
+import type { ServerId } from "../../base/ensemble.ts"
+import { peerOf } from "../../protocol/extensions/peers.ts"
+import type { State } from "../../protocol/server/state.ts"
+import { isInitial, type Members as Known } from "../../protocol/zookeeper/reconfiguration/membership.ts"
+import { type Address, isWildcard } from "../../wire/address.ts"
+import type { ServerLine } from "../config/server-line.ts"
+import { knownLines, lastMembers, membershipIn } from "./members.ts"
+
+const sharesPort = (one: ServerLine, other: ServerLine): boolean =>
+  one.host === other.host && [one.quorumPort, one.electionPort].some((port) => port === other.quorumPort || port === other.electionPort)
+
+/** The lines of this server in its last configuration and in the text that it announces. Other servers can call each of them. */
+export const calledLines = (known: Known, announced = known.last.text): readonly ServerLine[] => {
+  if (isInitial(known.last)) return []
+  const { id: self } = known.own
+  const others = knownLines(known).filter(({ id }) => id !== self)
+  const lines = [lastMembers(known), membershipIn(announced)].flatMap((one) => one?.servers.filter(({ id }) => id === self) ?? [])
+  // The election port takes whichever server answers at the address of a member for that member.
+  return lines.filter((line) => !others.some((other) => sharesPort(line, other)))
+}
+
+/** The quorum address that a server has given itself in its last notification. */
+export const announcedAddress = ({ members, peers }: State, id: ServerId): Address | undefined => {
+  const text = peerOf(peers, id).last?.configuration
+  // Before the first reconfiguration, the files of each server can have their own names for the others, such as those of proxies.
+  if (members === undefined || isInitial(members.last) || text === undefined) return undefined
+  const line = membershipIn(text)?.servers.find((server) => server.id === id)
+  return line === undefined || isWildcard(line.host) ? undefined : { host: line.host, port: line.quorumPort }
+}
