@@ -54,7 +54,7 @@ const conditionsFor: Readonly<Record<string, readonly Condition[]>> = {
   ...some(["WritesAreFair"], "neighbours"),
   ...some(["LoadOnlySlows", "MemoryWithinBudget"], "overload"),
   ...some(["TurnsAreShort"], "bulk"),
-  ...some(["FailOverIsBrief"], "failover", "names", "successors", "changes"),
+  ...some(["FailOverIsBrief"], "failover", "names", "successors", "changes", "starts"),
   ...some(["EnsembleRecovers"], "persistent"),
   ...some(["HealthyServersAnswer"], "changes"),
   ...some(["NewAddressIsFound"], "names", "successors"),

@@ -8,7 +8,7 @@ import type { Environment } from "../../../src/server/config/java-properties.ts"
 import type { System } from "../../../src/server/system/system.ts"
 import type { Tree } from "../../../src/store/tree/tree.ts"
 import { type Ensemble, type EnsembleOptions, type Member, noFaults, type Proxy, type ServerProcess } from "../../rounds/ensemble.ts"
-import { electionPort, firstClientPort, firstLinkPort, folderOf, hostOf, linksPerGroup, logFolderOf, quorumPort } from "./addresses.ts"
+import { firstClientPort, firstLinkPort, folderOf, hostOf, lineAt, linksPerGroup, logFolderOf } from "./addresses.ts"
 import { failOverTraceFileIn, traceFileIn } from "./checks/core-steps.ts"
 import { markLine } from "./checks/log.ts"
 import { type LogEntry, type Note, noteIn } from "./log-entries.ts"
@@ -275,8 +275,7 @@ export const openSimulated = (
   const unexpectedEnds: string[] = []
   const blockingCalls: Violation[] = []
   const troubles = troublesOf(world.now)
-  const lineOf: Ensemble["lineOf"] = (id, role) =>
-    `server.${id}=${configuredHost(id)}:${quorumPort}:${electionPort}:${role};${firstClientPort + id}`
+  const lineOf: Ensemble["lineOf"] = (id, role) => lineAt(id, role, 0, configuredHost(id))
   const between = (from: number, to: number): string => `${hostOf(from)}-${hostOf(to)}`
 
   const members = ids.map((id): SimulatedMember => {

@@ -79,7 +79,9 @@ export const repairsOf = (tree: FileTree, ensemble: SimulatedEnsemble, voters: V
     },
     happened: (member, event) => {
       const { id } = member
-      if (event._tag === "StartedStandalone") hasShortage = true
+      // A moved server restarts within its process, and the disk can complete its repair after its last step.
+      if (event._tag === "Started") setUnderRepair(id, false)
+      else if (event._tag === "StartedStandalone") hasShortage = true
       else if (event._tag === "UsesVoters" && voters.changedAtMs() >= 0) noteShortage(id)
       else if (event._tag === "DamageFound") {
         damaged.add(id)

@@ -63,7 +63,7 @@ const usualFaultsOf = (simulation: Simulation, shape: Shape, parts: readonly Par
     handOverFault,
     ...(shape.hasLongFaults === true ? longFaults : []),
     ...parts.flatMap((part) => part.usualFaults ?? []),
-    ...(shape.membersAtFirst === undefined ? [] : [memberFault(simulation.tree, shape.membersAtFirst)]),
+    ...(shape.membersAtFirst === undefined || shape.keepsMostVoters === true ? [] : [memberFault(simulation.tree, shape.membersAtFirst)]),
   ]
 }
 

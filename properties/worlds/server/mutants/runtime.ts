@@ -199,6 +199,17 @@ server/election-port/calls.ts
 -  const failed = (why: string, isMistake: boolean): void => {
 -    dialing = null
 +  const failed = (why: string, isMistake: boolean): void => {`,
+  CallsOnlyLoggedAddress: mutant("a server that a reconfiguration moves cannot be reached until the commit", { conditions: ["moves"] })`
+server/members/moves.ts
+-  if (isInitial(known.last)) return []
++  if (known.last !== undefined) return []
+server/members/moves.ts
+-  const text = peerOf(peers, id).last?.configuration
++  const text = undefined`,
+  UnheardNotCalled: mutant("two followers that have missed each other at their start never connect", { conditions: ["starts"] })`
+protocol/extensions/heartbeats/heartbeats.ts
+-hasAnnounced === undefined ? isSlow :
++hasAnnounced === undefined ? false :`,
   SnapshotUnordered: mutant("a snapshot is sent before earlier packets")`
 server/quorum-port/send-queue.ts
 -      endBlock()
