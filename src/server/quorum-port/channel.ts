@@ -14,6 +14,7 @@ import type { TxnBytes } from "../../wire/quorum-packet-data.ts"
 import { diskBytesPerMs } from "../disk/file-waits.ts"
 import type { System } from "../system/system.ts"
 import type { ChannelCounters, Ending, EndingReason, Traffic } from "./connection.ts"
+import { type PutPacket, putterFor } from "./packet-order.ts"
 import { packetReaderOf } from "./packet-reader.ts"
 import { sendQueue, type SnapshotPieces } from "./send-queue.ts"
 import { silenceTimerOf } from "./silence-timer.ts"
@@ -162,6 +163,8 @@ export const channelOver = ({
     failed: (why) => end("snapshot-failed", `cannot read the snapshot to send: ${why instanceof Error ? why.message : String(why)}`),
   })
 
+  let put: PutPacket = queue.put
+
   const silenceLimitMs = (): number | undefined => {
     // A synchronized learner pauses while its disk is behind, and serves clients meanwhile. So its time limit continues.
     if (closed || (reader.isPaused() && !isSynchronized)) return undefined
@@ -180,6 +183,7 @@ export const channelOver = ({
     if (arrival._tag === "Packet") {
       counters.packetsReceived += 1
       traffic.packetsReceived += 1
+      if (traffic.packetsReceived === 1) put = putterFor(arrival.packet, queue)
       if (arrival.packet._tag === "REQUEST") traffic.requests += 1
       if (arrival.packet._tag === "TRUNC") synchronizationBytes += treeBytes()
     }
@@ -224,7 +228,7 @@ export const channelOver = ({
       if (!isSentBy(speaker, packet._tag)) assert(false, `a ${speaker} cannot send ${packet._tag}`)
       if (closed) return
       const bytes = bytesOf(packet, sizes.packetBlockBytes)
-      queue.put(bytes)
+      put(bytes, packet)
       counters.packetsSent += 1
       traffic.packetsSent += 1
       counters.bytesSent += bytes.length

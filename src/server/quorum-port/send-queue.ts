@@ -28,6 +28,8 @@ export type SendQueue = {
   readonly put: (bytes: Uint8Array) => void
   /** Adds a snapshot, or a long DIFF, to the queue. The queue later reads all pieces, or calls `pieces.return` if it is closed first. */
   readonly putSnapshot: (pieces: SnapshotPieces) => void
+  /** Keeps a place in the queue. Later bytes wait until the returned function has filled it. */
+  readonly reserve: () => (bytes: Uint8Array) => void
   /**
    * The number of bytes that wait to be sent, including those in the socket's buffer. The pieces of a snapshot count only while they are in
    * this buffer.
@@ -45,12 +47,14 @@ type Item =
   | { readonly _tag: "Block" | "Packet"; readonly bytes: Uint8Array }
   | { readonly _tag: "Snapshot"; readonly pieces: SnapshotPieces }
 
+type Reserved = { readonly _tag: "Reserved" }
+
 const noBlock = Buffer.alloc(0)
 
 /** Creates an empty queue. */
 export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed }: SendQueueOptions): SendQueue => {
   const { packetBlockBytes: blockBytes, firstPacketBlockBytes: firstBlockBytes } = sizes
-  const items: Item[] = []
+  const items: (Item | Reserved)[] = []
   /** The block being filled, which is not in `items` yet. */
   let block: Uint8Array = noBlock
   let filled = 0
@@ -103,10 +107,13 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
     }
   }
 
-  /** Removes and returns the first item. */
+  /** Removes and returns the first item, unless its place is only reserved. */
   const next = (): Item | undefined => {
     if (items.length === 0) endBlock()
-    return items.shift()
+    const [first] = items
+    if (first?._tag === "Reserved") return undefined
+    items.shift()
+    return first
   }
 
   /** Sends until the queue is empty. At most one such loop runs. */
@@ -119,7 +126,7 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
         waiting -= item.bytes.length
         if (item._tag === "Block") copied -= item.bytes.length
         await write(item.bytes)
-        if (!closed) progressed(0, items.length > 0 || filled > 0)
+        if (!closed) progressed(0, items.length > 0 ? items[0]?._tag !== "Reserved" : filled > 0)
       }
     }
     sending = false
@@ -162,6 +169,17 @@ export const sendQueue = ({ system: { clock, sizes }, socket, progressed, failed
       endBlock()
       items.push({ _tag: "Snapshot", pieces })
       schedule()
+    },
+    reserve: () => {
+      const place: Reserved = { _tag: "Reserved" }
+      endBlock()
+      items.push(place)
+      return (bytes) => {
+        if (closed) return
+        waiting += bytes.length
+        items[items.indexOf(place)] = { _tag: "Packet", bytes: unpooledCopy(bytes) }
+        schedule()
+      }
     },
     length: () => waiting + socket.writableLength,
     copiedBytes: () => copied,

@@ -148,11 +148,11 @@ export const rawLeader = async (port = 0): Promise<RawLeader> => {
 
 const configVersion = { epoch: 0, counter: 0 }
 /** The introduction of a follower. */
-export const followerInfo = (serverId: number): WirePacket => ({
+export const followerInfo = (serverId: number, protocolVersion = 0x1_0000): WirePacket => ({
   _tag: "FOLLOWERINFO",
   acceptedEpoch: 1,
   serverId,
-  protocolVersion: 0x1_0000,
+  protocolVersion,
   configVersion,
 })
 export const observerInfo = (serverId: number): WirePacket => ({ ...followerInfo(serverId), _tag: "OBSERVERINFO" }) as WirePacket

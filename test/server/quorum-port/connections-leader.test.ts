@@ -1,6 +1,7 @@
 /** The quorum port of a server that leads or looks for a leader: learners, and other connections. */
 import { describe, expect, it } from "vitest"
 import { type EndingReason, endingReasons } from "../../../src/server/quorum-port/connection.ts"
+import { learnerVersion, protocolVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { encodePacket, type WirePacket } from "../../../src/wire/quorum-packet-contents.ts"
 import {
   ack,
@@ -39,6 +40,23 @@ describe("the quorum port of a leader", () => {
     expect(received(observer)).toEqual([commit(7)])
     expect(leader.counters).toMatchObject({ accepted: 2, introduced: 2, packetsReceived: 4, packetsSent: 3 })
     expect(leader.counters.bytesReceived).toBe(2 * encodePacket(followerInfo(2)).length + 40)
+  })
+
+  it.each([
+    ["Apache's follower gets UPTODATE first", protocolVersion, ["UPTODATE", "COMMIT", "PROPOSAL"]],
+    ["zoocheck's follower gets the packets in order", learnerVersion, ["COMMIT", "PROPOSAL", "UPTODATE"]],
+  ])("commits a proposal from before NEWLEADER: %s", async (_, version, order) => {
+    const leader = await openConnections(1)
+    leader.lead()
+    const { received } = await rawLearner(leader, followerInfo(2, version))
+    const { connection } = await leader.event("PacketReceived")
+    const newLeader: WirePacket = { _tag: "NEWLEADER", epoch: 1, config: "" }
+    for (const packet of [proposal(1), newLeader, commit(1), proposal(2)]) connection.send(packet)
+    await received.until((heard) => heard.length >= 2)
+    connection.send({ _tag: "UPTODATE" })
+    await received.until((heard) => heard.length === 5)
+    expect(received.entries.map((one) => "packet" in one && one.packet._tag)).toEqual(["PROPOSAL", "NEWLEADER", ...order])
+    expect(connection.queued()).toBe(0)
   })
 
   it("reports why a learner disconnected, and nothing more from it", async () => {

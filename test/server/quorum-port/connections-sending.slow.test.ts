@@ -22,6 +22,7 @@ import {
   proposal,
   zxid,
 } from "./connections-harness.ts"
+import { learnerVersion } from "../../../src/protocol/zookeeper/zab/packet.ts"
 import { stopClock, withoutTimeouts } from "../clock.ts"
 
 /** A leader and a learner over their ports, connected. */
@@ -32,7 +33,7 @@ const pair = async (
   leader.lead()
   const learner = await openConnections(2, [leader.address.port, 0, 1, 1], given)
   learner.follow(1)
-  learner.with(1)?.send(followerInfo(2))
+  learner.with(1)?.send(followerInfo(2, learnerVersion))
   await leader.event("PacketReceived")
   return { leader, learner }
 }
@@ -257,6 +258,7 @@ describe("a peer that does not read", () => {
     connection.send({ _tag: "DIFF", zxid: zxid(500) })
     // The buffers of the socket hold several megabytes.
     for (let count = 0; count < 1000; count += 1) connection.send(proposal(count + 1, 20_000))
+    connection.send(commit(1000))
     connection.send({ _tag: "NEWLEADER", epoch: 1, config: "" })
     connection.send(proposal(1001, 50_000))
     expect([connection.queued() > 10_000_000, leader.counters.ended.slow]).toEqual([true, 0])
