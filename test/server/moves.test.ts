@@ -1,4 +1,4 @@
-/** Servers find each other although their logs end with a change of addresses that has not taken effect. Server 3 stays down. */
+/** Servers find each other although their logs end with a change of addresses that has not taken effect. */
 import { expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import type { ServerId } from "../../src/base/ensemble.ts"
@@ -11,9 +11,13 @@ import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import { ensemble, txnOf, writePast } from "./running.ts"
 
 /** The transaction 1.2 moves servers to other ports. Each history has the current epoch, and the number of transactions of epoch 1. */
-const startAfterMove = async (moving: readonly ServerId[], histories: readonly (readonly [epoch: number, length: number])[]) => {
-  const servers = await ensemble({ participants: [1, 2, 3], lines: ["reconfigEnabled=true"] })
-  const ports = await freePorts(2 * moving.length)
+const afterMove = async (
+  moving: readonly ServerId[],
+  histories: readonly (readonly [epoch: number, length: number])[],
+  more: readonly string[] = [],
+) => {
+  const servers = await ensemble({ participants: [1, 2, 3], lines: ["reconfigEnabled=true", ...more] })
+  const ports = [...(await freePorts(2 * moving.length))]
   const { settings } = servers.configs.get(1) ?? expect.fail("server 1 has a configuration")
   const lines = settings.servers.map((line) =>
     moving.includes(line.id) ? { ...line, quorumPort: ports.pop()!, electionPort: ports.pop()! } : line,
@@ -32,7 +36,6 @@ const startAfterMove = async (moving: readonly ServerId[], histories: readonly (
     const zxids = Array.from({ length }, (_, before) => ({ epoch: 1, counter: before + 1 }))
     await writePast(servers.configs.get(at + 1)!.settings.dataDir, { currentEpoch: epoch, acceptedEpoch: epoch, zxids, payloadOf })
   }
-  await Promise.all([servers.start(1), servers.start(2)])
   return servers
 }
 
@@ -62,10 +65,28 @@ it.each([
     ],
   },
 ] as const)("server 2 leads at its old addresses if $name", async ({ moving, histories }) => {
-  const servers = await startAfterMove(moving, histories)
+  const servers = await afterMove(moving, histories)
+  await Promise.all([servers.start(1), servers.start(2)])
   const follower = () => servers.running.get(1)?.state().zab
   await servers.until(() => follower()?.phase === "BROADCAST")
   expect(follower()).toMatchObject({ role: "FOLLOWING", leader: 2 })
+})
+
+it("a server whose log has a lost move of the leader finds it, although the leader calls nobody", async () => {
+  const servers = await afterMove(
+    [3],
+    [
+      [1, 2],
+      [2, 1],
+      [2, 1],
+    ],
+    ["keepConnections=false"],
+  )
+  await Promise.all([servers.start(2), servers.start(3)])
+  await servers.untilFollowing(3)
+  const late = await servers.start(1)
+  await servers.until(() => late.state().zab.phase === "BROADCAST")
+  expect(late.state().zab).toMatchObject({ role: "FOLLOWING", leader: 3 })
 })
 
 it("a server does not listen in advance at an address that another member has had", () => {

@@ -124,6 +124,8 @@ export type ElectionPortOptions = {
   readonly self: ServerId
   /** All servers of the configuration, including this one. */
   readonly members: readonly Elector[]
+  /** The address at which other servers call a member. Calls try it before the one in `members`. */
+  readonly reportedAddress?: (id: ServerId) => Address | undefined
   /**
    * Called for each notification. It must not throw, and must limit the memory for what it stores. (Apache keeps 100 messages and drops the
    * oldest.) The sender may be an observer that is not in the configuration.
@@ -222,6 +224,7 @@ export const open = Effect.fnUntraced(function* ({
     slices,
     counters,
     origins: others.origins,
+    reportedAddress: others.reportedAddress,
     onNotification,
     onHeartbeat,
     onEvent,

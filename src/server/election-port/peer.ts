@@ -14,7 +14,7 @@ import type { ServerId } from "../../base/ensemble.ts"
 import type { TimeSlices } from "../../platform/time-slices.ts"
 import { type Heartbeat, heartbeatVersion, type Origin } from "../../protocol/extensions/messages.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
-import type { Address } from "../../wire/address.ts"
+import { type Address, formatAddress } from "../../wire/address.ts"
 import type { Refused } from "../../wire/decoding.ts"
 import { decodeHeartbeat, isHeartbeat } from "../../wire/heartbeat.ts"
 import { decodeNotification, takeFrame } from "../../wire/notification.ts"
@@ -32,6 +32,8 @@ export type PeerDependencies = {
   readonly self: ServerId
   /** The election address of this server, which its handshakes contain. */
   readonly ownAddress: () => Address
+  /** See `ElectionPortOptions`. */
+  readonly reportedAddress: ((id: ServerId) => Address | undefined) | undefined
   readonly settings: Settings
   /** Shares the processing time between all connections. */
   readonly slices: TimeSlices
@@ -67,8 +69,8 @@ export type Peer = {
    * a notification has arrived on the new one.
    */
   readonly establish: (connection: Connection, openedBy: "us" | "peer") => void
-  /** Connects to the peer, unless it is connected or an attempt is in progress. */
-  readonly call: (addresses: readonly Address[]) => void
+  /** Connects to a member, unless it is connected or an attempt is in progress. */
+  readonly call: () => void
   /** Connects to a peer that has asked for a call with the connection `request`, even if the peer seems to be connected. */
   readonly connectBack: (request: Connection, addresses: readonly Address[]) => void
   /** The result of the last attempt to connect, with the host and its address; undefined if the peer has sent a message since. */
@@ -124,7 +126,9 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
   }
 
   const callMember = (): void => {
-    if (configured !== null) call([configured])
+    if (configured === null || connection !== null || calls.isCalling()) return
+    const reported = dependencies.reportedAddress?.(id) ?? configured
+    calls.start(formatAddress(reported) === formatAddress(configured) ? [configured] : [reported, configured])
   }
 
   /** Closes a second connection that comes from another ensemble. The last notification tells the caller why, so that it does not insist. */
@@ -221,10 +225,6 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     ended: checkUnused,
   })
 
-  const call = (addresses: readonly Address[]): void => {
-    if (connection === null) calls.start(addresses)
-  }
-
   const peer: Peer = {
     id,
     configured,
@@ -251,7 +251,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       if (outbox.repeatHeartbeat()) outbox.flush()
     },
     establish,
-    call,
+    call: callMember,
     connectBack: (next, addresses) => {
       candidates.keepRequest(next)
       calls.start(addresses)

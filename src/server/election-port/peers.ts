@@ -123,10 +123,7 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
     },
     connected: () => [...peers.values()].filter((peer) => peer.connected()).map(({ id }) => id),
     obstacle: (id) => peers.get(id)?.obstacle(),
-    call: (id) => {
-      const peer = peers.get(id)
-      if (peer !== undefined && peer.configured !== null) peer.call([peer.configured])
-    },
+    call: (id) => peers.get(id)?.call(),
     configure,
     established: (standing) => {
       for (const peer of peers.values()) peer.established(standing)

@@ -1,11 +1,13 @@
 /**
  * Keeps a server reachable while the members disagree about its addresses. They call those in the last configuration of their logs, but a moved
  * server takes them only after the commit, and a container has its first ones again at each start. So a server also listens at its logged
- * addresses, and a learner also calls the address that its leader announces. (Apache: calls the addresses in its files.)
+ * addresses, and a learner also calls the address that its leader announces, or that other followers report. (Apache: calls the
+ * addresses in its files.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { peerOf } from "../../protocol/extensions/peers.ts"
 import type { State } from "../../protocol/server/state.ts"
+import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { isInitial, type Members as Known } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import { type Address, isWildcard } from "../../wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
@@ -24,11 +26,25 @@ export const calledLines = (known: Known, announced = known.last.text): readonly
   return lines.filter((line) => !others.some((other) => sharesPort(line, other)))
 }
 
-/** The quorum address that a server has given itself in its last notification. */
-export const announcedAddress = ({ members, peers }: State, id: ServerId): Address | undefined => {
-  const text = peerOf(peers, id).last?.configuration
+/** The line of a server in a notification, if this server can call it there. */
+const lineIn = ({ members }: State, notification: Notification | undefined, id: ServerId): ServerLine | undefined => {
   // Before the first reconfiguration, the files of each server can have their own names for the others, such as those of proxies.
-  if (members === undefined || isInitial(members.last) || text === undefined) return undefined
-  const line = membershipIn(text)?.servers.find((server) => server.id === id)
-  return line === undefined || isWildcard(line.host) ? undefined : { host: line.host, port: line.quorumPort }
+  if (members === undefined || isInitial(members.last) || notification === undefined) return undefined
+  return membershipIn(notification.configuration)?.servers.find((line) => line.id === id && !isWildcard(line.host))
+}
+
+/** The quorum address that a server has given itself in its last notification. */
+export const announcedAddress = (state: State, id: ServerId): Address | undefined => {
+  const line = lineIn(state, peerOf(state.peers, id).last, id)
+  return line && { host: line.host, port: line.quorumPort }
+}
+
+/** The election address of a leader, as one of its followers reports it to a server without a leader. */
+export const reportedAddress = (state: State, id: ServerId): Address | undefined => {
+  if (state.zab.role !== "LOOKING") return undefined
+  const follower = Object.values(state.peers).find(
+    ({ connection, last }) => connection === "open" && last?.state === "FOLLOWING" && last.leader === id,
+  )
+  const line = lineIn(state, follower?.last, id)
+  return line && { host: line.host, port: line.electionPort }
 }

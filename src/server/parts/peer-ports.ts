@@ -18,7 +18,7 @@ import * as ElectionPort from "../election-port/election-port.ts"
 import type { EventLog } from "./event-log.ts"
 import type { Inbox } from "../inputs/inbox.ts"
 import { openKnownHosts } from "../members/known-hosts.ts"
-import { announcedAddress, calledLines } from "../members/moves.ts"
+import { announcedAddress, calledLines, reportedAddress } from "../members/moves.ts"
 import { type Obstacles, obstaclesOf } from "../members/obstacles.ts"
 import { type Log, warnOnce } from "../log/log.ts"
 import { openPeerLogins } from "./logins.ts"
@@ -142,6 +142,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   const electionPort = yield* ElectionPort.open({
     self: own.id,
     members: reconfiguration.servers(),
+    reportedAddress: (id) => (inbox.hasStarted() ? reportedAddress(state(), id) : undefined),
     origins: {
       own: () => originOf(viewOf(state()), database.hasAlwaysBeenEmpty()),
       isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
