@@ -57,8 +57,8 @@ Voters(v) == IF v.loan.borrowed # None THEN v.loan.borrowed.voters ELSE v.last.v
 HasOtherVoters(v, n) == n.configuration.voters # v.last.voters
 IsNewer(v, n)        == n.configuration.version > v.last.version
 
-\* A change of an earlier epoch is lost, or v would have it.
-HasMoved(v, n) == IsNewer(v, n) /\ n.hasOtherAddresses /\ EpochOf(n.configuration.version) >= v.epoch
+\* A change of an earlier epoch is lost, or v would have it. But v drops its changes if it takes its data for a backup.
+HasMoved(v, n) == IsNewer(v, n) /\ n.hasOtherAddresses /\ Max({EpochOf(n.configuration.version), n.epoch}) >= v.epoch
 
 \* The initial configuration of a server that joins is only a guess, so it counts only as an answer.
 HasRole(v, n) == ~n.isLooking /\ (n.configuration.version > 0 \/ n.from \in Voters(v))

@@ -28,9 +28,11 @@ export const calledLines = (known: Known, announced = known.last.text): readonly
 
 /** The line of a server in a notification, if this server can call it there. */
 const lineIn = ({ members }: State, notification: Notification | undefined, id: ServerId): ServerLine | undefined => {
+  if (members === undefined || notification === undefined) return undefined
+  const told = membershipIn(notification.configuration)
   // Before the first reconfiguration, the files of each server can have their own names for the others, such as those of proxies.
-  if (members === undefined || isInitial(members.last) || notification === undefined) return undefined
-  return membershipIn(notification.configuration)?.servers.find((line) => line.id === id && !isWildcard(line.host))
+  if (told === undefined || (isInitial(told) && isInitial(members.last))) return undefined
+  return told.servers.find((line) => line.id === id && !isWildcard(line.host))
 }
 
 /** The quorum address that a server has given itself in its last notification. */

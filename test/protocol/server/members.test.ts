@@ -45,6 +45,13 @@ it("a server does not borrow the addresses of a change that its own, later epoch
   expect([borrowedIn(1), borrowedIn(2)]).toEqual([moved, undefined])
 })
 
+it("a server that has dropped its members borrows the addresses that a leader of its own epoch has kept", () => {
+  const moved = version(0x1_0000_0005n, [1, 2, 3])
+  const borrowedFrom = (leaderEpoch: number) =>
+    after(start(), { ...received(moved, "LEADING", 3, 2, leaderEpoch), hasOtherAddresses: true } as MembersInput).borrowed
+  expect([borrowedFrom(1), borrowedFrom(2)]).toEqual([undefined, moved])
+})
+
 describe("effectiveConfiguration", () => {
   it("returns the last appended configuration, even before it is durable, or that of the files if it is newer", () => {
     expect(effectiveConfiguration(start())).toBe(inFiles)

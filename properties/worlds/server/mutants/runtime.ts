@@ -204,8 +204,8 @@ server/members/moves.ts
 -  if (isInitial(known.last)) return []
 +  if (known.last !== undefined) return []
 server/members/moves.ts
--isInitial(members.last) || notification === undefined
-+members.last !== undefined || notification === undefined`,
+-  const told = membershipIn(notification.configuration)
++  const told = undefined`,
   UnheardNotCalled: mutant("two followers that have missed each other at their start never connect", { conditions: ["starts"] })`
 protocol/extensions/heartbeats/heartbeats.ts
 -hasAnnounced === undefined ? isSlow :
