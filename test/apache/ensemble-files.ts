@@ -1,5 +1,5 @@
 /** The settings of test ensembles, which both implementations read. */
-import { writeFileSync } from "node:fs"
+import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import type { Settings } from "../../src/testing/ensemble-files.ts"
@@ -42,7 +42,10 @@ export const testLauncher = async (folder: string, ids: readonly number[], { mor
 
 /** Lets these new servers found their ensemble without the other voters. A test can thus choose the first leader. */
 export const declareNew = (servers: readonly { readonly dataDir: string }[]): void => {
-  for (const { dataDir } of servers) writeFileSync(join(dataDir, "initialize"), "")
+  for (const { dataDir } of servers) {
+    mkdirSync(dataDir, { recursive: true })
+    writeFileSync(join(dataDir, "initialize"), "")
+  }
 }
 
 /** The servers of `testLauncher`, by their ids. */

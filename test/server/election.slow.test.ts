@@ -6,6 +6,7 @@ import type { Zxid } from "../../src/base/zxid.ts"
 import { askWord } from "../../src/server/administration/word-client.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { contentOf } from "../../src/store/tree/content.ts"
+import { declareNew } from "../apache/ensemble-files.ts"
 import { ensemble } from "./running.ts"
 
 const roleLines = (lines: readonly string[]): readonly string[] =>
@@ -196,7 +197,10 @@ describe("an ensemble", () => {
     const lines = ["group.1=1:2:3", "weight.1=3", "weight.2=1", "weight.3=0"]
     const weighted = await ensemble({ participants: [1, 2, 3], lines })
     const followers: readonly ServerId[] = [2, 3]
-    for (const id of [1, ...followers]) await weighted.start(id)
+    declareNew([weighted.configs.get(1)!.settings])
+    await weighted.start(1)
+    await weighted.untilFollowing(1)
+    for (const id of followers) await weighted.start(id)
     await weighted.untilFollowing(1)
     for (const id of followers) await weighted.running.get(id)?.stop()
     await weighted.until(

@@ -44,7 +44,7 @@ it.each([
 ] as const)("a learner with %s in its %s", async (_, place, txns, why) => {
   const [leader, learner] = await Promise.all([serverWith([first, second], "memory"), serverWith(txns, place)])
   const tasks: unknown[] = []
-  const fingerprint = fingerprintInMemory(at(2), leader.database.state().tree, leader.zab)
+  const fingerprint = fingerprintInMemory(at(2), leader.database.state(), leader.zab)
   const database = { ...learner.database, submit: (task: unknown) => void tasks.push(task) }
   expect(await historyProblem(database, learner.zab, at(2), fingerprint)).toBe(why)
   expect(tasks).toEqual(why === different ? [{ _tag: "SaveTree", why }] : [])
@@ -72,6 +72,6 @@ it.each([
   const leader = await serverWith([await withDigest(first), failed(2), failed(3), createOf(at(4), "/d")], place)
   const learner = await serverWith([own, failed(2), failed(3)], "snapshot")
   const window = place === "log" ? ((await leader.database.missingTxns(at(3), true)) ?? []) : leader.zab.window
-  const fingerprint = fingerprintInMemory(at(3), leader.database.state().tree, { window })
+  const fingerprint = fingerprintInMemory(at(3), leader.database.state(), { window })
   expect(await historyProblem(learner.database, learner.zab, at(3), fingerprint)).toBe(why)
 })

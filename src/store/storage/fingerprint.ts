@@ -25,7 +25,7 @@ export type Fingerprint = {
 const comparedBytes = 28
 
 /** The digest after these transactions. A failed request has none, and does not change the tree. */
-const digestAfter = (txns: readonly LoggedTxn[]): number | undefined => {
+export const digestAfter = (txns: readonly LoggedTxn[]): number | undefined => {
   const bytes = txns.findLast((txn) => !isFailedRequest(txn.bytes, 0))?.bytes
   if (bytes === undefined) return undefined
   const layout = emptyLayout()

@@ -47,7 +47,7 @@ export type Replayed = {
 }
 
 export type Replaying<S> = Logs & {
-  readonly replica: Pick<Replica<S>, "apply">
+  readonly replica: Pick<Replica<S>, "apply" | "noteLast">
   readonly rules: RecoveryRules
   readonly recent: RecentTxns
 }
@@ -120,6 +120,7 @@ function* replayLog<S>(
       isLinked = before !== undefined && link !== 0 && link === linkOf(before)
       if (wrong !== undefined) return false
     }
+    if (high === label.epoch && low === label.counter) replica.noteLast?.(state, bytes.subarray(from, to))
     if (high < label.epoch || (high === label.epoch && low <= label.counter)) return true
     // Older transactions can follow in a log that is not in order.
     if (high > until.epoch || (high === until.epoch && low > until.counter)) return selection !== undefined

@@ -21,7 +21,9 @@ import { emptyTree, type Tree } from "../tree/tree.ts"
 import { digestVersion } from "../tree/txn.ts"
 import { encodeTxn } from "../tree/txn-codec.ts"
 import * as Jute from "../../wire/jute.ts"
+import { digestAfter } from "./fingerprint.ts"
 import type { ReadBody, SnapshotDigest } from "./snapshot-frame.ts"
+import type { LoggedTxn } from "./window.ts"
 
 /** A state machine with states of type `S`. Recovery changes only states that it has created itself. */
 export type Replica<S> = {
@@ -43,6 +45,8 @@ export type Replica<S> = {
    * transactions are applied. Returns the defect if the bytes are not a transaction.
    */
   readonly apply: (state: S, bytes: Uint8Array, from: number, to: number) => string | undefined
+  /** Gets the last transaction of the snapshot, if a log still has it, before any later one is applied. */
+  readonly noteLast?: (state: S, bytes: Uint8Array) => void
   /** Sets the last zxid of a state to a later one. */
   readonly relabel: (state: S, label: Zxid) => void
   /** True if the digest of the state has matched the digest of its snapshot or of a transaction. */
@@ -77,6 +81,11 @@ export type ReplayedTree = {
   wrongDigests?: WrongDigests | undefined
   /** The first of the transactions whose digests have all matched. The digest of a snapshot does not count: it is the tree's own one. */
   matchesSince?: Zxid | undefined
+  /**
+   * The last transaction of the snapshot, and the difference between its digest and the tree's, if both are known. A wrong tree matches the
+   * digest of its own snapshot, so only this transaction can show the defect before the next write.
+   */
+  lastOfSnapshot?: LoggedTxn & { readonly offset: number | undefined }
   /** True if the digest of the tree has matched the digest of its snapshot or of a transaction. */
   hasMatched?: boolean
 }
@@ -122,9 +131,11 @@ export const applyChecked = (
 }
 
 /** The latest comparisons with the digests of transactions, all with the same result; undefined if there was none. */
-export const comparisonsOf = ({ tree, wrongDigests, matchesSince }: ReplayedTree) => {
+export const comparisonsOf = ({ tree, wrongDigests, matchesSince, lastOfSnapshot }: ReplayedTree) => {
   const since = wrongDigests?.since ?? matchesSince
-  return since && { since, until: lastZxid(tree), offset: wrongDigests?.offset ?? 0 }
+  if (since !== undefined) return { since, until: lastZxid(tree), offset: wrongDigests?.offset ?? 0 }
+  const { zxid = zero, offset } = lastOfSnapshot ?? {}
+  return offset === undefined ? undefined : { since: zxid, until: zxid, offset }
 }
 
 /** Applies the transactions that a leader has sent after a fuzzy snapshot to its tree. Their digest mismatches are no errors. */
@@ -168,6 +179,14 @@ export const treeReplica = ({
   }),
   apply: (state, bytes, from, to) =>
     applyChecked(state, (state.replayed ??= emptyApplied({ listsChanges: false })), bytes, from, to, lengthMax),
+  noteLast: (state, bytes) => {
+    const { tree, hasMatched } = state
+    const zxid = lastZxid(tree)
+    // Unless it has matched, the snapshot can contain parts of later transactions.
+    const digest = hasMatched === true ? digestAfter([{ zxid, bytes }]) : undefined
+    const offset = digest === undefined ? undefined : (tree.digestLow - digest) >>> 0
+    state.lastOfSnapshot ??= { zxid, bytes: Uint8Array.from(bytes), offset }
+  },
   relabel: ({ tree }, { epoch, counter }) => {
     tree.zxidHigh = epoch
     tree.zxidLow = counter | 0

@@ -34,7 +34,8 @@ export const needsElection = (
   // ensemble. The files then probably belong to another one, and must not cause an election. But
   // an operator can have told the learner to continue just before the missing server returned.
   const isNear = (skipped: number): boolean => Math.abs(acceptedEpoch - epoch - skipped) <= configured.members.length
-  const isPossible = role === "LEADING" && phase === "BROADCAST" && acceptedEpoch > epoch && (isNear(0) || isNear(skippedEpochs))
+  const isPossible =
+    role === "LEADING" && phase === "BROADCAST" && acceptedEpoch > epoch && (isNear(0) || isNear(skippedEpochs))
   // Any server can connect as a learner, but only members and former members may cause an election.
   if (!isPossible || !(configured.positions.has(learner) || former.positions.has(learner))) return false
   // The leader's own state contains a removed server as a participant without weight. A server that

@@ -1,19 +1,21 @@
 /** The fingerprint that a leader sends before DIFF and TRUNC. Zab cannot compute it, because it reads neither transactions nor trees. */
-import { format, zero, type Zxid } from "../../../base/zxid.ts"
+import { equal, format, zero, type Zxid } from "../../../base/zxid.ts"
 import { extendedPing, extensionOf } from "../../../protocol/extensions/messages.ts"
 import type { State } from "../../../protocol/server/state.ts"
 import { type State as Zab, upTo } from "../../../protocol/zookeeper/zab/state.ts"
 import { compareFingerprints, type Fingerprint, fingerprintAt } from "../../../store/storage/fingerprint.ts"
+import type { ReplayedTree } from "../../../store/storage/replica.ts"
 import { hasAlwaysBeenEmpty } from "../../../store/tree/reading.ts"
-import type { Tree } from "../../../store/tree/tree.ts"
 import type { WirePacket } from "../../../wire/quorum-packet-contents.ts"
 import type { Database } from "../../disk/database.ts"
 import type { Connection } from "../../quorum-port/connection.ts"
 
 /** The fingerprint at a zxid, as far as the tree and the recent transactions show it. */
-export const fingerprintInMemory = (zxid: Zxid, tree: Tree, { window }: Pick<Zab, "window">): Fingerprint => {
+export const fingerprintInMemory = (zxid: Zxid, { tree, lastOfSnapshot }: ReplayedTree, { window }: Pick<Zab, "window">): Fingerprint => {
   const recent = upTo(window, zxid).map((txn) => ({ zxid: txn.zxid, bytes: txn.payload as Uint8Array }))
-  return fingerprintAt(zxid, tree, recent)
+  // Without a header, a wrong tree would pass for another history, and replace a right one.
+  const isOfSnapshot = recent.length === 0 && lastOfSnapshot !== undefined && equal(lastOfSnapshot.zxid, zxid)
+  return fingerprintAt(zxid, tree, isOfSnapshot ? [lastOfSnapshot] : recent)
 }
 
 /**
@@ -27,7 +29,7 @@ export const historyProblem = (
   leaders: Fingerprint,
 ): Promise<string | undefined> | undefined => {
   const { tree } = database.state()
-  const inMemory = fingerprintInMemory(zxid, tree, zab)
+  const inMemory = fingerprintInMemory(zxid, database.state(), zab)
   if (compareFingerprints(inMemory, leaders) === "same") return undefined
   return database.lastTxnUpTo(zxid).then((last) => {
     const logged = fingerprintAt(zxid, tree, last === undefined ? [] : [last])
@@ -69,7 +71,7 @@ export const fingerprintSenderOf = (database: Pick<Database, "state">, state: ()
       const { identity, zab } = state()
       // Apache's learners accept no PING at this point.
       if (identity?.learners[connection.peer] === undefined) return
-      for (const packet of packetsOfFingerprint(fingerprintInMemory(zxid, database.state().tree, zab))) connection.send(packet)
+      for (const packet of packetsOfFingerprint(fingerprintInMemory(zxid, database.state(), zab))) connection.send(packet)
     },
   }
 }
