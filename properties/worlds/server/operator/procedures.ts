@@ -5,7 +5,6 @@
  *
  * - A running copy of the same ensemble's volumes. It has the ensemble's id.
  * - A complete but old volume on a minority that votes before it has caught up. It looks like a server that was down.
- * - Writes while members with disjoint quorums run. Each side is a valid ensemble by its own zoo.cfg.
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Random } from "../../../../src/base/random.ts"
@@ -20,6 +19,7 @@ import {
   asInManual,
   backUp,
   type Backup,
+  declareNew,
   empty,
   isQuorum,
   minorityOf,
@@ -36,7 +36,7 @@ import {
   without,
   work,
 } from "./steps.ts"
-import { clear, filesOf, isHistory, keepThree } from "./volumes.ts"
+import { clear, keepThree } from "./volumes.ts"
 
 /** The greatest number of members. */
 const membersMax = 6
@@ -48,6 +48,7 @@ const anyLevel = true
 const startOther = async (operator: Operator, isEmpty: boolean, machines?: ReadonlyMap<number, Machine>): Promise<Installation> => {
   const other = operator.site.install(3, { machines })
   const running = other.members.filter(({ id }) => machines?.has(id) !== true)
+  if (machines !== undefined) declareNew(operator, running)
   await start(operator, running)
   await (isEmpty ? operator.checks.expectUp(running) : work(operator, other, running))
   await age(operator, other, running, 6, isEmpty)
@@ -241,8 +242,8 @@ const reusedAddress = async (operator: Operator): Promise<void> => {
 // Several histories among the members
 
 /**
- * A majority begins another history while the other servers are down, from empty volumes or from a backup. Both histories use the same zxids,
- * and either can win. So only the weaker properties hold, and the operator then restores a backup.
+ * A majority begins another history while the other servers are down, from empty volumes or from a backup. Both histories can use the same
+ * zxids, and either can win. So only the weaker properties hold, and the operator then restores a backup.
  */
 const oldVolumesReturn = async (operator: Operator, isRestored: boolean): Promise<void> => {
   const { random, main, backups, checks } = operator
@@ -258,6 +259,7 @@ const oldVolumesReturn = async (operator: Operator, isRestored: boolean): Promis
     empty(operator, early)
     main.nodes = noNodes()
   }
+  declareNew(operator, early)
   await start(operator, early)
   await work(operator, main, early)
   await age(operator, main, early, 2)
@@ -324,8 +326,8 @@ const changeTo = async (operator: Operator, members: readonly Server[], dead: re
   const [joining, leaving] = [without(members, main.members), without(main.members, members)]
   const all = without([...main.members, ...joining], dead)
   const living = without(members, dead)
-  // Disjoint quorums can give one epoch two leaders. A server that one of them has left behind can then wait for initLimit.
-  const mayHaveTwoLeaders = leaving.length > 1 || joining.filter((one) => filesOf(site, one).some(isHistory)).length > 1
+  // ZooKeeper's election does not check the former voters, so a leader can wait for them until initLimit.
+  const mayLeadInVain = joining.length + leaving.length > 1 && !site.hasHeartbeats
   site.note(`the members change from ${namesOf(main.members)} to ${namesOf(members)}`, {
     servers: [...numbersOf(main.members), ...numbersOf(members)],
   })
@@ -338,10 +340,10 @@ const changeTo = async (operator: Operator, members: readonly Server[], dead: re
       server.process.start()
     }
     main.members = members
-    await checks.expectUp(living, mayHaveTwoLeaders ? site.initLimitMs : 0)
+    await checks.expectUp(living, mayLeadInVain ? site.initLimitMs : 0)
   }
-  // With one member more or less, each former quorum meets each new one.
-  await (joining.length + leaving.length === 1 ? checks.underLoad(main, all, random, change) : change())
+  // Without a change, the servers have been separate ensembles.
+  await (joining.length + leaving.length > 0 ? checks.underLoad(main, all, random, change) : change())
   await work(operator, main, living)
 }
 

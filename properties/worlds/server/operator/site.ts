@@ -168,6 +168,7 @@ export const siteOf = (simulation: Simulation, { system, tickTimeMs, settings, h
   return {
     ...simulation,
     initLimitMs: timeLimitsOf(settings, tickTimeMs).initLimitMs,
+    hasHeartbeats: !settings.includes("keepConnections=false"),
     servers: servers as readonly Server[],
     /** The log lines of all servers, and the operator's actions. */
     entries: entries as readonly LogEntry[],

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { statusOf } from "../../../../src/audit/live/clients/status.ts"
 import type { Random } from "../../../../src/base/random.ts"
+import { initialize } from "../../../../src/server/config/data-folders.ts"
 import { pick } from "../../../engine/ensembles.ts"
 import { someOf } from "../shape.ts"
 import type { Checks } from "./checks.ts"
@@ -24,7 +25,7 @@ export type Operator = {
 
 export const selectionNames = Object.keys(selections) as readonly Selection[]
 
-/** Less than the three seconds for which empty servers wait for a member that they cannot reach. */
+/** The time within which an operator starts servers together. */
 const togetherMs = 2000
 
 export const shuffled = (random: Random, servers: readonly Server[]): readonly Server[] => someOf(random, servers, servers.length)
@@ -48,6 +49,12 @@ export const start = async ({ site, random, count }: Operator, servers: readonly
       count("crashes soon after a start")
     server.process.start()
   }
+}
+
+/** Creates the file `initialize`, so that these servers begin without the other voters. */
+export const declareNew = ({ site }: Operator, servers: readonly Server[]): void => {
+  site.note(`the operator declares ${namesOf(servers)} as new`, { servers: numbersOf(servers) })
+  for (const { home } of servers) site.tree.replace(`${home}/data/${initialize}`, "", site.world.now())
 }
 
 export const stop = async ({ site, random }: Operator, servers: readonly Server[]): Promise<void> => {
