@@ -163,6 +163,27 @@ describe("a server of another ensemble", () => {
     const member = run(started(1, {}), ...hears(3, proposes(3, 30), { id: noId, files: "unrecorded", voters: [] }))
     expect(member.state.election.vote.leader).toBe(1)
   })
+
+  it("gets its records only at the end of that repair, so that a crash cannot end it", () => {
+    const decided = (from: number) =>
+      hears(from, says(from === 1 ? "LEADING" : "FOLLOWING", { leader: 1, peerEpoch: 2, zxid: at(1, 7) }, 1))
+    const synchronized = run(
+      started(3, { id: noId, voters: [] }),
+      ...[1, 2].flatMap(decided),
+      received(1, { _tag: "LEADERINFO", epoch: 2, protocolVersion: 0x1_0000 }),
+      accepted,
+    )
+    const { state } = synchronized
+    const syncing = { ...state, zab: { ...state.zab, phase: "SYNCHRONIZATION", mode: "DIFF", heard: at(1, 7) } } as const
+    const adopts = run(syncing, received(1, { _tag: "NEWLEADER", epoch: 2, config: "" }), adopted, received(1, { _tag: "UPTODATE" }))
+    expect([adopts.state.identity?.voters, has(adopts, "Repair")]).toEqual([[1, 2, 3], false])
+    const txn = { zxid: at(2, 1), payload: "" }
+    const fresh = [received(1, { _tag: "PROPOSAL", txn }), received(1, { _tag: "COMMIT", zxid: txn.zxid })]
+    expect(run(adopts.state, ...fresh, { _tag: "LossCleared" }).outputs).toContainEqual({
+      _tag: "Repair",
+      task: { _tag: "StoreIdentity", id: noId, voters: [1, 2, 3] },
+    })
+  })
 })
 
 it("a late notification without records does not silence a voter whose heartbeats have the id", () => {

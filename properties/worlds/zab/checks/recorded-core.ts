@@ -318,6 +318,7 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
   /** The loss of a server under repair. Undefined for a server that may be new, because the first promise of a new server counts. */
   let repair: Loss | undefined
   /** True if the operator lets the server under repair continue without the missing servers. */
+  let hasReportedLoss = false
   let isReleased = false
   /** The server before its loss. Its files can come back, such as a volume that was not mounted. */
   let beforeLoss: { readonly disk: Disk; readonly role: Role } | undefined
@@ -344,7 +345,8 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
 
   /** Compares the files at a start without a loss. A server under repair may have cleared its loss just before it stopped. */
   const restart = (files: Start["disk"]): Broken => {
-    if (repair === undefined) return store(files, "Start")
+    // Copied files are repaired without a loss. They get no records meanwhile, so the others ignore them again after the start.
+    if (repair === undefined || !hasReportedLoss) return store(files, "Start")
     const hasFiles = store(files, "Start") === undefined && (isReleased || role.mayReturn?.() === true)
     if (hasFiles) return undefined
     if (beforeLoss === undefined) return "ReturnsAfterFreshCommit"
@@ -360,6 +362,7 @@ export const coreOfServer = (configurations?: Configurations): ((event: ZabEvent
     else if (!isFirst) beforeLoss ??= { disk: { ...disk }, role }
     if (loss !== undefined) disk.early = 0n
     repair = loss === "certain" ? loss : undefined
+    hasReportedLoss = loss !== undefined
     isReleased = false
     Object.assign(disk, { accepted: files.acceptedEpoch, current: files.currentEpoch, logged: BigInt(files.logged) })
     role = looking(disk)

@@ -52,6 +52,11 @@ export type Identity = FoundIdentity & {
    * upgrade, or after a copy.
    */
   readonly isUnrecorded: boolean
+  /**
+   * True while files without records are repaired as a copy. They have valid epochs, so only the lack
+   * of records lets the next start find the loss again. The records therefore wait for the end of the repair.
+   */
+  readonly defersRecords?: boolean
   /** True if the tree had never had a node of a client when the last notification or heartbeat arrived. */
   readonly isEmpty: boolean
   /** The origin in the last notification of each accepted server that sends one. */
