@@ -1,6 +1,6 @@
 /** Explains the waits for missing voters that `zkServer.sh continue` can end, for the status and the log. */
 import { votersOf } from "../../base/ensemble.ts"
-import { missingFounders } from "../extensions/bootstrap/bootstrap.ts"
+import { awaitedFounders } from "../extensions/bootstrap/bootstrap.ts"
 import { lastListsOf, missingLastVoters } from "../extensions/identity/last-voters.ts"
 import { serversText } from "../extensions/repair/texts.ts"
 import type { View } from "./facts.ts"
@@ -9,7 +9,7 @@ const consent = "with `zkServer.sh continue` on each waiting server"
 
 /** Undefined unless this server waits for the founders of its ensemble, or for the voters of its last leader. */
 export const missingVotersText = (view: View): string | undefined => {
-  const [founders, last] = [missingFounders(view), missingLastVoters(view)]
+  const [founders, last] = [awaitedFounders(view), missingLastVoters(view)]
   const missing = founders.length > 0 ? founders : last
   if (missing.length === 0) return undefined
   const [servers, them] = [serversText(missing), missing.length === 1 ? "it" : "them"]

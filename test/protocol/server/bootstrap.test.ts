@@ -46,11 +46,10 @@ describe("a server that agrees on its first leader", () => {
   const waiting = (lastZxid: Zxid, files: Partial<Recovered> = {}) =>
     take(deciding(lastZxid, { loss: "possible", ...files }).state, timerEnded, found({}))
 
-  it.each([zero, { epoch: 3, counter: 1 }])("waits for the missing voter if it is empty or restored, and calls it: %o", (lastZxid) => {
+  it.each([zero, { epoch: 3, counter: 1 }])("waits for the missing voter if it is empty or restored, and votes again: %o", (lastZxid) => {
     const { state, outputs } = waiting(lastZxid)
-    expect(outputs).toMatchObject([{ output: { _tag: "Send", to: 1 } }, again])
-    expect(take(state, timerEnded).outputs).toEqual([ask(1000)])
-    expect(take(state, timerEnded, found({})).state.election.state).toBe("LOOKING")
+    expect(outputs).toEqual([again])
+    expect(take(state, timerEnded).state.election).toMatchObject({ state: "LOOKING", clock: 2 })
     expect(missingVotersText(viewOf(state))).toMatch(/needs all its voters.*; start server 1, or .* `zkServer.sh continue`/)
   })
 

@@ -43,6 +43,8 @@ export type Bootstrap = {
   readonly isInitialized: boolean
   /** True if the timer of the election has ended, but the checks have not. */
   readonly isDue: boolean
+  /** True while that timer runs for the pause after a check that has missed a founder. */
+  readonly isPausing?: boolean
   /**
    * Standalone members with newer data, by id, with their last zxids. A member stays here even if
    * it never restarts, because only an operator can decide to continue without its data.
@@ -71,7 +73,7 @@ export type Output =
   | { readonly _tag: "AwaitStandalone"; readonly server: ServerId; readonly zxid: Zxid.Zxid }
 
 type State = PeerView & Own
-type View = ViewOf<Own, "ensembleId" | "originOf" | "mayBeNew">
+type View = ViewOf<Own, "ensembleId" | "originOf" | "mayBeNew" | "usesVotes">
 type Step = View & SafetyStep<Own, Output>
 
 /** True for a server that has never led or followed in an established epoch. */
@@ -118,14 +120,19 @@ const looksNew = (leader: History | undefined): boolean =>
  * this itself, because only a message after its own start can show the history that it has lost.
  * (Spec: MayFound in module Founding.)
  */
-export const missingFounders = (
-  view: ViewOf<Own, "mayBeNew">,
-  leader: History | undefined = uncheckedLeader(view.state),
-): readonly ServerId[] => {
+export const missingFounders = (view: ViewOf<Own, "mayBeNew">, leader: History | undefined): readonly ServerId[] => {
   const { founding, peers, election } = view.state
   const founds = founding.isActive && !founding.isInitialized && view.mayBeNew() && looksNew(leader)
   const votes = isVoter(election.settings.ensemble, election.settings.self)
   return founds && votes && ahead(view.state).length === 0 ? unheard(peers, election) : []
+}
+
+/** The founders that an operator can give up: the heard voters are a quorum, so nothing else keeps this server from a role. */
+export const awaitedFounders = (view: ViewOf<Own, "mayBeNew">): readonly ServerId[] => {
+  const { election } = view.state
+  const missing =
+    election.state === "LOOKING" ? missingFounders(view, uncheckedLeader(view.state) ?? election.vote) : []
+  return missing.length > 0 && isQuorumOf(election.settings.ensemble, (id) => !missing.includes(id)) ? missing : []
 }
 
 /**
@@ -161,8 +168,9 @@ const change = (step: Step, changed: Partial<Bootstrap>): void =>
 
 /** Handles the start of the election's timer. */
 export const electionTimerSet = (step: Step): void => {
-  const { isActive, isDue } = step.state.founding
+  const { isActive, isDue, isPausing } = step.state.founding
   if (isActive && isDue) change(step, { isDue: false })
+  if (isPausing === true) change(step, { isPausing: false })
 }
 
 /**
@@ -182,12 +190,6 @@ const isLeftBehind = (step: Step): boolean => {
   })
 }
 
-/** Repeats the checks after a pause. */
-const wait = (step: Step): void => {
-  if (step.state.election.waiting && isLeftBehind(step)) step.newRound()
-  else step.setElectionTimer(askEveryMs)
-}
-
 /**
  * Lets the election wait, and returns true, if a standalone member has newer data than the proposed
  * leader. `zxids` are the latest answers of such members.
@@ -199,25 +201,27 @@ export const awaitsStandalone = (step: Step, zxids: Bootstrap["newer"] = {}): bo
   if (awaited.length === 0) return false
   step.set({ founding })
   for (const output of awaited) step.emit(output)
-  wait(step)
+  if (state.election.waiting && isLeftBehind(step)) step.newRound()
+  else step.setElectionTimer(askEveryMs)
   return true
 }
 
 /** Lets the election wait, and returns true, if a voter is missing for the first leader. */
 export const awaitsFounders = (step: Step): boolean => {
-  const missing = missingFounders(step)
-  if (missing.length === 0) return false
-  change(step, { isDue: false })
-  // The election repeats no vote meanwhile, and the call of a voter that starts can fail.
-  for (const id of missing) step.greet(id)
-  wait(step)
+  if (missingFounders(step, uncheckedLeader(step.state)).length === 0) return false
+  change(step, { isDue: false, isPausing: true })
+  step.setElectionTimer(askEveryMs)
   return true
 }
 
 /** Handles the end of the election's timer while `isDeciding` returns true. */
 export const decisionDue = (step: Step): void => {
+  const { founding, election } = step.state
+  // ZooKeeper's election repeats no vote during its wait, and a server with a role only answers. So only a new round
+  // shows that the others have found a leader.
+  if (founding.isPausing === true && election.waiting && step.usesVotes()) return step.newRound()
   change(step, { isDue: true })
-  const servers = unheard(step.state.peers, step.state.election)
+  const servers = unheard(step.state.peers, election)
   const withinMs = looksNew(uncheckedLeader(step.state)) ? askEveryMs : askBrieflyMs
   if (!awaitsStandalone(step)) step.emit({ _tag: "AskStandalone", servers, withinMs })
 }
