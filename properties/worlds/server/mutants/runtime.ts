@@ -379,7 +379,7 @@ server/members/backup-members.ts
 server/election-port/calls.ts
 -if (owner.isConnected() || !current.idle()) return current.close()
 +if (deadline !== undefined) return current.close()`,
-  PausedVoterOverlooked: mutant("a majority of empty servers founds an ensemble", withProcedures)`
+  MajorityFounds: mutant("a majority of empty servers founds an ensemble", withProcedures)`
 protocol/extensions/bootstrap/bootstrap.ts
 -view.mayBeNew() && looksNew(leader)
 +false`,

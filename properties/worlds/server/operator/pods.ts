@@ -30,6 +30,8 @@ export const loseTwoVolumes = async (operator: Operator): Promise<void> => {
   const pauseMs = random.chance(0.5) ? random.between(0, site.initLimitMs - 2000) : 0
   if (pauseMs > 0) intact.process.pause()
   await Promise.all([start(operator, lost), sleep(pauseMs).then(() => (pauseMs > 0 ? intact.process.resume() : undefined))])
+  // The new servers can reach the third one, so nobody needs to wait for the names.
+  await checks.expectServed(installation, members)
   await sleep(random.between(0, cachedMs))
   for (const publish of publishers) publish()
   await checks.expectServed(installation, members)
