@@ -1,4 +1,5 @@
 /** Passes each output of the state machine to the parts of a member that carry it out. */
+import { reportOf } from "../protocol/extensions/digests/digests.ts"
 import { standing } from "../protocol/zookeeper/election/election.ts"
 import type { Host } from "../protocol/server/executor.ts"
 import type { ExtendedService } from "../service/extensions/extended-service.ts"
@@ -45,7 +46,7 @@ export const hostOf = (parts: Parts, { settings }: ServerConfig, log: Log, syste
       electionPort.sendHeartbeat(to, {
         ...heartbeat,
         isEmpty: database.hasAlwaysBeenEmpty(),
-        comparisons: comparisonsOf(database.state()),
+        comparisons: reportOf(inbox.state(), comparisonsOf(database.state())),
       }),
     call: electionPort.call,
     disconnect: (wasEstablished) => {

@@ -1,5 +1,5 @@
 /** A server whose tree differs: its reports, and the remedy of docs/operations.md, with processes. */
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
@@ -71,9 +71,26 @@ it("replaces a tree that a quorum contradicts, also that of the leader, and othe
     return (await client.getChildren("/")).children.toSorted().join()
   }
 
-  // Three different trees have no quorum.
   await lead(3)
   for (const path of ["/a", "/b"]) await createNode(servers.connectString, path)
+  await eventually(() => word(3, "okts")).toMatch(/^yes/)
+  await servers.kill(1)
+  loseNode(folderOf(1), "this tree")
+  await servers.start(1)
+  await eventually(() => nodesAt(1).catch(() => "")).toBe("a,b,zookeeper")
+  await eventually(() => word(3, "okts")).toMatch(/^yes/)
+  expect([await reports(), savedTrees()]).toEqual([[false, false, false], [1]])
+
+  // The former leader has the newest history and the highest ID, so it leads again.
+  await lead(3)
+  for (const id of [1, 2, 3]) await servers.kill(id)
+  loseNode(folderOf(3), "this tree", "/a")
+  await Promise.all([3, 2, 1].map((id) => servers.start(id)))
+  await eventually(() => nodesAt(3).catch(() => "")).toBe("a,b,zookeeper")
+  expect([await nodesAt(2), savedTrees()]).toEqual(["a,b,zookeeper", [1, 3]])
+
+  // Three different trees have no quorum.
+  await lead(3)
   await eventually(() => word(3, "okts")).toMatch(/^yes/)
   for (const id of [1, 2]) await servers.kill(id)
   loseNode(folderOf(1), "this tree", "/a")
@@ -94,23 +111,7 @@ it("replaces a tree that a quorum contradicts, also that of the leader, and othe
   await eventually(() => nodesAt(3).then(reports)).toEqual([true, true, false])
   await servers.restart(2)
   expect(readdirSync(folderOf(2)).join()).not.toContain("damaged")
-  expect(savedTrees()).toEqual([])
-
-  // With the leader's tree on server 2, a quorum contradicts server 1.
-  await servers.kill(2)
-  renameSync(folderOf(2), `${folderOf(2)}-wrong`)
-  await servers.start(2)
-  await eventually(() => nodesAt(1).catch(() => "")).toBe("a,b,zookeeper")
-  await eventually(() => word(3, "okts")).toMatch(/^yes/)
-  expect([await reports(), savedTrees()]).toEqual([[false, false, false], [1]])
-
-  // The former leader has the newest history and the highest ID, so it leads again.
-  await lead(3)
-  for (const id of [1, 2, 3]) await servers.kill(id)
-  loseNode(folderOf(3), "this tree", "/a")
-  await Promise.all([3, 2, 1].map((id) => servers.start(id)))
-  await eventually(() => nodesAt(3).catch(() => "")).toBe("a,b,zookeeper")
-  expect([await nodesAt(2), savedTrees()]).toEqual(["a,b,zookeeper", [1, 3]])
+  expect(savedTrees()).toEqual([1, 3])
 })
 
 it("reports a standalone server whose snapshot has another digest, also after its own writes", async () => {

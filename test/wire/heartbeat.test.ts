@@ -22,7 +22,7 @@ const arbitraryHeartbeat = fc.record({
   epoch,
   peerEpoch: epoch,
   zxid,
-  comparisons: fc.record({ since: zxid, until: zxid, offset: unsigned }),
+  comparisons: fc.record({ since: zxid, until: zxid, offset: unsigned, isCopy: fc.boolean() }),
 }) as fc.Arbitrary<Heartbeat>
 
 it("a heartbeat keeps all its fields, also if a later version appends others", () => {

@@ -70,6 +70,7 @@ const textOf = (server: Server, stage: Stage): string => {
       knownCommit: 0,
       hasServed: 0,
       founding: 0,
+      copyAgreesWith: 0,
       members: 0,
       reader: 0,
       next: 0,

@@ -41,5 +41,6 @@ export const requestContinue = async (file: string, answer: string, { out, err }
     await sleep(lookEveryMs)
   }
   out(`The server votes now. It has waited because ${shortage}.\n`)
+  if (/each waiting server/.test(answer)) out("Repeat this command on each other server that still waits.\n")
   return 0
 }

@@ -25,6 +25,9 @@ const queueBytesMax = 256 * 2 ** 20
 /** Limit for the learners that are connected to a leader without being members of the ensemble. */
 const nonMembersMax = 16
 
+/** The time for which a new server keeps an early learner waiting, in ms. That learner takes no part in an election meanwhile. */
+const newCallerWaitMs = 5000
+
 /** Minimum time without a leader before the server accepts read-only clients, in ms. (Apache: QuorumPeer.run.) */
 const readOnlyAfterMsMin = 2000
 
@@ -102,9 +105,9 @@ export const quorumPortSettings = (
     // 20 attempts take 2 seconds. On a busy machine, a new leader can need longer to accept connections than the default of half a second.
     // If the learner gave up, the leader might miss its quorum, and wait in vain until initLimit is over.
     connectAttempts: 20,
-    // An Apache server waits for no missing voter, so it may connect long before its leader leads. If the connection were closed, it would
+    // An Apache server waits for no missing voter, so it may connect before its leader leads. If the connection were closed, it would
     // search in vain for another leader until initLimit is over.
-    ...(isNew ? { firstCallerWaitMs: settings.initLimitTicks * settings.tickTimeMs } : {}),
+    ...(isNew ? { firstCallerWaitMs: newCallerWaitMs } : {}),
     acceptWhileFollowing: settings.reconfigEnabled || settings.service.sessions.keepConnections,
     nonMembersMax,
     queueBytesMax: () => Math.min(queuesBytesMax(pool), queueBytesMax),

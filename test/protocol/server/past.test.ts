@@ -33,10 +33,28 @@ it("needs only its own quorum after the change of one voter", () => {
 it("names the missing voters, and skips epochs if an operator gives them up", () => {
   const waiting = run(elected(), vote(4, 1), vote(5, 1)).state
   expect(missingVotersText(viewOf(elected()))).toBeUndefined()
-  expect(missingVotersText(viewOf(waiting))).toMatch(/former voters 1, 2, 3 once.*; start servers 2, 3, or .*`zkServer.sh continue`/)
+  expect(missingVotersText(viewOf(waiting))).toMatch(/former voters 1, 2, 3 once.*; start servers 2, 3, return .*`zkServer.sh continue`/)
   const { state } = run(waiting, { _tag: "ContinueRequested" })
   expect(missingVotersText(viewOf(state))).toBeUndefined()
   expect(run(state, appointed, ...connects(4, 5)).state.zab.epoch).toBe(1003)
+})
+
+it("joins a leader that has a quorum of the old list, although that is none of its own", () => {
+  const opened = [2, 3].map((peer): Input => ({ _tag: "PeerConnected", peer }))
+  const leaderWith = (voters: readonly number[]): number | undefined => {
+    const looking = lookingWith({ identity: { ...identity, voters }, currentEpoch: 0 }, majority([1, 2, 3, 4, 5]))
+    const { zab } = run(looking, ...opened, vote(2, 2), vote(3, 2)).state
+    return zab.role === "FOLLOWING" ? zab.leader : undefined
+  }
+  expect([leaderWith([1, 2, 3]), leaderWith([1, 2, 3, 4, 5])]).toEqual([2, undefined])
+})
+
+it("resigns for a former voter with a newer history, instead of waiting for initLimit", () => {
+  const written: readonly Input[] = [
+    { _tag: "IdentityStored", id: 7 },
+    { _tag: "AcceptedEpochWritten", epoch: 3 },
+  ]
+  expect(run(elected(), ...connects(2, 4, 5), ...written, joins(2, at(1, 8))[2]!).state.zab.role).toBe("LOOKING")
 })
 
 it("follows the undone epochs only while its files are a backup", () => {

@@ -8,6 +8,9 @@ OnlyReports(own, reports) == FALSE
 \* For Contradicts: the leader's digest decides.
 LeaderIsRight(own, reports) == own.offset # 0
 
+\* For Counts: a copy of the leader's tree is a second witness.
+CountsCopies(report) == TRUE
+
 \* For Overlap: reports about other transactions count.
 IgnoresZxids(one, other) == TRUE
 =============================================================================

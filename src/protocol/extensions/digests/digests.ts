@@ -5,7 +5,8 @@
  * one. Its server then leaves its role, saves the tree, and fetches a snapshot. It keeps its promises
  * and its log until then, so it needs no repair.
  *
- * Without such a quorum, nothing but the alarm follows, so a bug in the digest cannot stop an ensemble.
+ * A tree from a snapshot only repeats that of its leader, so it counts once a quorum of other servers has
+ * agreed with it. Without a quorum, nothing but the alarm follows, so a bug in the digest cannot stop an ensemble.
  *
  * Apache's servers only raise the alarm.
  *
@@ -31,23 +32,29 @@ export type Own = {
    * is wrong too, a further snapshot would not help.
    */
   readonly hasReplacedTree?: boolean | undefined
+  /** The servers that have agreed with a tree from a snapshot. Missing once they are a quorum. */
+  readonly copyAgreesWith?: readonly ServerId[] | undefined
 }
 
 export type Output = { readonly _tag: "Repair"; readonly task: { readonly _tag: "SaveTree"; readonly why: string } }
 
 type State = PeerView & Own
-type Step = ViewOf<Own, "usesVotes"> & SafetyStep<Own, Output>
+type Step = ViewOf<Own, "beats" | "usesVotes"> & SafetyStep<Own, Output>
+
+const overlap = (one: Comparisons, other: Comparisons): boolean =>
+  Zxid.compare(one.since, other.until) <= 0 && Zxid.compare(other.since, one.until) <= 0
 
 /** True if exactly one of two servers has had its leader's digest after the same transaction. (Spec: Disagree.) */
 const disagree = (one: Comparisons, other: Comparisons): boolean =>
-  (one.offset === 0) !== (other.offset === 0) &&
-  Zxid.compare(one.since, other.until) <= 0 &&
-  Zxid.compare(other.since, one.until) <= 0
+  (one.offset === 0) !== (other.offset === 0) && overlap(one, other)
 
 /** True if a quorum disagrees with `own`, and its members have the same tree. (Spec: Contradicts.) */
 export const contradicts = (ensemble: Ensemble, own: Comparisons, others: Reports): boolean =>
   Object.values(others).some(({ offset }) =>
-    isQuorumOf(ensemble, (id) => others[id]?.offset === offset && disagree(own, others[id])),
+    isQuorumOf(
+      ensemble,
+      (id) => others[id]?.offset === offset && others[id].isCopy !== true && disagree(own, others[id]),
+    ),
   )
 
 export const isContradicted = ({ dispute, hasReplacedTree, election }: State): boolean =>
@@ -62,6 +69,20 @@ const note = (step: Step, own: Comparisons | undefined, others: Reports): void =
   if (dispute !== step.state.dispute) step.set({ dispute })
 }
 
+/** The comparisons in the heartbeats of this server. */
+export const reportOf = ({ copyAgreesWith }: State, own: Comparisons | undefined): Comparisons | undefined =>
+  own && { ...own, isCopy: copyAgreesWith !== undefined }
+
+/** Notes a server that agrees with this one. (Spec: Confirm.) */
+const agreed = (step: Step, from: ServerId): void => {
+  const { copyAgreesWith, election } = step.state
+  if (copyAgreesWith === undefined || copyAgreesWith.includes(from)) return
+  const servers = [...copyAgreesWith, from]
+  step.set({
+    copyAgreesWith: isQuorumOf(election.settings.ensemble, (id) => servers.includes(id)) ? undefined : servers,
+  })
+}
+
 /** Compares the report of another server with this server's present one. (Spec: IsContradicted.) */
 export const heard = (
   step: Step,
@@ -72,6 +93,7 @@ export const heard = (
   const { dispute, hasReplacedTree, zab } = step.state
   if (hasReplacedTree === true && own?.offset === 0) step.set({ hasReplacedTree: false })
   const isOther = report !== undefined && report.offset !== own?.offset
+  if (!isOther && report !== undefined && own !== undefined && overlap(own, report)) agreed(step, from)
   if (dispute === undefined && !isOther) return
   note(step, own, isOther ? { ...dispute?.others, [from]: report } : without(dispute?.others ?? {}, from))
   // ZooKeeper's election could elect the same leader again and again.
@@ -101,5 +123,6 @@ export const admitsPacket = (step: Step, from: ServerId, { _tag }: Packet): bool
 
 /** Handles the installation of a snapshot. No comparison has concerned the new tree yet. */
 export const treeReplaced = (step: Step): void => {
+  if (step.beats()) step.set({ copyAgreesWith: [] })
   if (step.state.dispute !== undefined) step.set({ dispute: undefined, hasReplacedTree: isContradicted(step.state) })
 }

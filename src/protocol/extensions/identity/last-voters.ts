@@ -16,9 +16,12 @@ import {
   votersOf,
 } from "../../../base/ensemble.ts"
 import { compareHistories } from "../../../base/history.ts"
+import type { Notification, Vote } from "../../zookeeper/election/notification.ts"
+import { mayLead } from "../../zookeeper/election/vote.ts"
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished, type LearnerProgress, type State as Zab } from "../../zookeeper/zab/state.ts"
 import { isWithoutVote } from "../messages.ts"
+import { peerOf } from "../peers.ts"
 import { originOfPeer } from "./origins.ts"
 import type { Identity, State, Step, View } from "./state.ts"
 
@@ -79,6 +82,34 @@ export const areMet = (
       return id === self || (learner !== undefined && learner.fills !== true && has(learner.progress))
     }),
   )
+
+/**
+ * The vote for the leader of a decision, if a quorum of a last list serves with that one. ZooKeeper's election joins
+ * only a quorum of the own list, so the new voters would elect a leader of their own again and again.
+ */
+export const leaderOfLastList = (state: State, { state: role, leader }: Notification): Vote | undefined => {
+  const { election, peers, zab } = state
+  const own = peerOf(peers, leader).last
+  if (role === "LOOKING" || election.state !== "LOOKING" || own?.state !== "LEADING") return undefined
+  const follows = (id: ServerId): boolean => {
+    const { last, connection } = peerOf(peers, id)
+    return (
+      connection === "open" &&
+      last?.state !== "LOOKING" &&
+      last?.leader === leader &&
+      last.peerEpoch >= zab.currentEpoch
+    )
+  }
+  const isServed = lastListsOf(state).some((list) => isQuorumOf(list, follows))
+  return isServed && follows(leader) && mayLead(election.settings.ensemble, leader) ? own : undefined
+}
+
+/** Lets a leader with a new list resign for a learner with a newer history, which it may need, and which can lead instead. */
+export const learnerRefused = (step: Step): void => {
+  const { phase, settings } = step.state.zab
+  if (phase === "DISCOVERY" && (settings.past?.lastLists.length ?? 0) > 0)
+    step.endRole("Leaderless", "resigned: a former voter has a newer history")
+}
 
 /** The voters of the last lists for which this server waits, although it has a quorum of its own list. */
 export const missingLastVoters = (view: View): Voters => {
