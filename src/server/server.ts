@@ -12,12 +12,11 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Scope from "effect/Scope"
-import { votersOf } from "../base/ensemble.ts"
 import { type Progress, unreported } from "../base/progress.ts"
 import { isLeftOut } from "../protocol/extensions/heartbeats/reach.ts"
 import { earlyCommitOf } from "../protocol/extensions/early-commit/early-commit.ts"
 import { allRecordMoves } from "../protocol/extensions/holds/holds.ts"
-import { idMax } from "../protocol/extensions/identity/state.ts"
+import { type FoundIdentity, idMax } from "../protocol/extensions/identity/state.ts"
 import { isQuorumWith } from "../protocol/extensions/leases/leases.ts"
 import { rules } from "../protocol/server/rules.ts"
 import { createServer, createZab, proposalOf } from "../protocol/server/server.ts"
@@ -40,7 +39,7 @@ import { isOwnHost } from "./members/own-host.ts"
 import { roleConflictsOf } from "./members/role-conflicts.ts"
 import { eventLogOf } from "./parts/event-log.ts"
 import { beginFailOverTrace } from "./tracing/failover-tracing.ts"
-import { DiskError, hasInitialize, openFiles } from "./parts/files.ts"
+import { DiskError, openFiles } from "./parts/files.ts"
 import { foldersOf } from "./disk/folders.ts"
 import { openCommitRecord } from "./extensions/repair/commit-record.ts"
 import { openHandOver } from "./extensions/handover/handover.ts"
@@ -174,6 +173,14 @@ const memberStatusOf = ({
   }
 }
 
+/** The identity with which the state machine starts. */
+const foundIdentityOf = ({ identity, recovered }: Database, dataDir: string, { clock, files, randomness }: System): FoundIdentity => {
+  // The data of a standalone server has no epochs.
+  const isRestored = identity.mayBeRestored && recovered.lastZxid.epoch > 0
+  const undoneEpoch = isRestored ? undoneEpochOf(dataDir, clock.wallMs(), files) : undefined
+  return { ...identity, undoneEpoch, newId: Math.floor(randomness.fraction() * idMax) + 1 }
+}
+
 /**
  * Starts a server that runs until the scope closes. First recovers the data and binds the ports, and then takes the first step. If a port
  * is in use, tries again a few times, as ZooKeeper does.
@@ -204,7 +211,6 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   const eventLog = eventLogOf(log, config, clock, roleConflicts)
 
   // The data, the members that it names, and the files with an operator's requests.
-  const isInitialized = hasInitialize(settings.dataDir, system.files)
   const database = yield* openFiles(settings, stats, log, {
     hasOtherVoters: settings.servers.some(({ id, role }) => id !== own.id && role === "participant"),
     backupMembers: backupMembersOf(settings),
@@ -248,19 +254,11 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   // An operator who replaces the data after this stop has the members only in these files. A hung disk must not keep the process.
   yield* Effect.addFinalizer(() => Effect.promise(reconfiguration.written).pipe(Effect.timeoutOption(2000)))
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
-  const { voters, joint = voters } = database.identity
-  const hasOtherVoters = [voters, joint].some(
-    (list) => list.length > 0 && list.join() !== votersOf(reconfiguration.members().ensemble).join(),
-  )
-  const mayWait = database.recovered.loss !== undefined || hasOtherVoters
-  const shortage = yield* openShortage({ dataDir: settings.dataDir, mayWait, inbox, log })
+  const shortage = yield* openShortage({ dataDir: settings.dataDir, database, ensemble: reconfiguration.members().ensemble, inbox, log })
   const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)
   if (commitRecord.recorded !== undefined) database.wasCommitted(commitRecord.recorded.zxid)
   const handOver = yield* openHandOver(settings.dataDir, inbox, log)
-  // The data of a standalone server has no epochs.
-  const isRestored = database.identity.mayBeRestored && database.recovered.lastZxid.epoch > 0
-  const undoneEpoch = isRestored ? undoneEpochOf(settings.dataDir, clock.wallMs(), system.files) : undefined
-  const identity = { ...database.identity, undoneEpoch, newId: Math.floor(system.randomness.fraction() * idMax) + 1 }
+  const identity = foundIdentityOf(database, settings.dataDir, system)
 
   // The service for clients.
   const { service, pool } = yield* openMemberService(options, system, {
@@ -332,7 +330,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
-    recovered: { ...database.recovered, identity, isInitialized, knownCommit: commitRecord.recorded },
+    recovered: { ...database.recovered, identity, isInitialized: database.isInitialized, knownCommit: commitRecord.recorded },
     host: () => host,
     onStep: (step) => {
       tracing?.record(step)

@@ -48,7 +48,6 @@ it("only src/testing writes server.N lines with computed ports", () => {
     "test/audit/configurations.": "tests how the audit parses configurations",
     "test/audit/observer/observe.": "parses the member list of a fake leader",
     "test/audit/wire/": "tests how the audit rewrites configurations",
-    "properties/worlds/server/": "the servers are simulated",
   })
 })
 

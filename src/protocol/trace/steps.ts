@@ -27,9 +27,10 @@ export const recoveredEvent = (server: ServerId, disk: Recovered): TraceEvent =>
 }
 
 /** The specification has several actions for some steps of the election. */
-const actionOf = ({ action, state: { repair } }: ElectionMove): string => {
+const actionOf = ({ action, state: { repair } }: ElectionMove, before: Step["before"]): string => {
   if (action !== "LookForLeader") return action
-  return repair === undefined ? "NewRound" : isUnderRepair(repair) ? "BeginRepair" : "StopWaiting"
+  if (isUnderRepair(repair)) return "BeginRepair"
+  return repair !== undefined && isUnderRepair(before?.repair) ? "StopWaiting" : "NewRound"
 }
 
 /**
@@ -63,7 +64,7 @@ export const eventsOf = (
     const after = peerStateOf(moved)
     const event = stepEvent({
       server: self,
-      action: actionOf(move),
+      action: actionOf(move, before),
       state: after,
       outputs,
       ...(received === undefined ? {} : { received }),

@@ -33,13 +33,16 @@ export type DiskEvents = Pick<
   readonly failed: (error: DiskError) => void
 }
 
+/** `isInitialized` is true if an operator has declared the server as new. */
+type OpenFiles = Database & { readonly isInitialized: boolean }
+
 /** Keeps the data folders locked and the database open until the scope closes. */
 export const openFiles = Effect.fnUntraced(function* (
   settings: ServerSettings,
   stats: ServerStats,
   log: Log,
   events: DiskEvents,
-): Effect.fn.Return<Database, DiskError, Services | Scope.Scope> {
+): Effect.fn.Return<OpenFiles, DiskError, Services | Scope.Scope> {
   const { dataDir, dataLogDir } = settings
   const lost = (message: string): void => events.failed(new DiskError({ message }))
   yield* ownFolders(foldersOf(dataDir, dataLogDir), log, lost).pipe(
@@ -69,15 +72,12 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
   return waits
 })
 
-/** True if an operator has declared the server as new. `openFiles` deletes that file. */
-export const hasInitialize = (dataDir: string, files: Files): boolean => files.fs.existsSync(join(dataDir, initialize))
-
 /**
  * Deletes the file `initialize`, which permits a single start without data. The new database must already be on the disk: if a crash left
- * neither the file nor the database, the server could not start again. (Apache: FileTxnSnapLog.restore.)
+ * neither the file nor the database, the server could not start again. Returns true if the file has existed. (Apache: FileTxnSnapLog.restore.)
  */
-const removeInitialize = (dataDir: string, log: Log, files: Files): void => {
-  if (!hasInitialize(dataDir, files)) return
+const removeInitialize = (dataDir: string, log: Log, files: Files): boolean => {
+  if (!files.fs.existsSync(join(dataDir, initialize))) return false
   try {
     files.fs.rmSync(join(dataDir, initialize))
   } catch (error) {
@@ -87,6 +87,7 @@ const removeInitialize = (dataDir: string, log: Log, files: Files): void => {
       "Database",
     )
   }
+  return true
 }
 
 /** Opens the database in locked folders. */
@@ -97,7 +98,7 @@ const openLocked = (
   log: Log,
   waits: FileWaits,
   { alone = false, hasOtherVoters = false, failed, ...events }: DiskEvents,
-): Effect.Effect<Database, DiskError, Scope.Scope> =>
+): Effect.Effect<OpenFiles, DiskError, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.tryPromise({
       try: async () => {
@@ -140,9 +141,9 @@ const openLocked = (
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })
         opened(clocks.elapsedMs() - beganMs)
-        removeInitialize(dataDir, log, system.files)
+        const isInitialized = removeInitialize(dataDir, log, system.files)
         for (const note of database.notes) log("WARN", note, "Database", note === database.refusal ? { _tag: "FilesRefused" } : undefined)
-        return database
+        return Object.assign(database, { isInitialized })
       },
       catch: (error) => new DiskError({ message: filesMessage(dataDir, error) }),
     }),

@@ -219,6 +219,8 @@ const restIsQuiet: Property = {
     const isMember = (id = step.state.zab.settings.self): boolean => Is.membersOf(after).positions.has(id)
     const { input, outputs } = step
     if (!isMember() || !isMember(senderOf(input))) return true
+    // The call to a member that was never heard can reach one of Apache's observers, which then repeats its last vote.
+    if (input?._tag === "Notified" && step.before?.peers[input.notification.from]?.last === undefined) return true
     return outputs.every((output) => isRoutine(output, step, leader! + 1) || !isMember(receiverOf(output)))
   },
 }

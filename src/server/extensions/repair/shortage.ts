@@ -4,11 +4,13 @@
  */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
+import { type Ensemble, votersOf } from "../../../base/ensemble.ts"
 import { shortageText } from "../../../protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../protocol/server/facts.ts"
 import type { Step } from "../../../protocol/server/state.ts"
 import { missingVotersText } from "../../../protocol/server/waits.ts"
 import { continueFile } from "../../config/data-folders.ts"
+import type { Database } from "../../disk/database.ts"
 import type { Inbox } from "../../inputs/inbox.ts"
 import type { Log } from "../../log/log.ts"
 import { Files, SystemClock } from "../../system/services.ts"
@@ -21,17 +23,20 @@ const startingMs = 3000
 
 export type ShortageOptions = {
   readonly dataDir: string
-  /** False for an intact server with the voters of its last leader, which needs no such decision. */
-  readonly mayWait: boolean
+  readonly database: Pick<Database, "identity" | "recovered">
+  readonly ensemble: Ensemble
   readonly inbox: Inbox
   readonly log: Log
 }
 
 /** Returns the function that carries out `AwaitIntact`, and one that must be called after every step. */
-export const openShortage = Effect.fnUntraced(function* ({ dataDir, mayWait, inbox, log }: ShortageOptions) {
+export const openShortage = Effect.fnUntraced(function* ({ dataDir, database, ensemble, inbox, log }: ShortageOptions) {
   const files = yield* Files
   const clock = yield* SystemClock
   const file = join(dataDir, continueFile)
+  const { voters, joint = voters } = database.identity
+  const hasNewList = [voters, joint].some((list) => list.length > 0 && list.join() !== votersOf(ensemble).join())
+  const mayWait = database.recovered.loss !== undefined || hasNewList
   // A command that was killed leaves its file, which is no decision about the next shortage.
   if (mayWait) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))
   let warned: { readonly text: string; readonly atMs: number } | undefined
