@@ -5,7 +5,7 @@ import { decodeHeartbeat, encodeHeartbeat, isHeartbeat } from "../../src/wire/he
 import { encodeNotification, serverStates } from "../../src/wire/notification.ts"
 import { arbitraryNotification } from "./arbitrary-messages.ts"
 
-const furtherFlags = ["needsFillers", "hasFollowers", "hearsOldVoter", "omitsReceiver", "isEmpty"]
+const furtherFlags = ["needsFillers", "hasFollowers", "hearsOldVoter", "omitsReceiver", "isEmpty", "hearsAllNew"]
 const [epoch, unsigned] = [fc.nat(2 ** 31 - 1), fc.nat(2 ** 32 - 1)]
 const zxid = fc.record({ epoch, counter: unsigned })
 const arbitraryHeartbeat = fc.record({

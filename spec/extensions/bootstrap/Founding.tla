@@ -54,6 +54,12 @@ Hear(s, t) ==
     /\ heard' = [heard EXCEPT ![s] = IF files[t].hasEpoch THEN {} ELSE @ \cup {t}]
     /\ UNCHANGED <<faults, hasDropped>>
 
+\* A server that hears all voters now, and none with an epoch, speaks for them.
+HearOfAll(s) ==
+    /\ files[s].state = "new" /\ \A t \in Voter : ~files[t].hasEpoch
+    /\ heard' = [heard EXCEPT ![s] = Voter]
+    /\ UNCHANGED <<files, faults, hasDropped>>
+
 ViewOf(s) == [mayBeNew |-> TRUE, hasConsent |-> FALSE, heard |-> heard[s]]
 
 \* A server is intact from its first promise on, also if that leader fails.
@@ -74,7 +80,7 @@ Term(l, servers) ==
     /\ UNCHANGED <<heard, faults>>
 
 Next ==
-    \/ \E s \in Voter : LoseFiles(s) \/ Promise(s) \/ \E t \in Voter \ {s} : Hear(s, t)
+    \/ \E s \in Voter : LoseFiles(s) \/ Promise(s) \/ HearOfAll(s) \/ \E t \in Voter \ {s} : Hear(s, t)
     \/ \E servers \in SUBSET Voter : \E l \in servers : Term(l, servers)
 
 Spec == Init /\ [][Next]_vars

@@ -12,14 +12,13 @@
  *
  * This extension guards data. (Spec: module Founding, and module Bootstrap.)
  */
-import { isQuorumOf, isVoter, type ServerId } from "../../../base/ensemble.ts"
+import { isQuorumOf, isVoter, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { compareHistories, type History } from "../../../base/history.ts"
 import * as Zxid from "../../../base/zxid.ts"
-import type { State as Election } from "../../zookeeper/election/election.ts"
 import type { Notification } from "../../zookeeper/election/notification.ts"
 import type { Recovered } from "../../zookeeper/zab/state.ts"
 import { type PeerView, type SafetyStep, uncheckedLeader, type ViewOf } from "../border.ts"
-import { otherVoters, peerOf, type Peers } from "../peers.ts"
+import { otherVoters, peerOf } from "../peers.ts"
 
 /**
  * The time limit for the answers of other servers, and the pause before they are asked again.
@@ -41,6 +40,8 @@ export type Bootstrap = {
   readonly isActive: boolean
   /** True if an operator has declared this server as new, so that it has lost nothing. */
   readonly isInitialized: boolean
+  /** The voters that another server has heard after this server's start, all without a history. */
+  readonly spokenFor?: readonly ServerId[]
   /** True if the timer of the election has ended, but the checks have not. */
   readonly isDue: boolean
   /** True while that timer runs for the pause after a check that has missed a founder. */
@@ -87,9 +88,11 @@ export const bootstrapOf = (isActive: boolean, isInitialized = false): Bootstrap
   newer: {},
 })
 
-/** The voters from which no notification has arrived since this server started. */
-const unheard = (peers: Peers, election: Election): readonly ServerId[] =>
-  otherVoters(election).filter((id) => peerOf(peers, id).last === undefined)
+/** The voters from which no notification has arrived since this server started, and for which nobody has spoken. */
+const unheard = ({ peers, election, founding }: State): readonly ServerId[] =>
+  otherVoters(election).filter(
+    (id) => peerOf(peers, id).last === undefined && founding.spokenFor?.includes(id) !== true,
+  )
 
 /**
  * The standalone members that have newer data than the proposed leader, which may have received the
@@ -109,22 +112,22 @@ export const ahead = ({ founding, election, peers, nominee }: State): readonly O
 
 /** True if a standalone member may have newer data than the proposed leader. */
 export const mustAsk = (state: State): boolean =>
-  state.founding.isActive && (unheard(state.peers, state.election).length > 0 || ahead(state).length > 0)
+  state.founding.isActive && (unheard(state).length > 0 || ahead(state).length > 0)
 
 /** True for a leader that has no epoch, if no transaction of a standalone server explains that. */
 const looksNew = (leader: History | undefined): boolean =>
   leader?.peerEpoch === 0 && (leader.zxid.epoch > 0 || Zxid.equal(leader.zxid, Zxid.zero))
 
 /**
- * The voters that this server must hear before it takes a role with this leader. Each server checks
- * this itself, because only a message after its own start can show the history that it has lost.
+ * The voters that this server must hear before it takes a role with this leader. Only facts from
+ * after its own start can show the history that it has lost, so an earlier check of the leader does not count.
  * (Spec: MayFound in module Founding.)
  */
 export const missingFounders = (view: ViewOf<Own, "mayBeNew">, leader: History | undefined): readonly ServerId[] => {
-  const { founding, peers, election } = view.state
+  const { founding, election } = view.state
   const founds = founding.isActive && !founding.isInitialized && view.mayBeNew() && looksNew(leader)
   const votes = isVoter(election.settings.ensemble, election.settings.self)
-  return founds && votes && ahead(view.state).length === 0 ? unheard(peers, election) : []
+  return founds && votes && ahead(view.state).length === 0 ? unheard(view.state) : []
 }
 
 /** The founders that an operator can give up: the heard voters are a quorum, so nothing else keeps this server from a role. */
@@ -165,6 +168,15 @@ export const isDeciding = (state: State): boolean => uncheckedLeader(state) !== 
 
 const change = (step: Step, changed: Partial<Bootstrap>): void =>
   step.set({ founding: { ...step.state.founding, ...changed } })
+
+/** Handles the status of a server that hears all its voters now, so that a partial partition cannot prevent a first start. */
+export const allNewHeard = (step: Step, from: ServerId): void => {
+  const { peers, reader, election } = step.state
+  const text = peerOf(peers, from).last?.configuration
+  if (text === undefined || unheard(step.state).length === 0) return
+  const { ensemble } = (text === election.settings.configuration ? election.settings : reader?.inText(text)) ?? {}
+  if (ensemble !== undefined) change(step, { spokenFor: votersOf(ensemble) })
+}
 
 /** Handles the start of the election's timer. */
 export const electionTimerSet = (step: Step): void => {
@@ -221,7 +233,7 @@ export const decisionDue = (step: Step): void => {
   // shows that the others have found a leader.
   if (founding.isPausing === true && election.waiting && step.usesVotes()) return step.newRound()
   change(step, { isDue: true })
-  const servers = unheard(step.state.peers, election)
+  const servers = unheard(step.state)
   const withinMs = looksNew(uncheckedLeader(step.state)) ? askEveryMs : askBrieflyMs
   if (!awaitsStandalone(step)) step.emit({ _tag: "AskStandalone", servers, withinMs })
 }
