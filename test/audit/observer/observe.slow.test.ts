@@ -93,7 +93,8 @@ describe("zoocheck audit observe", () => {
 
   it("names a node that only one server has", async () => {
     const dataDir = newFolder()
-    await using servers = await ensemble(3, { config: { dataDir } })
+    // Without heartbeats, the servers do not replace the wrong tree.
+    await using servers = await ensemble(3, { config: { dataDir, keepConnections: false } })
     const client = await connect(servers.connectString)
     await client.create("/a")
     await client.close()
