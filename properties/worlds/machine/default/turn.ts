@@ -42,9 +42,10 @@ const treeOf = (isEmpty: boolean | undefined, peerEpoch: number): string =>
 const storedId = ({ identity }: Server): number => identity?.id ?? noId
 const knownId = (server: Server): number => server.peer?.identity?.id ?? storedId(server)
 const isStandalone = (server: Server): boolean => server.isStandalone === true
-const lostFilesOf = ({ loss, disk }: Server): PlainData => {
+const lostFilesOf = ({ loss, disk, identity }: Server): PlainData => {
   const history = historyOf(disk).length
-  return { history, isCertain: loss?.verdict === "certain", isBackup: loss !== undefined && history > 0 }
+  const records = { state: loss === undefined ? "intact" : "lost", voters: setOf(identity?.voters ?? []) }
+  return { ...records, history, isCertain: loss?.verdict === "certain", isBackup: loss !== undefined && history > 0 }
 }
 const lastEpochOf = ({ initial }: Ghosts): number => Math.max(0, ...initial.map(({ epoch }) => epoch))
 
