@@ -164,7 +164,7 @@ export const quickBounds = {
     maxRound: 3,
     fastDisks: [1, 2, 3, 4],
   },
-  "new-ensemble": { ...stopped, features: ["election", "identity", "repair", "bootstrap"], isNew: true },
+  "new-ensemble": { ...stopped, features: ["election", "identity", "bootstrap"], isNew: true },
   upgrade: { ...stopped, features: ["identity"], withId: [] },
   "one-id": { ...stopped, features: ["identity"], withId: [1] },
   "foreign-files": { ...replacedAtStart, features: ["identity", "repair"], files: ["foreign", "copy", "sameZxids"] },
