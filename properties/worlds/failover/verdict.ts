@@ -56,6 +56,16 @@ const expectedIn =
     return situation.cuts.length === 0 || (haveHeartbeatRules(situation) && isIntactVoter && isLinked(situation, at + 1, leader + 1))
   }
 
+/** True for a first start in which no new server hears all voters, and no former standalone server a majority. A missing one may have the only copy. */
+const lacksFounder = (situation: Situation): boolean => {
+  const { start, servers } = situation
+  const heardBy = (at: number): number =>
+    servers.filter(({ state }, other) => state !== "down" && (other === at || isLinked(situation, at + 1, other + 1))).length
+  const founds = (state: string, at: number): boolean =>
+    state === "standalone" ? 2 * heardBy(at) > servers.length : heardBy(at) === servers.length
+  return start === "first" && !servers.some(({ state }, at) => founds(state, at))
+}
+
 const secondsOf = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
 /** `plainMs` returns the time after which the peer without extensions serves; undefined if it does not. */
@@ -64,6 +74,7 @@ const judged = ({ oracle, formulas }: Judge, situation: Situation, world: World,
   const known = { situation, recovery: undefined }
   // Without a quorum of intact servers, the peer without extensions would risk committed writes.
   if (prospect === "NoQuorum" || prospect === "TooFewIntact") return { ...known, _tag: "Waits", outage: prospect }
+  if (lacksFounder(situation)) return { ...known, _tag: "Waits", outage: "TooFewIntact" }
   if (prospect !== "due" && plainMs() === undefined) return { ...known, _tag: "Waits", outage: prospect }
   const recovery = withSafety(formulas, recover(world, limitMs, expectedIn(situation, world), situation.order))
   const { servedMs, failure, last } = recovery
