@@ -168,6 +168,19 @@ describe("the backoff", () => {
     expect([tags(resumed).includes("RoleEnds"), lastSent(resumed)?.silentLeaders]).toEqual([true, 1])
   })
 
+  it("does not count the pause of a follower that then reads its leader's old reports of that silence", () => {
+    // Its overdue beat can fall between the reports.
+    for (const before of [[], [ofLeader({ silentBeats: 3 }), beat]]) {
+      const resumed = run(once.state, agrees, ...before, ofLeader({ silentBeats: 20 }))
+      expect([tags(resumed).includes("RoleEnds"), lastSent(resumed)?.silentLeaders]).toEqual([true, 1])
+    }
+  })
+
+  it("counts a leader that has not heard a running follower", () => {
+    const unheard = run(once.state, agrees, ofLeader({ silentBeats: 3 }), beat, ofLeader({ silentBeats: 4 }))
+    expect([tags(unheard).includes("RoleEnds"), lastSent(unheard)?.silentLeaders]).toEqual([true, 2])
+  })
+
   it("outlasts the connection to the silent leader", () => {
     expect(beatsUntilEnd(run(twice.state, { _tag: "PeerDisconnected", peer: 3 }).state, agrees)).toBe(29)
   })
