@@ -7,7 +7,7 @@ import { isWithdrawn } from "../../../../src/protocol/zookeeper/peer/roles.ts"
 import { sameTxn } from "../../zab/world/world.ts"
 import type { Conduct } from "../course.ts"
 import * as Is from "../predicates.ts"
-import { connectMs, ghostsOf, has, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
+import { connectMs, ghostsOf, has, isApache, type Position, positionsOf, serverAt, surroundingsOf } from "../world.ts"
 import { allHold, type Properties, type Property } from "./property.ts"
 
 // Requests of the process
@@ -220,7 +220,8 @@ const restIsQuiet: Property = {
     const { input, outputs } = step
     if (!isMember() || !isMember(senderOf(input))) return true
     // The call to a member that was never heard can reach one of Apache's observers, which then repeats its last vote.
-    if (input?._tag === "Notified" && step.before?.peers[input.notification.from]?.last === undefined) return true
+    const voter = input?._tag === "Notified" ? input.notification.from : undefined
+    if (voter !== undefined && isApache(after.stage, voter - 1) && step.before?.peers[voter]?.last === undefined) return true
     return outputs.every((output) => isRoutine(output, step, leader! + 1) || !isMember(receiverOf(output)))
   },
 }
