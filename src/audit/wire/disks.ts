@@ -1,7 +1,6 @@
 /** Checks that no server reports less than it has reported before, unless it has announced a loss. (Spec: EpochFilesSane in module SyncProperties.) */
 import type { ServerId } from "../../base/ensemble.ts"
-import { isWithoutVote } from "../../protocol/extensions/messages.ts"
-import { skippedEpochs } from "../../protocol/extensions/messages.ts"
+import { isWithoutVote, skippedEpochs } from "../../protocol/extensions/messages.ts"
 import { zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept } from "./violation.ts"
 import type { Terms, TermsOptions } from "./terms.ts"

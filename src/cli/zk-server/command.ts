@@ -95,7 +95,7 @@ const controls: readonly { readonly name: string; readonly description: string; 
   },
   {
     name: "continue",
-    description: "Lets a server that has lost its files vote, although intact servers are missing. This can lose acknowledged writes",
+    description: "Lets a server continue without the missing voters that its status names. This can lose acknowledged writes",
     run: withAnswers(async (file, ask, context) => requestContinue(file, await ask(), context)),
   },
   {

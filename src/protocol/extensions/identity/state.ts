@@ -31,8 +31,8 @@ export type FoundIdentity = StoredIdentity & {
 declare module "../../zookeeper/zab/state.ts" {
   interface Settings {
     /**
-     * What the history of a leader does not show: the lists whose quorums it must meet until its epoch
-     * is established, and an epoch that may have been used.
+     * The lists whose quorums a leader must meet until its epoch is established, and an epoch that may
+     * have been used. Its history shows neither.
      */
     readonly past?: { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number } | undefined
   }
