@@ -2,6 +2,7 @@
  * Reconfiguration: a leader converts `reconfig` requests to configurations (reconfig-requests.ts), and every server adopts those that are
  * committed. (Apache: QuorumPeer.processReconfig.)
  */
+import { isVoter } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Files } from "../../platform/files.ts"
 import {
@@ -36,6 +37,7 @@ import {
   hasWildcard,
   haveSameAddresses,
   textAfter,
+  whyBypassed,
   whyUnreadable,
   withVersion,
 } from "./members.ts"
@@ -60,7 +62,7 @@ export type Reconfiguration = {
   readonly first: Known
   /** Reads configurations for the state machine. */
   readonly reader: ConfigurationReader
-  /** The reason why this server must refuse a packet of its leader: it has a newer configuration that cannot be read. */
+  /** The reason why this server must refuse a packet of its leader: it has a newer configuration that this server cannot read or obey. */
   readonly unreadableIn: (packet: WirePacket) => string | undefined
   /** The last configuration of the log after it was truncated or replaced. */
   readonly inTree: () => VersionedConfiguration | undefined
@@ -126,10 +128,13 @@ export const reconfigurationOf = ({
   const known = (): Known => knownNow() ?? first
   const members = (): Membership => lastMembers(known())
 
-  /**
-   * Warns if `reconfigEnabled` is false, although other servers have reconfigured the ensemble. This server then uses the old members in
-   * its files, so the ensemble can have two leaders.
-   */
+  /** The leader's members in a packet. A transaction of an earlier epoch can be from a time before the operator gave up `reconfig`. */
+  const presentIn = (packet: WirePacket): Membership | undefined => {
+    if (packet._tag === "NEWLEADER") return membershipIn(packet.config)
+    return "txn" in packet && packet.txn.zxid.epoch === zab().epoch ? membershipAfter(packet.txn) : undefined
+  }
+
+  /** Warns if `reconfigEnabled` is false, although other servers have reconfigured the ensemble. This server keeps the members in its files. */
   const warnOfNewerMembers = (inLog: Membership | undefined): void => {
     if (
       reconfigEnabled ||
@@ -200,7 +205,7 @@ export const reconfigurationOf = ({
       isForAll: (configuration) => !hasWildcard(configuration),
     },
     unreadableIn: (packet) => {
-      if (!reconfigEnabled) return undefined
+      if (!reconfigEnabled) return isVoter(settings.ensemble, self) ? whyBypassed(presentIn(packet), settings) : undefined
       if (packet._tag === "NEWLEADER") return whyUnreadable(packet.config, known().last)
       if (!("txn" in packet)) return undefined
       const text = textAfter(packet.txn)
