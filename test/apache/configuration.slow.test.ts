@@ -175,6 +175,10 @@ const isUseless = (fields: ReadonlyMap<string, string>): boolean => {
   return !` ${fields.get("members")}`.includes(` server.${fields.get("serverId")}=`)
 }
 
+/** The refusals of protections without effect, with which ZooKeeper starts. */
+const droppedProtection =
+  /: (?:(?:secureClientPort|(?:client\.)?portUnification): needs ssl\.|client\.portUnification: .* is neither|ssl\.protocol: has no effect|authProvider\.1: )/
+
 const load = (file: string): Promise<ServerConfig | StandaloneConfig | readonly string[]> =>
   Effect.runPromise(
     loadServerConfig(file).pipe(
@@ -213,7 +217,7 @@ it(`${count} configurations lead to the same settings as in ZooKeeper`, async (c
       accepted += 1
       const ours = await load(`${at}.cfg`)
       if (!("settings" in ours)) {
-        differences.push(`${text}\n=> refused: ${ours.join("\n")}`)
+        if (!ours.every((line) => droppedProtection.test(line))) differences.push(`${text}\n=> refused: ${ours.join("\n")}`)
         continue
       }
       const settings = settingsOf(ours)

@@ -15,5 +15,5 @@ export const secrets = (): Required<Pick<EnsembleOptions, "more" | "properties">
   const login = `java.security.auth.login.config=${logins}`
   const files = [`ssl.quorum.keyStore.location=${pem}`, `ssl.quorum.trustStore.location=${pem}`, login]
   // In this mode, Apache ZooKeeper 3.9 refuses DIGEST-MD5.
-  return { more: [...files, "fips-mode=false"], properties: [login] }
+  return { more: ["sslQuorum=false", ...files, "fips-mode=false"], properties: [login] }
 }

@@ -56,6 +56,8 @@ const combinations = (): readonly Combination[] => {
       .flatMap((row) =>
         forCertificates
           .filter((one) => one.ports.includes(port))
+          // A server does not start if the AdminServer needs certificates, but has no HTTPS.
+          .filter((one) => !one.keys.includes("admin.needClientAuth=true") || row.keys.length > 0)
           .map((one) => ({
             port,
             keys: [...row.keys, ...one.keys].toSorted(),
@@ -162,10 +164,13 @@ export const newCallers = (context: TestContext): Callers => {
   const own = authority.issue("server")
   const keysOf = (name: Certificate) => (name === "missing" ? {} : { cert: readFileSync(pem[name]), key: readFileSync(pem[name]) })
   return {
-    lines: ["ssl.", "ssl.quorum."].flatMap((prefix) => [
-      `${prefix}keyStore.location=${own}`,
-      `${prefix}trustStore.location=${authority.trust()}`,
-    ]),
+    lines: [
+      "sslQuorum=false",
+      ...["ssl.", "ssl.quorum."].flatMap((prefix) => [
+        `${prefix}keyStore.location=${own}`,
+        `${prefix}trustStore.location=${authority.trust()}`,
+      ]),
+    ],
     connections: async (name, numbers) => {
       const place = { host: "127.0.0.1", port: numbers[name] }
       const sockets: readonly (readonly [string, () => Socket])[] = [

@@ -74,7 +74,7 @@ describe("a standalone server", () => {
   })
 
   it("masks the passwords of a configuration in UTF-16 at the AdminServer", async () => {
-    const configured = await configure(["ssl.trustStore.password=geheim"], "utf16le")
+    const configured = await configure(["secureClientPort=0", "ssl.trustStore.password=geheim"], "utf16le")
     await start(configured)
     const shown = await (await fetch(`${configured.admin}/commands/initial_configuration`)).text()
     expect(shown).toContain("ssl.trustStore.password=***")

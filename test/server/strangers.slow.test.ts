@@ -35,7 +35,14 @@ it("are refused with one line each, and disturb nobody", { timeout: 600_000 }, a
   authority.revoke("revoked")
   const trusted = authority.trust()
   const keys = (prefix: string) => [`${prefix}keyStore.location=${server}`, `${prefix}trustStore.location=${trusted}`, `${prefix}crl=true`]
-  const more = ["sslQuorum=true", "maxClientCnxns=0", "ssl.clientHostnameVerification=true", ...keys("ssl."), ...keys("ssl.quorum.")]
+  const more = [
+    "sslQuorum=true",
+    "maxClientCnxns=0",
+    "secureClientPort=0",
+    "ssl.clientHostnameVerification=true",
+    ...keys("ssl."),
+    ...keys("ssl.quorum."),
+  ]
   const root = newFolder()
   const places = [...(await testServers(root, [1, 2, 3], { more })).values()]
   const [first = expect.fail("no server")] = places

@@ -12,9 +12,8 @@ import { clientVariables, type Environment, propertiesOf } from "../../server/co
 import { keyOfProperty } from "../../server/config/keys.ts"
 import { loginFile, readClientLogin } from "../../server/config/login-config.ts"
 import { parseProperties } from "../../server/config/properties.ts"
-import { readTls } from "../../server/config/security-keys.ts"
-import { defaultServiceSettings } from "../../server/config/service-settings.ts"
-import { type Problem, problemLine, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
+import { type Problem, problemLine, protection, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
+import { readTlsOfClient } from "../../server/config/tls-keys.ts"
 import { nodeLayer } from "../../server/system/services.ts"
 
 /** An error whose message has one line for each wrong property. */
@@ -42,15 +41,16 @@ const clientSettings = (file: string | undefined, environment: Environment): Rea
  */
 export const tlsOptionsFrom = async (file: string | undefined, environment: Environment): Promise<ConnectionOptions | undefined> => {
   const given = clientSettings(file, environment)
-  const isTrue = (key: string, byDefault: boolean): boolean => (given.get(key)?.value.trim().toLowerCase() ?? String(byDefault)) === "true"
-  if (!isTrue("client.secure", false)) return undefined
+  const isSecure = protection(false)(given.get("client.secure")?.value.trim() ?? "")
+  if (isSecure._tag === "Wrong") throw new TlsConfigurationError(`zookeeper.client.secure: ${isSecure.wrong}; ${isSecure.right}`)
+  if (!isSecure.value) return undefined
   const problems: Problem[] = []
   const reading = settingsReader(file ?? "CLIENT_JVMFLAGS", given, problems, [], readNamed)
-  const settings = readTls(reading, defaultServiceSettings(1).tls)
+  const settings = readTlsOfClient(reading)
   if (problems.length > 0) throw new TlsConfigurationError(problems.map(problemLine).join("\n"))
   const { readClientTls } = await import("../../server/tls/security.ts")
   const options = await Effect.runPromise(readClientTls(settings).pipe(Effect.provide(nodeLayer)))
-  return isTrue("ssl.hostnameVerification", true) ? options : { ...options, checkServerIdentity: () => undefined }
+  return settings.serverNames === undefined ? { ...options, checkServerIdentity: () => undefined } : options
 }
 
 const defaultSection = "Client"

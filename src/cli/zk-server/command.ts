@@ -12,7 +12,7 @@ import { askWord, reachableAddress } from "../../server/administration/word-clie
 import { type ClientAddress, findClientAddress } from "../../server/config/client-address.ts"
 import { readNamed } from "../../platform/small-files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
-import { clientKeysIn } from "../../server/config/security-keys.ts"
+import { clientKeysIn } from "../../server/config/tls-keys.ts"
 import type { TlsSettings } from "../../server/config/service-settings.ts"
 import { nodeLayer } from "../../server/system/services.ts"
 import { nodeSystem } from "../../server/system/system.ts"

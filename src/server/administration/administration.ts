@@ -4,9 +4,9 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { type Address, formatAddress } from "../../wire/address.ts"
 import { secureArrivals } from "../client-port/secure-arrivals.ts"
-import { openRenewals } from "../tls/renewal.ts"
-import { revocationCheckOf } from "../tls/revocation.ts"
-import { readTls, type TlsError } from "../tls/security.ts"
+import { openTls } from "../tls/port-tls.ts"
+import type { TlsError } from "../tls/security.ts"
+import type { TlsPrefix } from "../config/keys.ts"
 import type { HttpSettings } from "../config/service-settings.ts"
 import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
@@ -22,51 +22,54 @@ import { diskFailure, type ServerStatus } from "./server-status.ts"
 const pendingMax = 64
 
 /** Reads the keys. Returns undefined without TLS. */
-const httpSecurityOf: (settings: HttpSettings, log: Log) => Effect.Effect<HttpSecurity | undefined, TlsError, Services | Scope.Scope> =
-  Effect.fnUntraced(function* ({ secure, idleTimeoutMs }, log) {
-    if (secure === null) return undefined
-    const system = yield* readSystem
-    const renewals = yield* openRenewals(secure.tls, "ssl.quorum.", log)
-    const tls = yield* readTls(secure.tls, "ssl.quorum.")
-    const checkRevocation = revocationCheckOf(secure.tls, tls, renewals, system)
-    const refused = logRejections(log, "AdminServer")
-    return (add) => {
-      const pending = new Set<Socket>()
-      const arrivals = secureArrivals({
-        system,
-        tls,
-        renewals,
-        checkRevocation,
-        handshakeTimeoutMs: idleTimeoutMs,
-        detectionTimeoutMs: secure.tls.detectionTimeoutMs,
-        secured: (socket, certificate, accepted) => {
-          if (accepted !== undefined) pending.delete(accepted)
-          add(socket, certificate)
-        },
-        plain: secure.acceptsPlain
-          ? (socket, first) => {
-              pending.delete(socket)
-              socket.unshift(first)
-              add(socket)
-            }
-          : null,
-        refuse: (socket, reason, why) => {
-          refused(reason, why, formatIp(socket.remoteAddress ?? ""))
-          socket.destroy()
-        },
-      })
-      return {
-        ...arrivals,
-        arrived: (socket) => {
-          const [oldest] = pending
-          if (oldest !== undefined && pending.size >= pendingMax) oldest.destroy()
-          pending.add(socket)
-          socket.once("close", () => void pending.delete(socket))
-          arrivals.arrived(socket)
-        },
-      }
+const httpSecurityOf: (
+  settings: Pick<HttpSettings, "secure" | "idleTimeoutMs">,
+  prefix: TlsPrefix,
+  log: Log,
+) => Effect.Effect<HttpSecurity | undefined, TlsError, Services | Scope.Scope> = Effect.fnUntraced(function* (
+  { secure, idleTimeoutMs },
+  prefix,
+  log,
+) {
+  if (secure === null) return undefined
+  const system = yield* readSystem
+  const tls = yield* openTls(secure.tls, prefix, log)
+  const refused = logRejections(log, "AdminServer")
+  return (add) => {
+    const pending = new Set<Socket>()
+    const arrivals = secureArrivals({
+      system,
+      ...tls,
+      handshakeTimeoutMs: idleTimeoutMs,
+      detectionTimeoutMs: secure.tls.detectionTimeoutMs,
+      secured: (socket, certificate, accepted) => {
+        if (accepted !== undefined) pending.delete(accepted)
+        add(socket, certificate)
+      },
+      plain: secure.acceptsPlain
+        ? (socket, first) => {
+            pending.delete(socket)
+            socket.unshift(first)
+            add(socket)
+          }
+        : null,
+      refuse: (socket, reason, why) => {
+        refused(reason, why, formatIp(socket.remoteAddress ?? ""))
+        socket.destroy()
+      },
+    })
+    return {
+      ...arrivals,
+      arrived: (socket) => {
+        const [oldest] = pending
+        if (oldest !== undefined && pending.size >= pendingMax) oldest.destroy()
+        pending.add(socket)
+        socket.once("close", () => void pending.delete(socket))
+        arrivals.arrived(socket)
+      },
     }
-  })
+  }
+})
 
 const listText = (path: string, names: readonly string[]): string =>
   names.map((name) => `<a href="${path}/${name}">${name}</a>\n<br/>\n`).join("")
@@ -108,7 +111,7 @@ const adminAnswers = (
   }
 }
 
-/** The addresses on which the endpoints listen; null for an endpoint that is not open. */
+/** The addresses on which the endpoints listen; null for an endpoint that is not open. Of two ports for metrics, this is the one with TLS. */
 export type Administration = { readonly admin: Address | null; readonly metrics: Address | null }
 
 /** The default port of the AdminServer. */
@@ -138,7 +141,7 @@ const openAdminServer = Effect.fnUntraced(function* (
   const { http } = status.config.settings.service.administration
   if (http === null) return null
   const { host, port, path, idleTimeoutMs } = http
-  const secure = yield* httpSecurityOf(http, log)
+  const secure = yield* httpSecurityOf(http, "ssl.quorum.", log)
   const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
   return yield* openHttpPort({
     key: "admin.serverPort",
@@ -167,23 +170,30 @@ const openAdminServer = Effect.fnUntraced(function* (
 const openMetrics = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
-): Effect.fn.Return<Address | null, HttpPortError, Services | Scope.Scope> {
+): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { prometheus } = status.config.settings.service.administration
   if (prometheus === null) return null
-  const { host, port, processInfo } = prometheus
+  const { host, port: plainPort, secure: https, processInfo } = prometheus
   if (processInfo) observeCollections()
-  const address = yield* openHttpPort({
-    key: "metricsProvider.httpPort",
-    address: { host, port },
-    otherwise: "remove metricsProvider.className",
-    idleTimeoutMs: metricsIdleTimeoutMs,
-    answer: ({ pathname }) =>
-      pathname === "/metrics"
-        ? { status: 200, body: prometheusText(status, processInfo), headers: { "Content-Type": prometheusType } }
-        : notFound,
+  const open = Effect.fnUntraced(function* (key: HttpPortError["key"], port: number, security: HttpSettings["secure"]) {
+    const secure = yield* httpSecurityOf({ secure: security, idleTimeoutMs: metricsIdleTimeoutMs }, "metricsProvider.ssl.", log)
+    const address = yield* openHttpPort({
+      key,
+      address: { host, port },
+      otherwise: "remove metricsProvider.className",
+      idleTimeoutMs: metricsIdleTimeoutMs,
+      answer: ({ pathname }) =>
+        pathname === "/metrics"
+          ? { status: 200, body: prometheusText(status, processInfo), headers: { "Content-Type": prometheusType } }
+          : notFound,
+      ...(secure === undefined ? {} : { secure }),
+    })
+    log("INFO", `metrics for Prometheus are at http${secure === undefined ? "" : "s"}://${formatAddress(address)}/metrics`, "AdminServer")
+    return address
   })
-  log("INFO", `metrics for Prometheus are at http://${formatAddress(address)}/metrics`, "AdminServer")
-  return address
+  const acceptsPlain = plainPort === https?.port
+  const plain = plainPort === null || acceptsPlain ? null : yield* open("metricsProvider.httpPort", plainPort, null)
+  return https === null ? plain : yield* open("metricsProvider.httpsPort", https.port, { tls: https.tls, acceptsPlain })
 })
 
 /**

@@ -122,7 +122,7 @@ const sendAnswer = (response: ServerResponse, answer: HttpAnswer, slices: TimeSl
 /** The server cannot listen on a port for administration. (Apache exits with code 4 in standalone mode.) */
 export class HttpPortError extends Data.TaggedError("HttpPortError")<{
   /** The configuration key of the port. */
-  readonly key: "admin.serverPort" | "metricsProvider.httpPort"
+  readonly key: "admin.serverPort" | "metricsProvider.httpPort" | "metricsProvider.httpsPort"
   readonly address: Address
   /** The system's error code, such as EADDRINUSE. */
   readonly code: string

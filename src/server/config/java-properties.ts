@@ -3,9 +3,8 @@
  * property `zookeeper.x`, which has the same effect as the configuration key `x`. (Apache: zkServer.sh, java.lang.System.getProperty.)
  */
 import { dirname, join, resolve } from "node:path"
-import { shown } from "../../base/printable.ts"
 import type { Files } from "../../platform/files.ts"
-import { keyOfProperty, knownKeys, suggestedKey } from "./keys.ts"
+import { keyOfProperty } from "./keys.ts"
 import type { Setting } from "./settings-reader.ts"
 
 /** The variables with Java flags for servers. If both set a property, the value in JVMFLAGS takes effect. */
@@ -31,8 +30,8 @@ type JavaProperties = {
   readonly given: ReadonlyMap<string, Setting>
   /** All Java properties, by name. */
   readonly all: ReadonlyMap<string, string>
-  /** Warnings about properties that begin with `zookeeper.`, but whose keys can be set only in the configuration file. */
-  readonly warnings: readonly string[]
+  /** The properties in the Java flags that set no key, by name. */
+  readonly others: ReadonlyMap<string, Setting>
 }
 
 /**
@@ -50,22 +49,18 @@ export const propertiesOf = (environment: Environment, variables: readonly strin
     const text = environment[file] ?? ""
     if (text !== "") given.set(key, { file: "environment", line: null, key: file, value: valueOf(text) })
   }
-  const warnings: string[] = []
+  const others = new Map<string, Setting>()
   for (const file of variables)
     for (const flag of (environment[file] ?? "").split(/\s+/)) {
       const [, property, value = ""] = /^-D([^=]+)(?:=(.*))?$/s.exec(flag) ?? []
       if (property === undefined) continue
       all.set(property, value)
       const key = keyOfProperty(property)
-      if (key !== null) given.set(key, { file, line: null, key: `-D${property}`, value })
-      else if (property.startsWith("zookeeper.")) {
-        const suggested = suggestedKey(property, knownKeys)
-        const right =
-          suggested === null ? "" : `; write ${suggested}=${value === "" ? "…" : shown(value).slice(1, -1)} into the configuration`
-        warnings.push(`${file}: -D${property}: has no effect${right}`)
-      }
+      const setting = { file, line: null, key: `-D${property}`, value }
+      if (key === null) others.set(property, setting)
+      else given.set(key, setting)
     }
-  return { given, all, warnings }
+  return { given, all, others }
 }
 
 const noJmx = "there is no JMX; monitor the server with four-letter words, the AdminServer or metrics"

@@ -1,5 +1,5 @@
 /**
- * The configuration keys of ZooKeeper 3.4 to 3.9, and their support in zoocheck. Some keys can be set only in zoo.cfg. All others are also
+ * The configuration keys of ZooKeeper 3.4 to 3.10, and their support in zoocheck. Some keys can be set only in zoo.cfg. All others are also
  * Java properties: the key `x` in zoo.cfg sets the property `zookeeper.x`.
  */
 import { editDistance } from "../../base/typos.ts"
@@ -30,6 +30,10 @@ type Restricted = {
    */
   readonly refused: boolean | readonly ReadKey[]
 }
+
+/** The keys that describe key stores or trust stores. */
+const storeKeys = <Store extends string>(...stores: readonly Store[]) =>
+  stores.flatMap((store) => (["location", "password", "passwordPath", "type"] as const).map((part) => `${store}.${part}` as const))
 
 /** The keys that can be set only in the configuration file. `server.N`, `group.N` and `weight.N` are handled in membership.ts. */
 const fileKeys = [
@@ -69,6 +73,12 @@ const fileKeys = [
   "metricsProvider.className",
   "metricsProvider.httpHost",
   "metricsProvider.httpPort",
+  "metricsProvider.httpsPort",
+  "metricsProvider.ssl.need.client.auth",
+  "metricsProvider.ssl.want.client.auth",
+  "metricsProvider.ssl.enabledProtocols",
+  "metricsProvider.ssl.ciphersuites",
+  ...storeKeys("metricsProvider.ssl.keyStore", "metricsProvider.ssl.trustStore"),
   "metricsProvider.exportJvmInfo",
 ] as const
 
@@ -139,6 +149,8 @@ const propertyKeys = [
   "sessionRequireClientSASLAuth",
   "enforce.auth.enabled",
   "enforce.auth.schemes",
+  "requireClientAuthScheme",
+  "fips-mode",
   "ensembleAuthName",
   "sasl.serverconfig",
   "SASLAuthenticationProvider.superPassword",
@@ -162,14 +174,7 @@ const propertyKeys = [
 
 /** The settings of TLS. The keys begin with `ssl.` for clients, and with `ssl.quorum.` for other servers. */
 const tlsKeys = [
-  "keyStore.location",
-  "keyStore.password",
-  "keyStore.passwordPath",
-  "keyStore.type",
-  "trustStore.location",
-  "trustStore.password",
-  "trustStore.passwordPath",
-  "trustStore.type",
+  ...storeKeys("keyStore", "trustStore", "client.keyStore", "server.trustStore"),
   "protocol",
   "enabledProtocols",
   "ciphersuites",
@@ -182,11 +187,8 @@ const tlsKeys = [
   "ocsp",
 ] as const
 
-/** A key for TLS, without its beginning. */
-export type TlsKey = (typeof tlsKeys)[number]
-
-/** The beginning of the keys for TLS with clients, and of those for TLS with other servers. */
-export type TlsPrefix = "ssl." | "ssl.quorum."
+/** The beginning of the keys for TLS with clients, with other servers, and on the port for metrics. */
+export type TlsPrefix = "ssl." | "ssl.quorum." | "metricsProvider.ssl."
 
 /**
  * The keys whose Java property has the same name, without the prefix `zookeeper.`. ZooKeeper does not read them from zoo.cfg, but zoocheck
@@ -200,6 +202,9 @@ const bareKeys = [
   "znode.container.maxNeverUsedIntervalMs",
   "java.security.auth.login.config",
   "java.security.krb5.conf",
+  "java.security.properties",
+  "com.sun.net.ssl.checkRevocation",
+  "ocsp.enable",
 ] as const
 
 /** All keys that have an effect. */
@@ -244,7 +249,7 @@ export const ignoredKeys: Readonly<Record<string, readonly string[]>> = {
     "commitProcessor.shutdownTimeout quorum.cnxn.threads.size learner.asyncSending learner.closeSocketAsync",
     "leader.closeSocketAsync follower.skipLearnerRequestToNextProcessor forward_learner_requests_to_commit_processor_disabled",
   ),
-  "Node.js uses OpenSSL": words("ssl.sslProvider"),
+  "Node.js uses OpenSSL": words("ssl.sslProvider ssl.quorum.sslProvider"),
   "connections between servers always use TCP_NODELAY": words("follower.nodelay leader.nodelay"),
   "the audit log always has the format of Slf4jAuditLogger": words("audit.impl.class"),
   "the option --trace records the steps of elections": words("messageTracker.Enabled messageTracker.BufferSize"),
@@ -271,15 +276,19 @@ export const ignoredKeys: Readonly<Record<string, readonly string[]>> = {
     "jvm.pause.monitor jvm.pause.warn-threshold.ms jvm.pause.info-threshold.ms jvm.pause.sleep.time.ms",
     "jmx.log4j.disable jmx.log4j.mbean",
   ),
-  "a server gets a new Kerberos ticket from its keytab whenever it needs one": words("kerberos.minReLoginTimeMs kinit jaasLoginRenew"),
+  "a server gets a new Kerberos ticket from its keytab whenever it needs one": words(
+    "kerberos.minReLoginTimeMs kerberos.shutdownTimeoutMs kinit jaasLoginRenew",
+  ),
+  "the keys that end with saslLoginContext name the sections": words("quorum.auth.server.loginContext quorum.auth.learner.loginContext"),
+  "metrics need no threads or queues": words(
+    "metricsProvider.numWorkerThreads metricsProvider.maxQueueSize metricsProvider.workerShutdownTimeoutMs",
+    "metricsProvider.prometheusMetricsSummaryRotateIntervalSeconds",
+  ),
   "realms and their KDCs come from krb5.conf, which java.security.krb5.conf can name": words(
     "requireKerberosConfig java.security.krb5.realm java.security.krb5.kdc",
   ),
-  "sessionRequireClientSASLAuth and enforce.auth.schemes decide which clients must authenticate": words("requireClientAuthScheme"),
-  "a client's address is always taken from its connection": words("IPAuthenticationProvider.usexforwardedfor"),
-  "the settings for TLS decide which protocols, cipher suites and names are allowed": words("fips-mode"),
   "a server has one address": words("multiAddress.reachabilityCheckTimeoutMs multiAddress.reachabilityCheckEnabled ipReachableTimeout"),
-  "the AdminServer speaks HTTP/1.1": words("admin.httpVersion"),
+  "the server speaks HTTP/1.1": words("admin.httpVersion metricsProvider.httpVersion"),
   "this is a setting of clients": words(
     "client.secure clientCnxnSocket disableAutoWatchReset request.timeout sasl.client sasl.clientconfig sasl.client.username",
     "sasl.client.canonicalize.hostname sasl.client.allowReverseDnsLookup server.principal shuffleDnsResponse",
@@ -292,12 +301,6 @@ export const ignoredKeys: Readonly<Record<string, readonly string[]>> = {
 /** The prefixes of keys that have an effect, such as `authProvider.1`. */
 const readFamilies = ["authProvider.", "superUser."]
 
-/** The prefixes of keys without effect, with the reasons. */
-export const ignoredFamilies: readonly { readonly beginning: string; readonly because: string }[] = [
-  { beginning: "ssl.quorum.", because: "TLS between servers does not use this key" },
-  { beginning: "metricsProvider.", because: "the metrics provider does not use this key" },
-]
-
 const trueUnsupported = (because: string, refused: Restricted["refused"]): Restricted => ({ unsupported: "true", because, refused })
 
 /** The keys that let clients connect with TLS. */
@@ -305,9 +308,14 @@ const clientTls = ["secureClientPort", "client.portUnification"] as const
 
 /** The keys with an unsupported value. */
 export const restrictedKeys: Readonly<Record<string, Restricted>> = {
-  "ssl.quorum.context.supplier.class": { unsupported: null, because: "Java classes cannot be loaded", refused: ["sslQuorum"] },
+  "ssl.quorum.context.supplier.class": {
+    unsupported: null,
+    because: "Java classes cannot be loaded",
+    refused: ["sslQuorum", "portUnification"],
+  },
   "ssl.context.supplier.class": { unsupported: null, because: "Java classes cannot be loaded", refused: clientTls },
   "ssl.authProvider": { unsupported: null, supported: "x509", because: "the only provider is x509", refused: clientTls },
+  "IPAuthenticationProvider.usexforwardedfor": trueUnsupported("a client's address is always taken from its connection", true),
   oraclePath: { unsupported: null, because: "there is no oracle quorum", refused: true },
   "multiAddress.enabled": trueUnsupported("only the first address of each server is used", false),
 }
@@ -323,9 +331,19 @@ export const supportOf = (key: string): KeySupport | null => {
   const found = supportByKey.get(key)
   if (found !== undefined) return found
   const isOf = (beginning: string): boolean => key.startsWith(beginning) && key.length > beginning.length
-  if (readFamilies.some(isOf)) return { _tag: "Read" }
-  const family = ignoredFamilies.find(({ beginning }) => isOf(beginning))
-  return family === undefined ? null : { _tag: "Ignored", because: family.because }
+  return readFamilies.some(isOf) ? { _tag: "Read" } : null
+}
+
+const protectionWords =
+  /\b(?:ssl|m?tls|https|x509|cert(?:ificate)?s?|(?:key|trust) ?store|crl|ocsp|revocation|fips|unification|secur(?:e|ity)|sasl|kerberos|krb5|jaas|login|auth(?:enti\w+|oriz\w+)?|acls?|super ?user|(?:white|allow) ?list)\b/
+const accessKeys = /^(?:(?:admin|4lw|enforce|audit)\.|clientPortAddress$|metricsProvider\.httpHost$)/
+const tuningKeys = /timeout|interval|threads|debug|^admin\.(?:serverPort|commandURL)$/i
+
+/** True for a key about TLS, logins, revocation or access that does not only tune. Judges by the words in the key, so it can be unknown. */
+export const isProtection = (key: string): boolean => {
+  if (supportOf(key)?._tag === "Ignored" || tuningKeys.test(key)) return false
+  const inWords = key.match(/[A-Z]+\d*(?![a-z])|[A-Z]?[a-z]+\d*/g)?.join(" ") ?? ""
+  return accessKeys.test(key) || protectionWords.test(inWords.toLowerCase())
 }
 
 /** True for a key that ZooKeeper reads as a Java property. */
@@ -348,6 +366,7 @@ const bare: ReadonlySet<string> = new Set([
   "follower.nodelay",
   "leader.nodelay",
   "requestTraceFile",
+  "requireClientAuthScheme",
   "java.security.krb5.realm",
   "java.security.krb5.kdc",
 ])

@@ -168,12 +168,11 @@ export const loadServerConfig = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ServerConfig | StandaloneConfig, ConfigurationRefused, Services> {
   const system = yield* readSystem
   const { text, byBytes } = yield* readConfiguration(file, system)
-  const { given: properties, all: systemProperties, warnings: aboutProperties } = propertiesOf(environment)
-  const parsed = parseZooCfg(file, text, { properties, readFile: textReaderOf(system), systemProperties })
+  const { given: properties, all: systemProperties, others: otherProperties } = propertiesOf(environment)
+  const parsed = parseZooCfg(file, text, { properties, otherProperties, readFile: textReaderOf(system), systemProperties })
   if (parsed.config === undefined) return yield* refusedFor(parsed.problems)
   const { settings, warnings: aboutFolders } = withMisnamedFolders(parsed.config, byBytes, system.files)
   const warnings = [
-    ...aboutProperties,
     ...javaWarnings(file, environment, system.files),
     ...memoryWarnings(file, settings, environment, system),
     ...(system.machine.keepsFreedMemory() ? [keptMemoryWarning] : []),

@@ -4,7 +4,7 @@
  */
 import { shown } from "../../base/printable.ts"
 import { logLevels, type LogThreshold } from "../log/log.ts"
-import { clamped, flag, type Parsed, type SettingsReader, value, wrong } from "./settings-reader.ts"
+import { clamped, type Parsed, protection, type SettingsReader, value, wrong } from "./settings-reader.ts"
 
 export type LogSettings = {
   /** The threshold of the standard output. */
@@ -64,7 +64,7 @@ export const readLogSettings = ({ get }: SettingsReader): LogSettings => {
     const own = get<LogThreshold | null>(key, threshold, null)
     return rootLogger === null ? (own ?? "INFO") : higher(own ?? rootLogger.level, rootLogger.level)
   }
-  const isAudited = get("audit.enable", flag(false), false)
+  const isAudited = get("audit.enable", protection(false), false)
   const audit = {
     name: get("auditlog.file", given, null) ?? "zookeeper_audit.log",
     threshold: get("auditlog.threshold", threshold, "INFO"),

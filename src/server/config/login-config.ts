@@ -211,9 +211,7 @@ export const readLogins = (
       const logins = { users, keys: { principal, keytab } }
       return users.size === 0 ? value(logins) : withWarning(logins, `its section ${section} accepts passwords as well as Kerberos`)
     }
-    const problem = `the module for Kerberos in line ${line} has no keytab with a principal`
-    if (users.size === 0) return wrong(problem, rightKerberos)
-    return withWarning({ users, keys: null }, `${problem}, so only passwords are accepted; ${rightKerberos}`)
+    return wrong(`the module for Kerberos in line ${line} has no keytab with a principal`, rightKerberos)
   } catch (error) {
     if (error instanceof Unreadable) return problemOf(error, text, rightServer(section))
     throw error

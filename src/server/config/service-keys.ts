@@ -4,14 +4,14 @@ import type { ThrottleSettings } from "../../service/throttle.ts"
 import type { PurgeSettings } from "../disk/autopurge.ts"
 import type { ReadKey } from "./keys.ts"
 import type { Properties } from "./login-config.ts"
-import { readAuthentication, readTls } from "./security-keys.ts"
+import { readAuthentication } from "./login-keys.ts"
+import { readPrometheus } from "./metrics-keys.ts"
 import type { Address } from "./server-line.ts"
 import {
   type AdministrationSettings,
   type ClientPortSettings,
   type ContainerSettings,
   defaultServiceSettings,
-  type HttpSettings,
   type RequestSettings,
   type ServiceSettings,
   type SessionSettings,
@@ -26,7 +26,7 @@ import {
   maxInt,
   nonNegative,
   type Parsed,
-  port,
+  protection,
   type Range,
   type SettingsReader,
   value,
@@ -35,6 +35,7 @@ import {
   words,
   wrong,
 } from "./settings-reader.ts"
+import { readAdminTls, readClientPortTls } from "./tls-keys.ts"
 
 const share = (text: string): Parsed<number> =>
   /^\d*\.?\d+$/.test(text) && Number(text) <= 1
@@ -96,7 +97,7 @@ const readClientPort = (reading: SettingsReader, defaults: ClientPortSettings): 
   )
   return {
     plain: addressOf(reading, "clientPort", "clientPortAddress"),
-    tlsOnPlainPort: get("client.portUnification", flag(false), defaults.tlsOnPlainPort),
+    tlsOnPlainPort: get("client.portUnification", protection(false), defaults.tlsOnPlainPort),
     secure: addressOf(reading, "secureClientPort", "secureClientPortAddress"),
     listenBacklog: backlog > 0 ? backlog : defaults.listenBacklog,
     keepAlive: get("clientTcpKeepAlive", flag(false), defaults.keepAlive),
@@ -180,34 +181,8 @@ const readContainers = ({ get }: SettingsReader, defaults: ContainerSettings): C
   ),
 })
 
-const prometheusClass = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
-const defaultMetricsClass = "org.apache.zookeeper.metrics.impl.DefaultMetricsProvider"
-
-/** Reads the settings for TLS of the AdminServer, which uses the keys and certificates for other servers. "none" if it cannot be used. */
-const readHttpSecurity = (reading: SettingsReader): HttpSettings["secure"] | "none" => {
-  const { get, warn, isGiven, unused } = reading
-  const isRequired = get("admin.forceHttps", flag(false), false)
-  const isAccepted = get("admin.portUnification", flag(false), false)
-  const clientCertificate = get("admin.needClientAuth", flag(false), false) ? "need" : "none"
-  if (clientCertificate === "need" && !isRequired)
-    warn("admin.needClientAuth", "does not apply to plain HTTP, which the AdminServer still accepts; set admin.forceHttps=true")
-  if (!isRequired && !isAccepted) return null
-  // If the connections between servers use TLS, problems with these keys are already reported.
-  const isShared = isGiven("sslQuorum") || isGiven("portUnification")
-  const tls = readTls(isShared ? unused() : reading, defaultServiceSettings(1).tls, "ssl.quorum.")
-  const missing = tls.keys === null ? "keyStore" : tls.trusted === null && clientCertificate === "need" ? "trustStore" : undefined
-  // Apache's AdminServer demands a trust store, and its Jetty accepts the key store as one, unlike the other ports.
-  const trusted = tls.trusted && ({ ...tls.trusted, trustsKeys: true } as const)
-  if (missing === undefined) return { tls: { ...tls, trusted, clientCertificate, clientNames: undefined }, acceptsPlain: !isRequired }
-  const [key, effect] = isRequired
-    ? (["admin.forceHttps", "so the AdminServer is disabled"] as const)
-    : (["admin.portUnification", "so it has no effect"] as const)
-  warn(key, `needs ssl.quorum.${missing}.location, ${effect}`)
-  return isRequired ? "none" : null
-}
-
 const readAdministration = (reading: SettingsReader): AdministrationSettings => {
-  const { get, unused } = reading
+  const { get } = reading
   const fourLetterWords = get<AdministrationSettings["fourLetterWords"]>(
     "4lw.commands.whitelist",
     (text) => {
@@ -236,30 +211,11 @@ const readAdministration = (reading: SettingsReader): AdministrationSettings => 
       intervalMs: get("admin.rateLimiterIntervalInMS", (given) => nonNegative(given, { what: "milliseconds", to: maxInt }), 300_000),
     },
   }
-  const provider = get(
-    "metricsProvider.className",
-    (text) =>
-      text === prometheusClass || text === defaultMetricsClass
-        ? value(text)
-        : withWarning(
-            defaultMetricsClass,
-            `${shown(text)} is a Java class, which cannot be loaded here; write ${prometheusClass}, or remove the line`,
-          ),
-    defaultMetricsClass,
-  )
-  const isPrometheus = provider === prometheusClass
-  const { get: getProviderKey } = isPrometheus ? { get } : unused()
-  const prometheus = {
-    host: getProviderKey("metricsProvider.httpHost", listeningHost, "0.0.0.0"),
-    port: getProviderKey("metricsProvider.httpPort", port, 7000),
-    processInfo: getProviderKey("metricsProvider.exportJvmInfo", flag(true), true),
-  }
   const isOff = get("admin.enableServer", wordOr("false", "true"), false)
-  const secure = isOff ? null : readHttpSecurity(reading)
   return {
     fourLetterWords,
-    http: isOff || secure === "none" ? null : { ...http, secure },
-    prometheus: isPrometheus ? prometheus : null,
+    http: isOff ? null : { ...http, secure: readAdminTls(reading) },
+    prometheus: readPrometheus(reading),
   }
 }
 
@@ -274,34 +230,13 @@ const readPurge = ({ get, warn }: SettingsReader, { retained: retainedMin }: Pur
   }
 }
 
-/**
- * Reports missing files for TLS with clients. Disables TLS if the key store is not set: ZooKeeper opens the port nevertheless, but no client can
- * connect to it.
- */
-const checkTlsFiles = ({ warn }: SettingsReader, { clientPort, tls }: Pick<ServiceSettings, "clientPort" | "tls">): ClientPortSettings => {
-  const { secure, tlsOnPlainPort } = clientPort
-  if (secure === null && !tlsOnPlainPort) return clientPort
-  if (tls.keys !== null) {
-    const missing = "because ssl.trustStore.location is not set; name the file with the trusted authorities"
-    if (tls.trusted === null && tls.clientCertificate !== "none")
-      warn(secure === null ? "client.portUnification" : "secureClientPort", `no client certificate is accepted, ${missing}`)
-    return clientPort
-  }
-  const missing = "because ssl.keyStore.location is not set; name the file with the server's key and certificate"
-  if (secure !== null) warn("secureClientPort", `is not opened, ${missing}`)
-  if (tlsOnPlainPort) warn("client.portUnification", `has no effect, ${missing}`)
-  return { ...clientPort, secure: null, tlsOnPlainPort: false }
-}
-
 /** Reads all settings for clients and administration. */
 export const readServiceSettings = (reading: SettingsReader, tickTimeMs: number, properties: Properties): ServiceSettings => {
   const defaults = defaultServiceSettings(tickTimeMs)
   const clientPort = readClientPort(reading, defaults.clientPort)
-  const acceptsTls = clientPort.secure !== null || clientPort.tlsOnPlainPort
-  const tls = readTls(acceptsTls ? reading : reading.unused(), defaults.tls)
   return {
-    clientPort: checkTlsFiles(reading, { clientPort, tls }),
-    tls,
+    clientPort,
+    tls: readClientPortTls(reading, clientPort),
     authentication: readAuthentication(reading, defaults.authentication, properties),
     sessions: readSessions(reading, defaults.sessions),
     requests: readRequests(reading, defaults.requests),

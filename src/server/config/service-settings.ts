@@ -35,6 +35,8 @@ export type KeyFile = {
   readonly password: string
   /** True for a trust store in which the certificate of each private key is trusted, too. */
   readonly trustsKeys?: true
+  /** The additional part in the keys of a store for only one direction, as in `ssl.server.trustStore`. */
+  readonly side?: "client." | "server."
 }
 
 /** The settings of TLS with clients, or with other servers. */
@@ -150,14 +152,25 @@ export type HttpSettings = {
   readonly backups: { readonly snapshot: boolean; readonly restore: boolean; readonly intervalMs: number }
 }
 
+/** The ports for Prometheus. If both have the same number, that port accepts connections with and without TLS. */
+export type PrometheusSettings = {
+  readonly host: string
+  /** The port without TLS; null if there is none. */
+  readonly port: number | null
+  /** The port with TLS; null if there is none. */
+  readonly secure: { readonly port: number; readonly tls: TlsSettings } | null
+  /** True if the metrics of the process are included. */
+  readonly processInfo: boolean
+}
+
 /** The endpoints for administrators. */
 export type AdministrationSettings = {
   /** The enabled four-letter words. */
   readonly fourLetterWords: "all" | ReadonlySet<string>
   /** The AdminServer; null if it is disabled. */
   readonly http: (Address & HttpSettings) | null
-  /** The endpoint for Prometheus; null if it is disabled. `processInfo` is true if it includes metrics of the process. */
-  readonly prometheus: (Address & { readonly processInfo: boolean }) | null
+  /** The endpoint for Prometheus; null if it is disabled. */
+  readonly prometheus: PrometheusSettings | null
 }
 
 /** All settings for clients and administration. */

@@ -33,7 +33,7 @@ export type Parsed<A> =
       readonly _tag: "Wrong"
       readonly wrong: string
       readonly right: string
-      /** True if ZooKeeper also refuses to start with this value. */
+      /** True if ZooKeeper also refuses to start with this value, or if the default would drop a protection. */
       readonly fatal?: boolean
     }
 
@@ -46,7 +46,7 @@ export const withWarning = <A>(of: A, warning: string): Parsed<A> => ({ _tag: "V
 /** The result for an invalid text. */
 export const wrong = (what: string, right: string): Parsed<never> => ({ _tag: "Wrong", wrong: what, right })
 
-/** The result for an invalid text with which ZooKeeper does not start either. The default must not replace it. */
+/** The result for an invalid text that the default must not replace. */
 export const fatal = (what: string, right: string): Parsed<never> => ({ _tag: "Wrong", wrong: what, right, fatal: true })
 
 /** The largest Java int. Most numbers in ZooKeeper's configuration are Java ints. */
@@ -141,6 +141,22 @@ export const flag =
   }
 
 /**
+ * Parses a boolean that enables a protection. ZooKeeper takes every text except `true` for false, so `yes` would disable it. An empty text
+ * means the default.
+ */
+export const protection =
+  (isTrueByDefault: boolean) =>
+  (text: string): Parsed<boolean> => {
+    if (text === "") return value(isTrueByDefault)
+    const read = /^(?:no|off|0)$/i.test(text) ? value(false) : boolean(text)
+    return read._tag === "Wrong" ? fatal(read.wrong, read.right) : read
+  }
+
+/** Parses a text that must not be empty. */
+export const nonEmpty = (text: string): Parsed<string> =>
+  text === "" ? wrong("has no value", "write one, or remove the line") : value(text)
+
+/**
  * Returns true for the text `word`, and false for every other text. Warns about a text that is neither `word`, nor `usual`, nor empty.
  * (Apache: String.equals.)
  */
@@ -206,6 +222,9 @@ export type Setting = {
   readonly value: string
 }
 
+/** True if a setting enables something: its value is not empty, 0, false or a similar word. */
+export const isOn = (given: Setting | undefined): boolean => given !== undefined && !/^(?:|0|false|no|none|off)$/i.test(given.value)
+
 export type SettingsReader = {
   /**
    * Returns the value of a key, which `read` parses. Returns `fallback` if the key is not set. If the value is invalid, also returns
@@ -216,12 +235,10 @@ export type SettingsReader = {
   readonly isGiven: (key: ReadKey) => boolean
   /** Returns all settings whose key has this prefix, with the rest of the key. */
   readonly family: (beginning: string) => readonly (readonly [rest: string, given: Setting])[]
-  /** Reports a problem with a key. The server does not start. */
-  readonly refuse: (key: ReadKey, wrong: string, right: string) => void
+  /** Reports a problem with a key or a setting, unless it already has one. The server does not start. */
+  readonly refuse: (key: ReadKey | Setting, wrong: string, right: string) => void
   /** Reports a warning about a key. */
   readonly warn: (key: ReadKey, text: string) => void
-  /** The warnings that were reported. */
-  readonly warnings: string[]
   readonly readFile: ReadFile
   /** True if a problem with this key was reported. */
   readonly isRefused: (key: ReadKey) => boolean
@@ -242,13 +259,19 @@ export const settingsReader = (
   readFile: ReadFile,
 ): SettingsReader => {
   const refused = new Set<string>()
-  const warn: SettingsReader["warn"] = (key, text) => void warnings.push(warningLine(settings.get(key) ?? { file, line: null, key }, text))
+  const placeOf = (key: ReadKey | Setting): Omit<Setting, "value"> =>
+    typeof key === "string" ? (settings.get(key) ?? { file, line: null, key }) : key
+  // Several ports read the same keys.
+  const warn = (key: ReadKey | Setting, text: string): void => {
+    const line = warningLine(placeOf(key), text)
+    if (!warnings.includes(line)) warnings.push(line)
+  }
   const make = (isUsed: boolean): SettingsReader => {
     const refuse: SettingsReader["refuse"] = (key, fault, right) => {
       if (!isUsed) return warn(key, `${fault}; ${right}`)
-      const given = settings.get(key)
-      refused.add(key)
-      problems.push({ file: given?.file ?? file, line: given?.line ?? null, key: given?.key ?? key, wrong: fault, right })
+      const place = placeOf(key)
+      if (!refused.has(place.key)) problems.push({ file: place.file, line: place.line, key: place.key, wrong: fault, right })
+      refused.add(place.key)
     }
     return {
       get: (key, read, fallback) => {
@@ -273,9 +296,8 @@ export const settingsReader = (
         [...settings].flatMap(([key, given]) => (key.startsWith(beginning) ? [[key.slice(beginning.length), given] as const] : [])),
       refuse,
       warn,
-      warnings,
       readFile,
-      isRefused: (key) => refused.has(key),
+      isRefused: (key) => refused.has(placeOf(key).key),
       unused: () => make(false),
     }
   }

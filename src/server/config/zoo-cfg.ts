@@ -2,10 +2,12 @@
 import { shown } from "../../base/printable.ts"
 import type { ReadFile } from "../../platform/small-files.ts"
 import { isMembershipKey, lengthProblem, type Membership, membersIn, readMembership } from "./membership.ts"
-import { isProperty, keyOfProperty, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
+import { checkJavaSecurity, securityPropertiesOf } from "./java-security.ts"
+import { checkKnownKeys, checkOtherProperties, checkUnknownKeys } from "./key-checks.ts"
+import { keyOfProperty, type ReadKey } from "./keys.ts"
 import { type LogSettings, readLogSettings } from "./log-keys.ts"
 import type { Properties } from "./login-config.ts"
-import { type PeerLoginSettings, type PeerTlsSettings, readPeerLogin, readPeerTls } from "./security-keys.ts"
+import { type PeerLoginSettings, readPeerLogin } from "./login-keys.ts"
 import {
   atLeast,
   boolean,
@@ -28,6 +30,7 @@ import {
 import { type Entry, parseProperties } from "./properties.ts"
 import { readServiceSettings } from "./service-keys.ts"
 import type { ServiceSettings } from "./service-settings.ts"
+import { type PeerTlsSettings, readPeerTls } from "./tls-keys.ts"
 
 /** Settings that apply with and without an ensemble. */
 export type ServerSettings = {
@@ -112,6 +115,8 @@ export type ZooCfgResult = {
 export type ParseOptions = {
   /** The settings from the environment, by configuration key. */
   readonly properties?: ReadonlyMap<string, Setting>
+  /** The Java properties in the environment that set no key, by name. */
+  readonly otherProperties?: ReadonlyMap<string, Setting>
   /** Reads other files whose paths are in the configuration. */
   readonly readFile?: ReadFile
   /** All Java properties in the environment, by name. */
@@ -131,45 +136,6 @@ const property = (range: Range) => (given: string) => clamped(given, range)
 const time = (given: string): Parsed<number> => atLeast(given, milliseconds)
 const path = (text: string): Parsed<string> => (text === "" ? wrong("has no value", "write the path of a folder") : value(text))
 
-/** The maximum number of unknown keys with a warning of their own. All others are only counted. */
-const unknownMax = 50
-
-/** True if a setting enables something: its value is not empty, 0, false or no. */
-const isOn = (given: Setting | undefined): boolean => given !== undefined && !["", "0", "false", "no"].includes(given.value.toLowerCase())
-
-/**
- * Reports unsupported and unknown keys. Returns the settings in the file whose keys are probably typos. The keys of the returned map are
- * the correct keys.
- */
-const checkKeys = (settings: ReadonlyMap<string, Setting>, problems: Problem[], warnings: string[]): ReadonlyMap<string, Setting> => {
-  const typos = new Map<string, Setting>()
-  let unknown = 0
-  for (const [key, given] of settings) {
-    const support = supportOf(key)
-    if (support?._tag === "Ignored") warnings.push(warningLine(given, `has no effect; ${support.because}`))
-    const lower = given.value.toLowerCase()
-    if (support?._tag === "Restricted" && (support.unsupported ?? lower) === lower && support.supported !== lower) {
-      const { because, refused, unsupported } = support
-      const what = unsupported === null ? "is not supported" : `${shown(given.value)} is not supported`
-      const right = `remove it${unsupported === null ? "" : ` or write ${given.key}=${unsupported === "true" ? "false" : "true"}`}`
-      if (refused === true || (refused !== false && refused.some((one) => isOn(settings.get(one)))))
-        problems.push({ file: given.file, line: given.line, key: given.key, wrong: `${what}: ${because}`, right })
-      else warnings.push(warningLine(given, `${what}; ${because}`))
-    }
-    if (support !== null) continue
-    unknown += 1
-    if (unknown > unknownMax) continue
-    // Unknown keys cause only a warning. ZooKeeper converts them to Java properties, which plugins may read.
-    const isInFile = given.line !== null
-    const suggested = suggestedKey(key, isInFile ? [...knownKeys, "server.1", "group.1", "weight.1"] : knownKeys.filter(isProperty))
-    const what = key === "" ? "the line has no key and no effect" : "is not a key of ZooKeeper and has no effect"
-    warnings.push(warningLine(given, `${what}${suggested === null ? "" : `; did you mean ${suggested}?`}`))
-    if (isInFile && suggested !== null && !typos.has(suggested)) typos.set(suggested, given)
-  }
-  if (unknown > unknownMax) warnings.push(`${unknown - unknownMax} more keys are not keys of ZooKeeper and have no effect`)
-  return typos
-}
-
 /** Returns the last entry for each key. As in ZooKeeper, it takes effect. Warns about earlier entries with other values. */
 const lastOf = (file: string, entries: readonly Entry[], warnings: string[]): Map<string, Setting & { readonly line: number }> => {
   const found = new Map<string, Setting & { readonly line: number }>()
@@ -186,7 +152,7 @@ const lastOf = (file: string, entries: readonly Entry[], warnings: string[]): Ma
 export const parseZooCfg = (
   file: string,
   text: string,
-  { properties = new Map(), readFile = noFile, systemProperties }: ParseOptions = {},
+  { properties = new Map(), otherProperties = new Map(), readFile = noFile, systemProperties }: ParseOptions = {},
 ): ZooCfgResult => {
   const { entries, bad } = parseProperties(text)
   const problems: Problem[] = bad.map((line) => ({ file, ...line }))
@@ -196,8 +162,13 @@ export const parseZooCfg = (
   for (const { key } of inFile) found.delete(key)
   // As in ZooKeeper, settings in the file take precedence over the environment.
   const settings = new Map<string, Setting>([...properties, ...found])
-  const typos = checkKeys(settings, problems, warnings)
+  const security = securityPropertiesOf(settings.get("java.security.properties"), readFile)
+  const ocsp = settings.get("ocsp.enable") ?? security.get("ocsp.enable")
+  if (ocsp !== undefined) settings.set("ocsp.enable", ocsp)
   const reading = settingsReader(file, settings, problems, warnings, readFile)
+  checkOtherProperties(otherProperties, settings, reading, warnings)
+  checkKnownKeys(settings, reading, warnings)
+  const typos = checkUnknownKeys(settings, reading, warnings)
   const requireKey = (key: ReadKey, example: string): void => {
     if (reading.isGiven(key) || bad.some((line) => line.key === key)) return
     const typo = typos.get(key)
@@ -237,6 +208,7 @@ export const parseZooCfg = (
   const standalone = kind?._tag === "Standalone"
   // A standalone server does not use the quorum settings, so mistakes in them are only warnings.
   const quorum = readQuorumSettings(standalone ? reading.unused() : reading, common.tickTimeMs, propertyOf)
+  checkJavaSecurity(reading, new Map([...security, ...otherProperties]), common.service, standalone ? null : quorum.peerTls)
 
   if (dynamicFile !== "" && membership?.servers.length === 0 && !problems.some((problem) => problem.file === dynamicFile)) {
     const { plain, secure } = common.service.clientPort

@@ -3,7 +3,7 @@
  * incomplete. (Apache: QuorumCnxManager.Listener, receiveConnection.)
  */
 import { type Handshake, takeHandshake } from "../../wire/handshake.ts"
-import type { AcceptedLogins } from "../config/security-keys.ts"
+import type { AcceptedLogins } from "../config/login-keys.ts"
 import { accepted as isAccepted, type LoginAnswer, loginExchange } from "../peer-security/login.ts"
 import type { Connection } from "./connection.ts"
 import type { Settings } from "./election-port.ts"

@@ -29,9 +29,8 @@ import { budgetOf, budgetText } from "../system/budget.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { System } from "../system/system.ts"
 import { clientNamesCheck, nameServiceFor } from "../tls/client-names.ts"
-import { openRenewals } from "../tls/renewal.ts"
-import { revocationCheckOf } from "../tls/revocation.ts"
-import { readTls, type TlsError } from "../tls/security.ts"
+import { openTls } from "../tls/port-tls.ts"
+import type { TlsError } from "../tls/security.ts"
 
 /** A port cannot be opened, or its TLS keys cannot be read. The message is one line that begins with the configuration key. */
 export type EndpointError = ClientPortError | HttpPortError | TlsError
@@ -52,12 +51,8 @@ const configurationText = (file: string, system: System): string | null => {
 const securityOf = Effect.fnUntraced(function* ({ clientPort, tls, authentication }: ServiceSettings, log: Log) {
   if (clientPort.secure === null && !clientPort.tlsOnPlainPort) return null
   const system = yield* readSystem
-  const renewals = yield* openRenewals(tls, "ssl.", log)
-  const options = yield* readTls(tls, "ssl.")
   return {
-    tls: options,
-    renewals,
-    checkRevocation: revocationCheckOf(tls, options, renewals, system),
+    ...(yield* openTls(tls, "ssl.", log)),
     settings: tls,
     checkNames: tls.clientNames === undefined ? null : clientNamesCheck(nameServiceFor(tls.clientNames, system.network)),
     identify: (certificate) => identitiesOf(certificate, authentication),

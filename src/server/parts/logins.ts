@@ -3,7 +3,7 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type { Authentication } from "../../service/dependencies.ts"
 import { authenticationOf } from "../client-port/authentication.ts"
-import type { PeerLoginSettings } from "../config/security-keys.ts"
+import type { PeerLoginSettings } from "../config/login-keys.ts"
 import type { ServerSettings } from "../config/zoo-cfg.ts"
 import type * as Kerberos from "../../platform/kerberos/kerberos.ts"
 import { kerberosCode } from "../../platform/kerberos/load.ts"
@@ -15,20 +15,15 @@ import { Machine, Network, Randomness } from "../system/services.ts"
 /** A keytab or the library for Kerberos cannot be used. The message is one line. */
 export class KerberosError extends Data.TaggedError("KerberosError")<{ readonly message: string }> {}
 
-/** Opens one use of Kerberos. After a problem, the server only starts if the use is optional, and then refuses all tickets. */
+/** Opens one use of Kerberos. A server that cannot use it does not start, even if it also has passwords. */
 const openKerberos = Effect.fnUntraced(function* <A>(
   open: (code: typeof Kerberos) => Promise<Kerberos.Opened<A> | string>,
-  isOptional: boolean,
   log: Log,
-): Effect.fn.Return<A | undefined, KerberosError> {
+): Effect.fn.Return<A, KerberosError> {
   const opened = yield* Effect.promise(async () => open(await kerberosCode.load()))
-  if (typeof opened !== "string") {
-    log("INFO", opened.line)
-    return opened.begin
-  }
-  if (!isOptional) return yield* new KerberosError({ message: opened })
-  log("WARN", `logins with Kerberos are refused: ${opened}`)
-  return undefined
+  if (typeof opened === "string") return yield* new KerberosError({ message: opened })
+  log("INFO", opened.line)
+  return opened.begin
 })
 
 /** Creates the authentication of clients. `keyNode` returns the data of the node `/key`. */
@@ -40,12 +35,9 @@ export const openAuthentication = Effect.fnUntraced(function* (
   const { cacheBytesMax } = budgetOf(yield* Machine)
   const network = yield* Network
   const randomness = yield* Randomness
-  const { kerberos: settings, saslUsers } = authentication
-  const hasPasswords = (saslUsers?.size ?? 0) > 0
+  const { kerberos: settings } = authentication
   const kerberos =
-    settings === null
-      ? undefined
-      : yield* openKerberos((code) => code.openForClients(settings, dataDir, network, cacheBytesMax), hasPasswords, log)
+    settings === null ? undefined : yield* openKerberos((code) => code.openForClients(settings, dataDir, network, cacheBytesMax), log)
   return authenticationOf(authentication, { kerberos, randomness, warn: warnOnce(log) }, keyNode)
 })
 
@@ -60,12 +52,8 @@ export const openPeerLogins = Effect.fnUntraced(function* (
   if (settings === null) return { logins: accepted, own: password }
   const network = yield* Network
   const { keys, own } = settings
-  // A server that does not log in itself does not require it of others either.
-  const isOptional = accepted.users.size > 0 || (own ?? password) === null
   const kerberos =
-    keys === null
-      ? undefined
-      : yield* openKerberos((code) => code.openForServers(settings, keys, dataDir, members, network), isOptional, log)
-  const begin = own === null ? undefined : yield* openKerberos((code) => code.openLearner(settings, own, network), false, log)
+    keys === null ? undefined : yield* openKerberos((code) => code.openForServers(settings, keys, dataDir, members, network), log)
+  const begin = own === null ? undefined : yield* openKerberos((code) => code.openLearner(settings, own, network), log)
   return { logins: { ...accepted, kerberos }, own: begin ?? password }
 })

@@ -17,7 +17,7 @@ import {
 import type { Randomness } from "../../platform/randomness.ts"
 import type { ClientLogin } from "../config/login-config.ts"
 import type { AcceptorExchange, InitiatorExchange, InitiatorStep } from "../../platform/kerberos/exchange.ts"
-import type { AcceptedLogins } from "../config/security-keys.ts"
+import type { AcceptedLogins } from "../config/login-keys.ts"
 import type { System } from "../system/system.ts"
 
 /** The beginning of each packet. No other message between servers begins with it. */

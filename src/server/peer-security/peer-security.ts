@@ -10,10 +10,10 @@ import type { Network } from "../../platform/network.ts"
 import { handshakeFailure, type SecureArrivals, secureArrivals } from "../client-port/secure-arrivals.ts"
 import type { System } from "../system/system.ts"
 import { type CheckClientNames, clientNamesCheck, nameServiceFor } from "../tls/client-names.ts"
-import { openRenewals, type Renewals } from "../tls/renewal.ts"
-import { type RevocationCheck, revocationCheckOf } from "../tls/revocation.ts"
-import { readTls, type TlsError } from "../tls/security.ts"
-import type { AcceptedLogins, PeerTlsSettings } from "../config/security-keys.ts"
+import { openTls, type PortTls } from "../tls/port-tls.ts"
+import type { TlsError } from "../tls/security.ts"
+import type { AcceptedLogins } from "../config/login-keys.ts"
+import type { PeerTlsSettings } from "../config/tls-keys.ts"
 import { formatIp, withoutFinalDot } from "../../platform/host-addresses.ts"
 import type { Log } from "../log/log.ts"
 import { readSystem, type Services } from "../system/services.ts"
@@ -21,13 +21,9 @@ import { acceptLogin, type LoggedIn, logIn, type OwnLogin } from "./login.ts"
 
 type TlsOfPeers = {
   /** Keys and trusted certificates, for accepted connections. */
-  readonly server: TlsOptions
+  readonly server: PortTls
   /** The same for connections that this server opens; null if it opens them without TLS (`sslQuorum=false`). */
-  readonly client: ConnectionOptions | null
-  /** Reports new keys and certificates, also for connections that this server opens. */
-  readonly renewals?: Renewals | undefined
-  /** Checks that certificates are not revoked; null without a check. */
-  readonly checkRevocation?: RevocationCheck | null
+  readonly client: PortTls | null
   /** True if connections without TLS are accepted, too (`portUnification`). */
   readonly acceptsPlain: boolean
   /** The name that the certificate of another server must have: its address, or also its host name. Undefined if any name is accepted. */
@@ -85,9 +81,29 @@ const ignore = (): void => undefined
 const serverNamesCheck = (host: string, names: "address" | "host", network: Network): CheckClientNames =>
   clientNamesCheck(isIP(host) === 0 ? null : nameServiceFor(names, network), () => [host])
 
-const dialer =
-  (network: Network, client: ConnectionOptions, names: "address" | "host" | undefined, checkRevocation: RevocationCheck | null = null) =>
-  (raw: Socket, host: string, secured: Secured): void => {
+/** The options that also apply to outgoing connections. */
+const clientOptions = ({
+  key,
+  cert,
+  ca,
+  ciphers,
+  minVersion,
+  maxVersion,
+  secureOptions,
+  allowPartialTrustChain,
+}: TlsOptions): ConnectionOptions =>
+  Object.fromEntries(
+    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, secureOptions, allowPartialTrustChain }).filter(
+      ([, value]) => value !== undefined,
+    ),
+  )
+
+const dialer = (network: Network, { tls, renewals, checkRevocation }: PortTls, names: "address" | "host" | undefined) => {
+  let client = clientOptions(tls)
+  renewals?.((renewed) => {
+    client = clientOptions(renewed)
+  })
+  return (raw: Socket, host: string, secured: Secured): void => {
     // Without a name, the other server would not know which certificate to send if it had several. An address is not allowed as a name.
     const socket = network.connectTls({
       ...client,
@@ -119,10 +135,11 @@ const dialer =
       )
     })
   }
+}
 
 /** Calls `accepted` for each connection after its TLS handshake, and for those without TLS if they are allowed. */
 const acceptTls = (
-  { server, renewals, checkRevocation = null, acceptsPlain, names, members, detectionTimeoutMs }: TlsOfPeers,
+  { server, acceptsPlain, names, members, detectionTimeoutMs }: TlsOfPeers,
   handshakeTimeoutMs: number,
   { accepted, checking }: Readonly<Record<"accepted" | "checking", (socket: Socket) => void>>,
   refuse: (remote: string, why: string) => void,
@@ -130,9 +147,7 @@ const acceptTls = (
 ): SecureArrivals =>
   secureArrivals({
     system,
-    tls: server,
-    renewals,
-    checkRevocation,
+    ...server,
     checkNames: names.ofCallers === undefined ? null : clientNamesCheck(nameServiceFor(names.ofCallers, system.network), members),
     handshakeTimeoutMs,
     detectionTimeoutMs,
@@ -154,7 +169,7 @@ const acceptTls = (
 
 /** Creates the security of all connections between servers. */
 export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system: System): PeerSecurity => ({
-  dial: tls === null || tls.client === null ? null : dialer(system.network, tls.client, tls.names.ofServers, tls.checkRevocation),
+  dial: tls === null || tls.client === null ? null : dialer(system.network, tls.client, tls.names.ofServers),
   logIn:
     own === null
       ? null
@@ -212,35 +227,15 @@ export const peerSecurityOf = ({ tls, logins, own }: PeerSecurityOptions, system
   },
 })
 
-/** The options that are the same for both directions. */
-const clientOptions = ({
-  key,
-  cert,
-  ca,
-  ciphers,
-  minVersion,
-  maxVersion,
-  secureOptions,
-  allowPartialTrustChain,
-}: TlsOptions): ConnectionOptions =>
-  Object.fromEntries(
-    Object.entries({ key, cert, ca, ciphers, minVersion, maxVersion, secureOptions, allowPartialTrustChain }).filter(
-      ([, value]) => value !== undefined,
-    ),
-  )
-
 const readPeerTls = Effect.fnUntraced(function* (
-  { isCalling, acceptsPlain, tls }: PeerTlsSettings,
+  { isCalling, acceptsPlain, tls, outgoing }: PeerTlsSettings,
   members: () => readonly string[],
   log: Log,
 ): Effect.fn.Return<TlsOfPeers, TlsError, Services | Scope.Scope> {
-  const renewals = yield* openRenewals(tls, "ssl.quorum.", log)
-  const server = yield* readTls(tls, "ssl.quorum.")
-  const client = isCalling ? clientOptions(server) : null
-  if (client !== null) renewals?.((renewed) => void Object.assign(client, clientOptions(renewed)))
+  const server = yield* openTls(tls, "ssl.quorum.", log)
+  const client = !isCalling ? null : outgoing === undefined ? server : yield* openTls({ ...tls, ...outgoing }, "ssl.quorum.", log)
   const names = { ofServers: tls.serverNames, ofCallers: tls.clientNames }
-  const checkRevocation = revocationCheckOf(tls, server, renewals, yield* readSystem)
-  return { server, client, renewals, checkRevocation, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
+  return { server, client, acceptsPlain, names, members, detectionTimeoutMs: tls.detectionTimeoutMs }
 })
 
 /** Returns null if the servers use neither TLS nor SASL. `members` returns the hosts in the `server.N` lines. */

@@ -41,7 +41,8 @@ export class TlsError extends Data.TaggedError("TlsError")<{
 /** The maximum size of a key store, in bytes. */
 const storeBytesMax = 16 * 1024 * 1024
 
-type Store = `${TlsPrefix}keyStore` | `${TlsPrefix}trustStore`
+/** The beginning of the keys that describe a store. */
+const storeName = (prefix: TlsPrefix, { side }: KeyFile, kind: "keyStore" | "trustStore"): string => `${prefix}${side ?? ""}${kind}`
 
 /** Reads a key store. As in Java, the types PKCS12 and JKS have the same effect: the content of the file shows its format. */
 const read = async ({ format, password }: KeyFile, bytes: Buffer): Promise<Parsed<KeyStore>> => {
@@ -51,7 +52,7 @@ const read = async ({ format, password }: KeyFile, bytes: Buffer): Promise<Parse
 
 const kinds = { PEM: "PEM", PKCS12: "a PKCS#12 file", JKS: "a Java key store" }
 
-const readStore = (store: Store, file: KeyFile, system: System): Effect.Effect<KeyStore, TlsError> =>
+const readStore = (store: string, file: KeyFile, system: System): Effect.Effect<KeyStore, TlsError> =>
   Effect.gen(function* () {
     const bytes = yield* Effect.promise(() => readBytesLater(file.path, system, storeBytesMax))
     const found = !("wrong" in bytes)
@@ -80,9 +81,10 @@ const pemOf = (certificates: readonly X509Certificate[]): string => certificates
 
 const readOwnKey = (file: KeyFile, prefix: TlsPrefix, system: System): Effect.Effect<Pick<TlsOptions, "key" | "cert">, TlsError> =>
   Effect.gen(function* () {
-    const { keys, trusted } = yield* readStore(`${prefix}keyStore`, file, system)
+    const store = storeName(prefix, file, "keyStore")
+    const { keys, trusted } = yield* readStore(store, file, system)
     const refuse = (what: string, right: string): TlsError =>
-      new TlsError({ key: `${prefix}keyStore.location`, wrong: `${file.path}: ${what}`, right })
+      new TlsError({ key: `${store}.location`, wrong: `${file.path}: ${what}`, right })
     const [own] = keys
     const [certificate] = own?.chain ?? []
     if (own === undefined || certificate === undefined)
@@ -100,11 +102,12 @@ export type ServerTls = TlsOptions & { readonly lists?: readonly string[] }
 
 const readTrusted = (file: KeyFile, prefix: TlsPrefix, system: System): Effect.Effect<Pick<ServerTls, "ca" | "lists">, TlsError> =>
   Effect.gen(function* () {
-    const { keys, trusted: entries, lists = [] } = yield* readStore(`${prefix}trustStore`, file, system)
+    const store = storeName(prefix, file, "trustStore")
+    const { keys, trusted: entries, lists = [] } = yield* readStore(store, file, system)
     const trusted = [...entries, ...(file.trustsKeys === true ? keys.flatMap(({ chain }) => chain.slice(0, 1)) : [])]
     if (trusted.length > 0) return { ca: trusted.map(String), lists }
     return yield* new TlsError({
-      key: `${prefix}trustStore.location`,
+      key: `${store}.location`,
       wrong: `${file.path}: it contains no trusted certificate`,
       right: "add the certificates of the authorities that you trust",
     })
@@ -141,7 +144,8 @@ const readAllowed = (
     ciphers: suites.length === 0 ? DEFAULT_CIPHERS : suites.join(":"),
     minVersion: lowest.name,
     maxVersion: highest.name,
-    secureOptions: gaps.reduce((all, { disable }) => all | disable, 0),
+    // After a renegotiation, a caller could have another certificate than the one that was checked.
+    secureOptions: gaps.reduce((all, { disable }) => all | disable, constants.SSL_OP_NO_RENEGOTIATION),
   })
 }
 
@@ -149,7 +153,7 @@ const readAllowed = (
  * The trusted certificates if no trust store is set. As in ZooKeeper, clients then cannot use a certificate, while other servers can have one from a
  * public authority. (Apache: X509AuthenticationProvider, X509Util.)
  */
-const withoutTrusted: Readonly<Record<TlsPrefix, Pick<TlsOptions, "ca">>> = { "ssl.": { ca: [] }, "ssl.quorum.": {} }
+const withoutTrusted = (prefix: TlsPrefix): Pick<TlsOptions, "ca"> => (prefix === "ssl.quorum." ? {} : { ca: [] })
 
 /** Reads the keys, and creates the options of Node.js for the server. */
 export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effect<ServerTls, TlsError, Services> = Effect.fnUntraced(
@@ -162,7 +166,9 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effe
         wrong: "is not set",
         right: "name the file with the server's key and certificate",
       })
-    if ((checksLists || asksStatus) && trusted === null)
+    // Servers check the certificates of those that they call, even if they ask callers for none.
+    const checksCertificates = clientCertificate !== "none" || prefix === "ssl.quorum."
+    if ((checksLists || asksStatus) && checksCertificates && trusted === null)
       return yield* new TlsError({
         key: `${prefix}${checksLists ? "crl" : "ocsp"}`,
         wrong: `needs ${prefix}trustStore.location`,
@@ -171,7 +177,7 @@ export const readTls: (settings: TlsSettings, prefix?: TlsPrefix) => Effect.Effe
     const allowed = yield* readAllowed(settings, prefix)
     return {
       ...(yield* readOwnKey(keys, prefix, system)),
-      ...(trusted === null ? withoutTrusted[prefix] : yield* readTrusted(trusted, prefix, system)),
+      ...(trusted === null ? withoutTrusted(prefix) : yield* readTrusted(trusted, prefix, system)),
       ...allowed,
       // With "want", Node.js also accepts untrusted certificates. secure-arrivals.ts then refuses the client.
       requestCert: clientCertificate !== "none",

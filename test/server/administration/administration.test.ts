@@ -1,5 +1,8 @@
 /** The AdminServer and the port for Prometheus, with real sockets. */
+import { readFileSync } from "node:fs"
+import { get } from "node:https"
 import { connect, createServer, type Socket } from "node:net"
+import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
@@ -7,7 +10,7 @@ import fc from "fast-check"
 import { afterEach, describe, expect, it } from "vitest"
 import { type Administration, openAdministration } from "../../../src/server/administration/administration.ts"
 import { awaitedCommandNames, commandNames } from "../../../src/server/administration/commands.ts"
-import type { AdministrationSettings } from "../../../src/server/config/service-settings.ts"
+import { type AdministrationSettings, defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import { type Given, type StandIn, standIn } from "./stand-in.ts"
 
@@ -19,7 +22,7 @@ afterEach(async () => {
 const loopback = "127.0.0.1"
 const backups = { snapshot: true, restore: true, intervalMs: 0 }
 const http = { host: loopback, port: 0, path: "/commands", idleTimeoutMs: 30_000, secure: null, backups }
-const prometheus = { host: loopback, port: 0, processInfo: true }
+const prometheus = { host: loopback, port: 0, secure: null, processInfo: true }
 
 const withSettings = (status: StandIn, given: Partial<AdministrationSettings>): StandIn => {
   const { settings } = status.config
@@ -149,6 +152,21 @@ describe("the port for Prometheus", () => {
     expect(answer.headers.get("content-type")).toBe("text/plain; version=0.0.4; charset=utf-8")
     expect(await answer.text()).toContain("\nznode_count 7\n")
     expect((await fetch(`${base(opened)}/`)).status).toBe(404)
+  })
+
+  it.each([null, 0])("needs a certificate for HTTPS, and also speaks HTTP only if both ports are equal (httpPort: %s)", async (port) => {
+    const path = fileURLToPath(new URL("../client-port/fixtures/server.pem", import.meta.url))
+    const [store, pem] = [{ path, format: "PEM", password: "" } as const, readFileSync(path)]
+    const tls = { ...defaultServiceSettings(2000).tls, keys: store, trusted: store }
+    const { metrics } = await open({ prometheus: { ...prometheus, port, secure: { port: 0, tls } } })
+    const statusWith = (keys: { key?: Buffer; cert?: Buffer }): Promise<unknown> =>
+      new Promise((resolve) => {
+        const options = { host: loopback, port: metrics?.port, path: "/metrics", ca: pem, agent: false, ...keys }
+        get(options, (answer) => resolve(answer.resume().statusCode)).on("error", () => resolve("refused"))
+      })
+    expect([await statusWith({ key: pem, cert: pem }), await statusWith({})]).toEqual([200, "refused"])
+    const plain = await fetch(`http://${loopback}:${metrics?.port}/metrics`).catch(() => undefined)
+    expect(plain?.status).toBe(port === null ? undefined : 200)
   })
 })
 

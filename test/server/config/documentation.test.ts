@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { restrictedKeys, ignoredFamilies, ignoredKeys, knownKeys, readKeys, supportOf } from "../../../src/server/config/keys.ts"
+import { restrictedKeys, ignoredKeys, knownKeys, readKeys, supportOf } from "../../../src/server/config/keys.ts"
 import { problemLine } from "../../../src/server/config/settings-reader.ts"
 import { parseZooCfg } from "../../../src/server/config/zoo-cfg.ts"
 
@@ -39,8 +39,9 @@ describe("docs/configuration.md", () => {
 
   it("has the defaults of the code", () => {
     const least = ["initLimit=10", "syncLimit=5", "dataDir=/d", "server.1=a:1:2", "server.2=b:1:2"]
+    const switches = ["secureClientPort=0", "sslQuorum=false", "quorum.auth.enableSasl=false"]
     const settings = (...lines: readonly string[]): unknown => {
-      const { config, problems } = parseZooCfg("zoo.cfg", [...least, ...lines].join("\n"))
+      const { config, problems } = parseZooCfg("zoo.cfg", [...least, ...switches, ...lines].join("\n"))
       expect(problems.map(problemLine)).toEqual([])
       const { servers: _lines, ...rest } = config ?? expect.fail("no settings")
       return rest
@@ -94,14 +95,12 @@ const sources = ((folder: string): string =>
 
 describe("each key of ZooKeeper", () => {
   it("is on the page, or ignored with a reason", () => {
-    const families = ignoredFamilies.map(({ beginning }) => beginning)
     const named = new Set([
       ...documented,
       ...Object.values(ignoredKeys).flat(),
       ...code(list("fixed")).map((text) => text.replace(/=.*/s, "")),
     ])
-    const isNamed = (key: string): boolean =>
-      named.has(key) || key === "authProvider.X" || families.some((beginning) => key.startsWith(beginning))
+    const isNamed = (key: string): boolean => named.has(key) || key === "authProvider.X"
     expect(ofZooKeeper.length).toBeGreaterThan(200)
     expect(ofZooKeeper.filter((key) => supportOf(key) === null || !isNamed(key))).toEqual([])
   })
@@ -122,7 +121,7 @@ describe("each key of ZooKeeper", () => {
 
   it("that is supported is read by the code", () => {
     // The names of keys for TLS are composed of several parts.
-    const isRead = (key: string): boolean => sources.includes(key.startsWith("ssl.") ? (key.split(".").at(-1) ?? key) : `"${key}"`)
+    const isRead = (key: string): boolean => sources.includes(key.includes("ssl.") ? (key.split(".").at(-1) ?? key) : `"${key}"`)
     expect(readKeys.filter((key) => !isRead(key))).toEqual([])
   })
 

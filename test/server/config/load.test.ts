@@ -199,8 +199,8 @@ describe("the configuration of a standalone server", () => {
         service: { clientPort: { frameBytesMax: 4_194_304 }, sessions: { readOnlyEnabled: true } },
       })
       expect(warnings).toEqual([
-        "JVMFLAGS: -Dzookeeper.tickTime: has no effect; write tickTime=1 into the configuration",
         "SERVER_JVMFLAGS: -Xmx1g: has no effect; the key memoryLimitMb limits the memory of the whole process",
+        "JVMFLAGS: -Dzookeeper.tickTime: has no effect; set tickTime in the configuration file",
         "JVMFLAGS: -Dzookeeper.colour: is not a key of ZooKeeper and has no effect",
       ])
     }),

@@ -144,7 +144,6 @@ export const doubtful: readonly (readonly [string, readonly string[], string])[]
     ["server.4=:1:2"],
     "server.4: names no host; using 127.0.0.1; write a host name, an IPv4 address, or an IPv6 address in brackets",
   ],
-  ["optional TLS between servers", ["portUnification=true"], "portUnification: has no effect without ssl.quorum.keyStore.location"],
   [
     "a mistyped address",
     ["server.4=10.0.0.300:1:2"],

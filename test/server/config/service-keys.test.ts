@@ -120,7 +120,7 @@ describe("the settings of the service", () => {
     ).toEqual({
       fourLetterWords: new Set(["mntr", "ruok", "srvr"]),
       http: null,
-      prometheus: { host: "0.0.0.0", port: 7001, processInfo: true },
+      prometheus: { host: "0.0.0.0", port: 7001, secure: null, processInfo: true },
     })
     expect(service("4lw.commands.whitelist=*", "admin.serverPort=9", "admin.commandURL=/c").administration).toMatchObject({
       fourLetterWords: "all",
@@ -140,7 +140,7 @@ describe("the settings of the service", () => {
       "allowSaslFailedClients=true",
       "sessionRequireClientSASLAuth=true",
       "enforce.auth.enabled=true",
-      "enforce.auth.schemes=x509,digest",
+      "enforce.auth.schemes=x509,sasl",
       "ensembleAuthName=one,two",
       "DigestAuthenticationProvider.digestAlg=SHA-256",
       "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=",
@@ -165,6 +165,7 @@ describe("the settings of the service", () => {
 
   it("include TLS", () => {
     const { tls } = service(
+      "secureClientPort=2281",
       "ssl.keyStore.location=/k.p12",
       "ssl.keyStore.password=old",
       "ssl.keyStore.passwordPath=/password",
@@ -219,7 +220,7 @@ describe("the error message for", () => {
     ],
     [
       "an unsupported version of TLS",
-      [...secure, "ssl.protocol=SSLv3"],
+      [...secure, "ssl.keyStore.location=/k.pem", "ssl.protocol=SSLv3"],
       'ssl.protocol: "SSLv3" is not a supported TLS version; write some of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3',
     ],
     [
@@ -244,31 +245,21 @@ describe("the error message for", () => {
 describe("the warnings", () => {
   const cases: readonly (readonly [string, readonly string[], readonly string[]])[] = [
     [
-      "name a Java class that cannot be loaded, and too few retained snapshots",
-      ["authProvider.1=org.example.Provider", "autopurge.snapRetainCount=1"],
-      [
-        'zoo.cfg:3: authProvider.1: has no effect; "org.example.Provider" is a Java class, which cannot be loaded here',
-        "zoo.cfg:4: autopurge.snapRetainCount: 1 is below the minimum; keeping 3 snapshots",
-      ],
+      "name too few retained snapshots",
+      ["autopurge.snapRetainCount=1"],
+      ["zoo.cfg:3: autopurge.snapRetainCount: 1 is below the minimum; keeping 3 snapshots"],
     ],
     [
-      "name a required scheme that is not available, if clients can use another one",
-      ["enforce.auth.enabled=true", "enforce.auth.schemes=digets,x509"],
-      [
-        'zoo.cfg:4: enforce.auth.schemes: clients cannot authenticate with "digets"; write some of ip, x509, digest, or sasl with users in java.security.auth.login.config',
-      ],
-    ],
-    [
-      "name a mistyped scheme, although clients can use no other one",
-      ["enforce.auth.enabled=true", "enforce.auth.schemes=sals"],
-      [
-        'zoo.cfg:4: enforce.auth.schemes: clients cannot authenticate with "sals"; write some of ip, x509, digest, or sasl with users in java.security.auth.login.config',
-      ],
+      "name a required scheme that is disabled",
+      ["enforce.auth.enabled=true", "enforce.auth.schemes=key,x509"],
+      ["zoo.cfg:4: enforce.auth.schemes: no client can authenticate with key, because its provider is not enabled"],
     ],
     [
       "report required SASL without users",
       ["sessionRequireClientSASLAuth=true"],
-      ["zoo.cfg:3: sessionRequireClientSASLAuth: no client can authenticate, because java.security.auth.login.config names no users"],
+      [
+        "zoo.cfg:3: sessionRequireClientSASLAuth: no client can authenticate with sasl, because java.security.auth.login.config names no users",
+      ],
     ],
     [
       "name a negative number of retained snapshots",
@@ -276,32 +267,9 @@ describe("the warnings", () => {
       ["zoo.cfg:3: autopurge.snapRetainCount: -5 is below the minimum; keeping 3 snapshots"],
     ],
     [
-      "report a secure port with an empty name of the key store",
-      ["secureClientPort=2281", "ssl.keyStore.location="],
-      [
-        "zoo.cfg:3: secureClientPort: is not opened, because ssl.keyStore.location is not set; name the file with the server's key and certificate",
-      ],
-    ],
-    [
       "name the value that is used instead of an invalid one",
       ["skipACL=true"],
       ['zoo.cfg:3: skipACL: "true" is neither yes nor no; using no, as ZooKeeper does'],
-    ],
-    [
-      "report ports for TLS without a key",
-      ["secureClientPort=2281", "client.portUnification=true"],
-      [
-        "zoo.cfg:3: secureClientPort: is not opened, because ssl.keyStore.location is not set; name the file with the server's key and certificate",
-        "zoo.cfg:4: client.portUnification: has no effect, because ssl.keyStore.location is not set; name the file with the server's key and certificate",
-      ],
-    ],
-    [
-      "replace errors of TLS keys if there is no secure port",
-      ["ssl.keyStore.location=/keys", "ssl.authProvider=mine"],
-      [
-        "zoo.cfg:4: ssl.authProvider: is not supported; the only provider is x509",
-        'zoo.cfg:3: ssl.keyStore.location: the type of "/keys" is unknown; add ssl.keyStore.type with PEM, PKCS12 or JKS',
-      ],
     ],
     [
       "name a provider of metrics that cannot be loaded",
@@ -314,21 +282,6 @@ describe("the warnings", () => {
       "report a path that is completed",
       ["admin.commandURL=commands"],
       ['zoo.cfg:3: admin.commandURL: "commands" is not an absolute path; using /commands'],
-    ],
-    [
-      "give the reason why the AdminServer is disabled",
-      ["admin.forceHttps=true"],
-      ["zoo.cfg:3: admin.forceHttps: needs ssl.quorum.keyStore.location, so the AdminServer is disabled"],
-    ],
-    [
-      "say that the AdminServer asks for no certificate without HTTPS",
-      ["admin.needClientAuth=true"],
-      ["zoo.cfg:3: admin.needClientAuth: does not apply to plain HTTP, which the AdminServer still accepts; set admin.forceHttps=true"],
-    ],
-    [
-      "say that the AdminServer cannot check certificates without trusted authorities",
-      ["admin.forceHttps=true", "admin.needClientAuth=true", "ssl.quorum.keyStore.location=/k.pem"],
-      ["zoo.cfg:3: admin.forceHttps: needs ssl.quorum.trustStore.location, so the AdminServer is disabled"],
     ],
     [
       "say that no certificate of a client is accepted without trusted authorities",
@@ -375,10 +328,6 @@ describe("a JAAS login configuration", () => {
       _tag: "Value",
       value: { users: new Map([["a", "1"]]), keys: { principal: "zookeeper/zk1@EXAMPLE.ORG", keytab: "/zk.keytab" } },
       warning: "its section Server accepts passwords as well as Kerberos",
-    })
-    expect(read(krb5)).toMatchObject({
-      value: { keys: null },
-      warning: expect.stringContaining("so only passwords are accepted") as unknown,
     })
   })
 

@@ -33,9 +33,9 @@ describe("the allowed versions of TLS", () => {
   })
 })
 
-it("host names are looked up by default for other servers, but not for clients", () => {
+it("host names are looked up only if a key allows it", () => {
   const { clients, servers } = tlsWith("ssl.clientHostnameVerification=true")
-  expect([clients.clientNames, servers.clientNames, servers.serverNames]).toEqual(["address", "host", "host"])
+  expect([clients.clientNames, servers.clientNames, servers.serverNames]).toEqual(["address", "address", "address"])
   expect(tlsWith("ssl.clientHostnameVerification=true", "ssl.allowReverseDnsLookup=true").clients.clientNames).toBe("host")
-  expect(tlsWith("ssl.quorum.allowReverseDnsLookup=false").servers.clientNames).toBe("address")
+  expect(tlsWith("ssl.quorum.allowReverseDnsLookup=true").servers).toMatchObject({ clientNames: "host", serverNames: "host" })
 })

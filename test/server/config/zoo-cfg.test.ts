@@ -231,7 +231,13 @@ describe("TLS between servers", () => {
     expect(peerTls).toMatchObject({
       isCalling: true,
       acceptsPlain: false,
-      tls: { keys: { path: "/k.pem", format: "PEM" }, trusted: null, clientCertificate: "need", clientNames: "host", serverNames: "host" },
+      tls: {
+        keys: { path: "/k.pem", format: "PEM" },
+        trusted: null,
+        clientCertificate: "need",
+        clientNames: "address",
+        serverNames: "address",
+      },
     })
   })
 })
@@ -259,11 +265,9 @@ describe("SASL between servers", () => {
     })
   })
 
-  it("starts without a login only if none is required", () => {
-    const text = "quorum.auth.enableSasl: has no effect; /clients: has no section QuorumServer"
-    expect(parse("/clients", "enableSasl").warnings.join()).toContain(text)
+  it("does not start with incomplete logins", () => {
     const wrong = (...keys: readonly string[]) => parse("/clients", ...keys).problems.map(({ key, wrong: what }) => `${key}: ${what}`)
-    expect(wrong("enableSasl", "learnerRequireSasl")).toEqual(["quorum.auth.enableSasl: /clients: has no section QuorumServer"])
+    expect(wrong("enableSasl")).toEqual(["quorum.auth.enableSasl: /clients: has no section QuorumServer"])
     expect(wrong("learnerRequireSasl")).toEqual(["quorum.auth.learnerRequireSasl: needs quorum.auth.enableSasl=true"])
     expect(wrong("enableSasl", "serverRequireSasl")).toEqual(["quorum.auth.serverRequireSasl: needs quorum.auth.learnerRequireSasl=true"])
   })
@@ -277,7 +281,7 @@ describe("the warnings", () => {
     expect(warningsOf(...timing, ...three, ...idle)).toEqual([
       "zoo.cfg:8: forceSync: has no effect; writes are flushed in batches, always before they are acknowledged",
       "zoo.cfg:9: digest.enabled: has no effect; this is always enabled",
-      "zoo.cfg:10: ssl.quorum.sslProvider: has no effect; TLS between servers does not use this key",
+      "zoo.cfg:10: ssl.quorum.sslProvider: has no effect; Node.js uses OpenSSL",
     ])
   })
 

@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import type { AcceptorStep } from "../../../src/platform/kerberos/exchange.ts"
 import { encodeLoginPacket } from "../../../src/server/peer-security/login.ts"
 import { peerSecurityOf } from "../../../src/server/peer-security/peer-security.ts"
+import type { PortTls } from "../../../src/server/tls/port-tls.ts"
 import { nodeSystem } from "../../../src/server/system/system.ts"
 import { encodeNotification, frame } from "../../../src/wire/notification.ts"
 import { encodeHandshake } from "../../../src/wire/handshake.ts"
@@ -59,6 +60,7 @@ describe("a caller whose ticket is still being checked", () => {
 })
 
 const pem = readFileSync(new URL("../client-port/fixtures/server.pem", import.meta.url))
+const unwatched = (tls: PortTls["tls"]): PortTls => ({ tls, renewals: undefined, checkRevocation: null })
 
 describe("a server with TLS 1.3 that refuses the caller after the handshake", () => {
   it("is reported with its reason", async () => {
@@ -67,7 +69,13 @@ describe("a server with TLS 1.3 that refuses the caller after the handshake", ()
     await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve))
     const names = { ofServers: undefined, ofCallers: undefined }
     // The caller has no certificate.
-    const tls = { server: { key: pem, cert: pem }, client: { ca: pem }, acceptsPlain: false, names, detectionTimeoutMs: 5000 }
+    const tls = {
+      server: unwatched({ key: pem, cert: pem }),
+      client: unwatched({ ca: pem }),
+      acceptsPlain: false,
+      names,
+      detectionTimeoutMs: 5000,
+    }
     const security = peerSecurityOf({ tls, logins: null, own: null }, nodeSystem)
     const port = await openPort({
       self: 2,
@@ -87,8 +95,8 @@ describe("two ports with TLS and logins", () => {
   const security = peerSecurityOf(
     {
       tls: {
-        server: { ...keys, requestCert: true },
-        client: keys,
+        server: unwatched({ ...keys, requestCert: true }),
+        client: unwatched(keys),
         acceptsPlain: false,
         names: { ofServers: "address", ofCallers: "address" },
         detectionTimeoutMs: 5000,
@@ -146,12 +154,11 @@ it("a caller that leaves during a slow check of its certificate is not reported"
   const keys = { key: pem, cert: pem, ca: pem }
   const names = { ofServers: undefined, ofCallers: undefined }
   const tls = {
-    server: { ...keys, requestCert: true },
-    client: keys,
+    server: { ...unwatched({ ...keys, requestCert: true }), checkRevocation },
+    client: null,
     acceptsPlain: false,
     names,
     detectionTimeoutMs: 60_000,
-    checkRevocation,
   }
   const reasons: string[] = []
   const { arrived, close } = peerSecurityOf({ tls, logins: null, own: null }, nodeSystem).accept({

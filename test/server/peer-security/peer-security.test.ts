@@ -1,10 +1,12 @@
 /** Connections between servers with TLS: the certificates of both sides, and callers that speak no TLS or do not speak at all. */
 import { fileURLToPath } from "node:url"
 import { connect, createServer, type Server, type Socket } from "node:net"
+import { readFileSync } from "node:fs"
+import { connect as connectSecurely } from "node:tls"
 import { once } from "node:events"
 import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, it } from "@effect/vitest"
-import type { PeerTlsSettings } from "../../../src/server/config/security-keys.ts"
+import type { PeerTlsSettings } from "../../../src/server/config/tls-keys.ts"
 import { defaultServiceSettings, type KeyFile, type TlsSettings } from "../../../src/server/config/service-settings.ts"
 import { openPeerSecurity } from "../../../src/server/peer-security/peer-security.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
@@ -124,6 +126,30 @@ describe("TLS between servers", () => {
     expect(await event()).toBe("accepted")
     expect(await called(port, settingsOf(), "localhost")).toBe(2)
     expect(await called(port, settingsOf({}, { serverNames: "host" }), "localhost.")).toBe(2)
+  })
+
+  it("uses the stores for one direction only in that direction", async () => {
+    const unnamed = { clientNames: undefined }
+    const authority = file("authority.pem")
+    const separate = settingsOf({ outgoing: { keys: foreign, trusted: own } }, { ...unnamed, trusted: authority })
+    const { port } = await listening(separate)
+    expect(await called(port, separate)).toBe(2)
+    expect(await called(port, settingsOf({}, unnamed))).not.toBe(2)
+  })
+
+  it("names the store for one direction if it cannot be read", async () => {
+    const outgoing = { keys: { ...file("absent.pem"), side: "client." }, trusted: own } as const
+    await expect(securityOf(settingsOf({ outgoing }))).rejects.toThrow("ssl.quorum.client.keyStore.location: ")
+  })
+
+  it("refuses a renegotiation", async () => {
+    const former = settingsOf({}, { protocols: ["TLSv1.2"] })
+    const { port, event } = await listening(former)
+    const pem = readFileSync(own.path)
+    const socket = connectSecurely({ socket: await connected(port), key: pem, cert: pem, ca: pem })
+    await Promise.all([once(socket, "secureConnect"), event()])
+    const outcome = new Promise((resolve) => socket.on("error", resolve).renegotiate({}, resolve))
+    expect(await outcome).toMatchObject({ code: "ERR_SSL_NO_RENEGOTIATION" })
   })
 
   it("connects servers with different versions of TLS in both directions", async () => {

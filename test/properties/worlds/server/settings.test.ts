@@ -3,7 +3,16 @@ import { describe, expect, it } from "vitest"
 import { Random } from "../../../../src/base/random.ts"
 import { readKeys } from "../../../../src/server/config/keys.ts"
 import { parseZooCfg } from "../../../../src/server/config/zoo-cfg.ts"
-import { drawSettings, furtherChoices, leftOut, linesOf, usualChoices } from "../../../../properties/worlds/server/settings.ts"
+import {
+  drawSettings,
+  furtherChoices,
+  leftOut,
+  linesOf,
+  loginLine,
+  loginLines,
+  logins,
+  usualChoices,
+} from "../../../../properties/worlds/server/settings.ts"
 
 const tickTimeMs = 400
 const choices = { ...usualChoices, ...furtherChoices(tickTimeMs) }
@@ -21,12 +30,15 @@ describe("the settings of simulated servers", () => {
       const lines = linesOf(drawSettings(new Random(seed), choices))
       const { config, problems, warnings } = parseZooCfg(
         "zoo.cfg",
-        [`tickTime=${tickTimeMs}`, "dataDir=/data", ...lines, ...members].join("\n"),
+        [`tickTime=${tickTimeMs}`, "dataDir=/data", ...lines, ...(lines.includes(loginLine) ? loginLines("/logins") : []), ...members].join(
+          "\n",
+        ),
+        { readFile: () => logins },
       )
       expect(problems).toEqual([])
       expect(config?.standalone).toBe(false)
-      // Without the scheme digest, clients authenticate only by their address. The simulation adds the file with the logins.
-      const isExpected = (line: string): boolean => /clients cannot authenticate with|java.security.auth.login.config is not set/.test(line)
+      // Without the scheme digest, clients authenticate only by their address.
+      const isExpected = (line: string): boolean => line.includes("no client can authenticate with digest")
       expect(warnings.filter((line) => !isExpected(line))).toEqual([])
     }
   })

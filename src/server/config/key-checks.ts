@@ -1,0 +1,89 @@
+/** Reports keys and Java properties that have no effect. If one of them asks for a protection, the server does not start. */
+import { shown } from "../../base/printable.ts"
+import { isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
+import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
+
+type Settings = ReadonlyMap<string, Setting>
+
+/** The maximum number of unknown keys with a message of their own. All others are only counted. */
+const unknownMax = 50
+
+/** Reports the keys of ZooKeeper that zoocheck ignores, or whose values it does not support. */
+export const checkKnownKeys = (settings: Settings, { refuse }: SettingsReader, warnings: string[]): void => {
+  for (const [key, given] of settings) {
+    const support = supportOf(key)
+    if (support?._tag === "Ignored") warnings.push(warningLine(given, `has no effect; ${support.because}`))
+    const lower = given.value.toLowerCase()
+    if (support?._tag !== "Restricted" || (support.unsupported ?? lower) !== lower || support.supported === lower) continue
+    const { because, refused, unsupported } = support
+    const what = unsupported === null ? "is not supported" : `${shown(given.value)} is not supported`
+    const right = `remove it${unsupported === null ? "" : ` or write ${given.key}=${unsupported === "true" ? "false" : "true"}`}`
+    if (refused === true || (refused !== false && refused.some((one) => isOn(settings.get(one)))))
+      refuse(given, `${what}: ${because}`, right)
+    else warnings.push(warningLine(given, `${what}; ${because}`))
+  }
+}
+
+/** True if nothing is lost by ignoring a setting, because it is empty, or the key that was meant has the same value. */
+const isRedundant = (given: Setting, meant: string | null, settings: Settings): boolean =>
+  given.value === "" || (meant !== null && settings.get(meant)?.value === given.value)
+
+/**
+ * Reports unknown keys. Most cause only a warning, because ZooKeeper converts them to Java properties, which plugins may read. Returns the
+ * settings in the file whose keys are probably typos, by their correct keys.
+ */
+export const checkUnknownKeys = (settings: Settings, { refuse }: SettingsReader, warnings: string[]): Settings => {
+  const typos = new Map<string, Setting>()
+  let [unknown, refused] = [0, 0]
+  for (const [key, given] of settings) {
+    if (supportOf(key) !== null) continue
+    unknown += 1
+    const protects = isProtection(key.replace(/^zookeeper\./, ""))
+    if (unknown > unknownMax && (!protects || refused > 0)) continue
+    const isInFile = given.line !== null
+    const suggested = suggestedKey(key, isInFile ? [...knownKeys, "server.1", "group.1", "weight.1"] : knownKeys.filter(isProperty))
+    if (isInFile && suggested !== null && !typos.has(suggested)) typos.set(suggested, given)
+    const isLost = suggested !== null && supportOf(suggested)?._tag === "Read" ? isProtection(suggested) : protects
+    if (isLost && !isRedundant(given, suggested, settings)) {
+      const right = suggested === null ? "correct or remove it" : `write ${suggested} instead, or remove it`
+      refuse(given, "is unknown, so the server could lack a protection that it asks for", right)
+      refused += 1
+      continue
+    }
+    const what = key === "" ? "the line has no key and no effect" : "is not a key of ZooKeeper and has no effect"
+    warnings.push(warningLine(given, `${what}${suggested === null ? "" : `; did you mean ${suggested}?`}`))
+  }
+  if (unknown > unknownMax) warnings.push(`${unknown - unknownMax} more keys are not keys of ZooKeeper and have no effect`)
+  return typos
+}
+
+/** Reports Java properties that resemble a key, but do not set it: they lack the prefix `zookeeper.`, or only the file can have the key. */
+export const checkOtherProperties = (others: Settings, settings: Settings, { refuse }: SettingsReader, warnings: string[]): void => {
+  for (const [name, given] of others) {
+    const meant = suggestedKey(name, knownKeys)
+    const hasPrefix = name.startsWith("zookeeper.")
+    const right = `set ${meant ?? "it"} in the configuration file`
+    // All switches that only the file can have are off by default.
+    const isLost = meant !== null && isProtection(meant) && !isRedundant(given, meant, settings) && (isOn(given) || !hasPrefix)
+    if (isLost) refuse(given, "has no effect as a Java property", right)
+    else if (hasPrefix) warnings.push(warningLine(given, `has no effect; ${right}`))
+  }
+}
+
+/**
+ * Refuses the keys of a protection that nothing enables, such as a key store without a port for TLS. If one of the `switches` is set, even
+ * to false, the user has not forgotten them.
+ */
+export const requireSwitch = (
+  { family, isGiven, refuse }: SettingsReader,
+  prefix: string,
+  switches: readonly [ReadKey, ...ReadKey[]],
+  right: string,
+): void => {
+  if (switches.some(isGiven)) return
+  // Keys that continue with `quorum.` or `client.` are for other connections.
+  const asks = ([rest, given]: readonly [string, Setting]): boolean =>
+    supportOf(prefix + rest)?._tag === "Read" && isProtection(prefix + rest) && isOn(given) && !/^(?:quorum|client)\./.test(rest)
+  const [, first] = family(prefix).find(asks) ?? []
+  if (first !== undefined) refuse(first, `has no effect without ${switches[0]}`, right)
+}
