@@ -83,7 +83,8 @@ export const withTree = (options?: AloneOptions) => {
   const server = leader(options)
   const [writer, reader] = [server.client, server.open()]
   const quota = ["/zookeeper/quota/a", usage, "/zookeeper/quota/a/zookeeper_limits"]
-  for (const path of ["/a", "/a/b", "/a/b/c", "/ab", ...quota]) writer.say(asking(1, create(path)))
+  for (const path of ["/a", "/a/b", "/a/b/c", "/ab"]) writer.say(asking(1, create(path)))
+  for (const path of quota) writer.say(asking(1, create(path, 0, new Uint8Array(0))))
   writer.say(asking(1, create("/a/writer", 1)))
   reader.say(asking(1, create("/a/b/reader", 1)))
   server.flush()

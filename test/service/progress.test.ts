@@ -59,7 +59,7 @@ describe("a step counts an item for each node or watch", () => {
 
   it("when a quota begins", () => {
     const { owner, flush, itemsOf } = crowded()
-    owner.say(asking(2, creating("/zookeeper/quota/crowd/zookeeper_limits")))
+    owner.say(asking(2, creating("/zookeeper/quota/crowd/zookeeper_limits", { data: new Uint8Array(0) })))
     expect(itemsOf(flush)).toBeGreaterThanOrEqual(count)
   })
 

@@ -6,6 +6,7 @@ import { writeAcl } from "../../store/tree/acl.ts"
 import { crcOfBytes } from "../../store/tree/crc32.ts"
 import type { NodeState } from "../../store/tree/node-state.ts"
 import { pathTextAt } from "../../store/tree/reading.ts"
+import { isMalformedQuota } from "../../store/tree/quota.ts"
 import { writeBuffer, writeInt, writeText, writeVector } from "../../wire/jute-writer.ts"
 import { permission, requestedAcl } from "./access.ts"
 import { changeNode, type Draft, isListTooLong, isPermitted, isTooLong, nodeAt } from "./draft.ts"
@@ -67,6 +68,7 @@ export const setData = (draft: Draft, { path, data, version, newVersion }: Reque
   const node = nodeAt(draft, path)
   if (node === undefined) return errorCode.noNode
   if (!isPermitted(draft, node.acl, permission.write)) return errorCode.noAuth
+  if (isMalformedQuota(path, data)) return errorCode.badArguments
   const dataLength = data?.length ?? 0
   if (exceedsQuota(draft, path, 0, dataLength - node.dataLength)) return errorCode.quotaExceeded
   if (isBadVersion(version, node.version)) return errorCode.badVersion

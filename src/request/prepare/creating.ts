@@ -7,6 +7,7 @@ import { crcOfBytes } from "../../store/tree/crc32.ts"
 import { crcOfPath, type NodeState } from "../../store/tree/node-state.ts"
 import { containerHigh, type Kind, kind, ttlOwnerHigh } from "../../store/tree/owner.ts"
 import { writeBoolean, writeBuffer, writeHalves, writeInt, writeText } from "../../wire/jute-writer.ts"
+import { isMalformedQuota } from "../../store/tree/quota.ts"
 import { permission, requestedAcl } from "./access.ts"
 import { closingOverheadBytes } from "./changing.ts"
 import { type Draft, exceedsTxnLimit, isListTooLong, isTooLong, isPermitted, nodeAt, changeNode } from "./draft.ts"
@@ -145,7 +146,7 @@ export const create = (draft: Draft, request: Create): number => {
   if (!isPermitted(draft, parent.acl, permission.create)) return errorCode.noAuth
   if (isSequential(request.flags) && isExhausted(draft, parent)) return errorCode.badArguments
   const path = isSequential(request.flags) ? request.path + sequence(parent.cversion) : request.path
-  if (!isPath(path) || isFatalToApache(path)) return errorCode.badArguments
+  if (!isPath(path) || isFatalToApache(path) || isMalformedQuota(path, request.data)) return errorCode.badArguments
   if (nodeAt(draft, path) !== undefined) return errorCode.nodeExists
   if (isEphemeral(parent)) return errorCode.noChildrenForEphemerals
   if (exceedsQuota(draft, path, 1, request.data?.length ?? 0)) return errorCode.quotaExceeded

@@ -80,7 +80,7 @@ const nodeOf = (request: RestoringRequest): string => {
 const refusals = {
   different:
     "still differs from the backup. Either clients change it, or the servers refuse it because of their memory, its time to live " +
-    "(extendedTypesEnabled) or a scheme in its access control list; correct that, and repeat the command",
+    "(extendedTypesEnabled), a scheme in its access control list, or malformed quota data; correct that, and repeat the command",
   ended: "this server has lost its leader, or no longer leads, and has restored only a part; repeat the command",
   unsupported:
     "the leader cannot restore backups for this server; if it runs zoocheck, send the backup to it, and otherwise stop it until a " +

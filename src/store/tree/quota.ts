@@ -26,6 +26,25 @@ const quotaPath = (path: string, name: string): string | undefined => {
 /** The maximum number of bytes that are read from `zookeeper_limits` or `zookeeper_stats`. */
 const limitsBytesMax = 256
 
+/** An entry of a quota node. ZooKeeper's own commands write a further `=` after one number. */
+const entryPattern = /^[^=]+=([+-]?\d+)=*$/
+
+const isEntry = (text: string): boolean => {
+  const number = entryPattern.exec(text)?.[1]
+  return number !== undefined && BigInt.asIntN(64, BigInt(number)) === BigInt(number)
+}
+
+/**
+ * True for a quota node that has no path to limit, or whose data is not a list of `name=integer`. Apache's servers up to 3.9.6 can fail to apply such
+ * a transaction, and then to restart. Data that is too long to be read counts too. (Apache: PrepRequestProcessor.validateQuotaData.)
+ */
+export const isMalformedQuota = (path: string, data: Uint8Array | null): boolean => {
+  if (!path.startsWith(quotas) || !(path.endsWith(limitsName) || path.endsWith(statsName))) return false
+  if (data === null || data.length > limitsBytesMax || path.lastIndexOf("/") === top.length) return true
+  const entries = String.fromCharCode(...data).replace(/[,;]+$/, "")
+  return entries !== "" && !entries.split(/[,;]+/).every(isEntry)
+}
+
 const bytesAt = (rows: Int32Array, row: number): number => Math.max(rows[row + Row.dataLength] as number, 0)
 
 /** The usage of a node and its descendants. */
@@ -145,7 +164,7 @@ export type HardLimits = { readonly count: number; readonly bytes: number }
 const limitsOf = (tree: Tree, prefix: string): ((name: string) => number) => {
   const row = findText(tree, `${top}${prefix}${limitsName}`)
   const text = row === Row.none ? "" : String.fromCharCode(...(dataView(tree, row) ?? []).slice(0, limitsBytesMax))
-  return (name) => Number(new RegExp(`(?:^|[,;])${name}=(\\d+)`).exec(text)?.[1] ?? -1)
+  return (name) => Number(new RegExp(`(?:^|[,;])${name}=\\+?(\\d+)`).exec(text)?.[1] ?? -1)
 }
 
 /** The hard limits of a quota. Unreadable limits are ignored. */

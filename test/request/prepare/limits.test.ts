@@ -133,7 +133,7 @@ describe("a full tree", () => {
   it("counts the length of paths with a quota, because they are also on the JavaScript heap", () => {
     const { ask, apply } = limitedLeader({ heapBytes: 100_000 })
     const quota = `/zookeeper/quota/${"a".repeat(60_000)}`
-    for (const path of [quota, `${quota}/zookeeper_limits`]) expect(ask(creating(path))._tag).toBe("create")
+    for (const path of [quota, `${quota}/zookeeper_limits`]) expect(ask(creating(path, { data: new Uint8Array(0) }))._tag).toBe("create")
     apply()
     expect(ask(creating("/zookeeper/quota/b"))).toEqual(refusal)
     expect(ask({ _tag: "delete", path: `${quota}/zookeeper_limits`, version: -1 })._tag).toBe("delete")

@@ -10,7 +10,7 @@ const limited = (limits: string, enforceQuota = true): Leader => {
   const leader = leaderWith({ enforceQuota })
   for (const path of ["/zookeeper/quota/app", "/app"]) leader.ask(creating(path))
   leader.ask(creating("/zookeeper/quota/app/zookeeper_limits", { data: text(limits) }))
-  leader.ask(creating("/zookeeper/quota/app/zookeeper_stats"))
+  leader.ask(creating("/zookeeper/quota/app/zookeeper_stats", { data: data(0) }))
   leader.ask(creating("/app/old", { data: data(10) }))
   leader.apply()
   return leader
@@ -70,8 +70,47 @@ describe("an enforced quota", () => {
     expect(leader.ask(setData(5))._tag).toBe("setData")
   })
 
-  it("ignores soft limits, invalid limits, and all limits without enforceQuota", () => {
-    for (const leader of [limited("count=1,bytes=1"), limited("countHardLimit="), limited("countHardLimit=1", false)])
+  it("ignores soft limits, unknown limits, and all limits without enforceQuota", () => {
+    for (const leader of [limited("count=1,bytes=1"), limited("hardLimit=1"), limited("countHardLimit=1", false)])
       expect(leader.ask(creating("/app/a", { data: data(100) }))._tag).toBe("create")
   })
+})
+
+describe.each(["zookeeper_limits", "zookeeper_stats"])("the node %s", (name) => {
+  const badArguments = { _tag: "error", err: errorCode.badArguments }
+  /** The results of a change, and of a creation. */
+  const written = (value: Uint8Array | null) => {
+    const leader = limited("count=1")
+    leader.ask(creating("/zookeeper/quota/new"))
+    return [
+      leader.ask({ _tag: "setData", path: `/zookeeper/quota/app/${name}`, data: value, version: -1 }),
+      leader.ask(creating(`/zookeeper/quota/new/${name}`, { data: value })),
+    ]
+  }
+
+  it.each(["", "count=5,bytes=-1", "count=-1,bytes=-1=;byteHardLimit=+5;", "a=9223372036854775807"])("accepts %j", (value) => {
+    expect(written(text(value)).map(({ _tag }) => _tag)).toEqual(["setData", "create"])
+  })
+
+  it.each([
+    null,
+    "count=none",
+    "count 5",
+    "count=",
+    "count=5\n",
+    ",count=5",
+    "byteHardLimit=10MB",
+    "a=9223372036854775808",
+    "a=1,".repeat(65),
+  ])("refuses %j", (value) => expect(written(value === null ? null : text(value))).toEqual([badArguments, badArguments]))
+
+  it("is refused directly below /zookeeper/quota, and has any data elsewhere", () => {
+    const leader = leaderWith({})
+    expect(leader.ask(creating(`/zookeeper/quota/${name}`, { data: text("count=1") }))).toEqual(badArguments)
+    expect(leader.ask(creating(`/${name}`, { data: text("words") }))._tag).toBe("create")
+  })
+})
+
+it("a limit with a plus sign is enforced", () => {
+  expect(limited("countHardLimit=+2").ask(creating("/app/a"))).toEqual(refused)
 })
