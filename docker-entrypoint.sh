@@ -107,7 +107,7 @@ standaloneEnabled=$ZOO_STANDALONE_ENABLED
 admin.enableServer=$ZOO_ADMINSERVER_ENABLED
 $(printf '%s\n' $servers $port ${words:+"4lw.commands.whitelist=$words"} ${lines:+"$lines"} $ZOO_CFG_EXTRA)
 END
-  case "$lines $ZOO_CFG_EXTRA" in *[pP]assword=*) chmod 600 "$config" ;; esac
+  case "$lines $ZOO_CFG_EXTRA" in *[pP]assword=* | *superDigest=*) chmod 600 "$config" ;; esac
 fi
 
 # Prints N of each server.N line whose id and address match these patterns.

@@ -1,12 +1,13 @@
 /**
  * `zoocheck audit rescue`: writes a new data directory with the longest history that can be assembled from the files of several servers.
  */
-import { chmodSync, copyFileSync, existsSync, readdirSync, rmSync } from "node:fs"
+import { createReadStream, createWriteStream, existsSync, readdirSync, rmSync } from "node:fs"
 import { join } from "node:path"
+import { pipeline } from "node:stream/promises"
 import { counted } from "../base/plural.ts"
 import { usualSizes } from "../base/sizes.ts"
 import * as Zxid from "../base/zxid.ts"
-import { nodeFiles } from "../platform/files.ts"
+import { nodeFiles, privateMode } from "../platform/files.ts"
 import { type Disk, diskOver } from "../server/disk/file-steps.ts"
 import { foldersOf, makeFolder } from "../server/disk/folders.ts"
 import { nodeSystem } from "../server/system/system.ts"
@@ -253,8 +254,11 @@ export const rescue = async (
       await disk.run(replaceFile(inData("snapshot.0"), "snapshot-0.tmp", snapshotBytes(body, digest)))
     } else {
       const file = join(folders.data, base.snapshot.name)
-      copyFileSync(base.snapshot.server.source.pathOf(base.snapshot.name), file)
-      chmodSync(file, 0o644)
+      // `copyFile` would keep the mode of the original.
+      await pipeline(
+        createReadStream(base.snapshot.server.source.pathOf(base.snapshot.name)),
+        createWriteStream(file, { mode: privateMode }),
+      )
     }
     const log = logOn(disk, base.label)
     const kept: { last: Zxid.Zxid; timeMs?: number; leftOut: number } = { last: base.label, leftOut: 0 }

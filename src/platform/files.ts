@@ -68,6 +68,12 @@ const loadSqlite = (): Sqlite | undefined => {
   }
 }
 
+/**
+ * The mode of new files that show nodes or sessions, before the umask applies. Other users of the machine must not read around the ACLs. The group
+ * keeps its rights, because Kubernetes shares a volume by its `fsGroup`.
+ */
+export const privateMode = 0o660
+
 export const nodeFiles: Files = { fs, promises: fs.promises, startFlushThread, loadSqlite }
 
 /**

@@ -1,5 +1,5 @@
 /** Standalone servers in this process, with real files and ports. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -7,6 +7,7 @@ import * as Scope from "effect/Scope"
 import { afterEach, describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { connect } from "../../src/client/index.ts"
+import { runAdmin } from "../../src/cli/zk-server/admin.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../src/server/config/load.ts"
 import { openDatabase } from "../../src/server/disk/database.ts"
 import { foldersOf } from "../../src/server/disk/folders.ts"
@@ -71,6 +72,20 @@ describe("a standalone server", () => {
     await stop()
     await start(configured)
     expect((await client.getChildren("/")).children).toContain("kept")
+  })
+
+  it("hides its files and a backup from other users, but not from its group", async () => {
+    const configured = await configure(["preAllocSize=8"])
+    await start(configured)
+    await using client = await connect(configured.clients)
+    await client.create("/kept")
+    const file = join(configured.dataDir, "backup")
+    const backup = { url: configured.admin, command: "snapshot", file, auth: "ip", ca: undefined, cert: undefined }
+    expect(await runAdmin(backup, { out: () => undefined, err: (text) => expect.fail(text) })).toBe(0)
+    const modeOf = (name: string): number => statSync(join(configured.dataDir, name)).mode & 0o777
+    // A file with the default mode shows the umask.
+    const expected = modeOf("../zoo.cfg") & 0o770
+    expect(["version-2/snapshot.0", "version-2/log.1", "backup"].map(modeOf)).toEqual([expected, expected, expected])
   })
 
   it("masks the passwords of a configuration in UTF-16 at the AdminServer", async () => {

@@ -4,6 +4,7 @@
  */
 import { closeSync, fsyncSync, ftruncateSync, openSync, renameSync, rmSync, writeSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
+import { privateMode } from "../../platform/files.ts"
 import * as Zxid from "../../base/zxid.ts"
 import { type FileReading, type FileRequest } from "../../store/storage/directory.ts"
 import { durableMark, durableMarkAt, headerBytes, readMark, writeEntry, zxidOf } from "../../store/storage/log-entry.ts"
@@ -33,7 +34,7 @@ const newFile = (path: string): NewFile => {
   // The name does not begin with `log.`, because servers would treat the file as a log. The name ends with `.tmp`, so if a crash leaves the
   // file in dataDir, a zoocheck server removes it at its next start.
   const temporary = join(dirname(path), `.${basename(path)}.tmp`)
-  const file = openSync(temporary, "w")
+  const file = openSync(temporary, "w", privateMode)
   let [isOpen, isFinished] = [true, false]
   let written = 0
   const part = new Uint8Array(partBytes)

@@ -12,6 +12,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { zero } from "../../base/zxid.ts"
+import { privateMode } from "../../platform/files.ts"
 import { readInParts } from "../../server/disk/file-reading.ts"
 import { nodeSystem } from "../../server/system/system.ts"
 import { logsIn, snapshotsIn } from "../../store/storage/directory.ts"
@@ -27,7 +28,7 @@ export type AdminRequest = {
   readonly command: string
   /** The file that `snapshot` writes and `restore` reads. */
   readonly file: string | undefined
-  /** The header Authorization, such as `digest root:secret`. */
+  /** The header Authorization, such as `digest super:PASSWORD`. */
   readonly auth: string | undefined
   /** PEM files with the trusted certificates, and with the client's key and certificate. */
   readonly ca: string | undefined
@@ -73,7 +74,7 @@ const problemIn = async (path: string): Promise<string | undefined> => {
 const save = async (response: IncomingMessage, file: string): Promise<void> => {
   const partial = `${file}.part`
   try {
-    await pipeline(response, createWriteStream(partial))
+    await pipeline(response, createWriteStream(partial, { mode: privateMode }))
     const problem = await problemIn(partial)
     if (problem !== undefined) throw new Error(problem)
     await rename(partial, file)
@@ -157,7 +158,7 @@ const parameters = {
   ),
   file: Argument.String("file").pipe(Argument.withDescription("The file for snapshot or restore"), Argument.optional),
   auth: Flag.String("auth").pipe(
-    Flag.withDescription("Proof of identity, such as 'digest root:secret' (default: $ZOOCHECK_ADMIN_AUTH)"),
+    Flag.withDescription("Proof of identity, such as 'digest super:PASSWORD' (default: $ZOOCHECK_ADMIN_AUTH)"),
     Flag.optional,
   ),
   ca: Flag.String("ca").pipe(Flag.withDescription("PEM file with the trusted certificates"), Flag.optional),

@@ -6,7 +6,7 @@ import { closeSync, openSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { dirname, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import type * as FileSystem from "effect/FileSystem"
-import { nodeFiles } from "../../platform/files.ts"
+import { nodeFiles, privateMode } from "../../platform/files.ts"
 import type { Environment } from "../../server/config/java-properties.ts"
 import { readDataFolders } from "../../server/config/data-folders.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../server/config/load.ts"
@@ -63,7 +63,7 @@ export const startInBackground = Effect.fnUntraced(function* (
     }
     const output = outputFileOf(dataDir, environment)
     for (const path of [pidFile, output]) makeFolder(dirname(path), nodeFiles)
-    const log = openSync(output, "a")
+    const log = openSync(output, "a", privateMode)
     const { size } = statSync(output)
     const child = spawnServer(file, {
       detached: true,

@@ -5,7 +5,7 @@
 import type { FileHandle } from "node:fs/promises"
 import { constants } from "node:os"
 import { join, sep } from "node:path"
-import type { Files } from "../../platform/files.ts"
+import { type Files, privateMode } from "../../platform/files.ts"
 import type { FlushThread, Write } from "../../platform/flush-thread.ts"
 import type { FileName, FileStep, Folder } from "../../store/storage/file-step.ts"
 import { sectorBytes } from "../../store/storage/torn-tail.ts"
@@ -136,7 +136,7 @@ export const diskOver = (
   }
   const openAs = async (file: FileName, flags: "r+" | "wx+"): Promise<FileHandle> => {
     await close()
-    opened = { file, handle: await files.promises.open(pathOf(file), flags) }
+    opened = { file, handle: await files.promises.open(pathOf(file), flags, privateMode) }
     return opened.handle
   }
   const closeIfOpen = async (file: FileName): Promise<void> => {

@@ -4,7 +4,7 @@
  */
 import type { FileHandle } from "node:fs/promises"
 import { dirname } from "node:path"
-import type { Files } from "../../platform/files.ts"
+import { type Files, privateMode } from "../../platform/files.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 import type { System } from "../system/system.ts"
 
@@ -120,7 +120,7 @@ export const openLogFile = async (
   const { files } = system
   const openFile = async (): Promise<FileHandle> => {
     await createFolder(dirname(path), files)
-    return files.promises.open(path, "a")
+    return files.promises.open(path, "a", privateMode)
   }
   let file = await openFile()
   let { size } = await file.stat()

@@ -2,6 +2,7 @@
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import { privateMode } from "../../platform/files.ts"
 import type { TraceEvent, TraceHeader, ZabEvent, ZabTraceHeader } from "../../protocol/trace/event.ts"
 import { traceLine } from "../../protocol/trace/writing.ts"
 import type { FailOverEvent, FailOverTraceHeader } from "./failover-event.ts"
@@ -125,7 +126,7 @@ export const openTraceFile = Effect.fnUntraced(function* (
   const { fs } = yield* Files
   const sizes = yield* Sizes
   const fd = yield* Effect.acquireRelease(
-    attempt(file, () => fs.openSync(file, "a+")),
+    attempt(file, () => fs.openSync(file, "a+", privateMode)),
     (descriptor) => Effect.sync(() => fs.closeSync(descriptor)),
   )
   const opened: Opened = { fs, fd, blockBytes: sizes.traceBlockBytes }
