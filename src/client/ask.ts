@@ -74,6 +74,12 @@ const problemOf = (request: object): Problem | undefined => {
   return undefined
 }
 
+/** @throws BadArguments if a field of the request is invalid */
+export const checkRequest = (request: Request): void => {
+  const wrong = problemOf(request)
+  if (wrong !== undefined) throw new BadArguments({ operation: operationName(request), ...wrong })
+}
+
 const withPath = <A extends object>(one: A, path: (path: string) => string): A =>
   "path" in one ? { ...one, path: path(one.path as string) } : one
 
@@ -94,8 +100,7 @@ export const askOf = (session: Session, chroot: string, errorContext: () => Erro
   }
   return async (request, { signal, withdrawal, onOutcome, describedAs = request } = {}) => {
     const path = pathOf(describedAs)
-    const wrong = problemOf(request)
-    if (wrong !== undefined) throw new BadArguments({ operation: operationName(request), ...wrong })
+    checkRequest(request)
     signal?.throwIfAborted()
     withdrawal?.throwIfAborted()
     const outcome = await new Promise<Outcome>((resolve, reject) => {

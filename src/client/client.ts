@@ -96,7 +96,7 @@ export type VersionOptions = Options & {
 
 /** Options for the parents of a new node. */
 export type ParentOptions = {
-  /** Also creates the missing parents. */
+  /** Also creates the missing parents. Without `acl`, they and the node get the list of the nearest existing ancestor. */
   readonly parents?: boolean
   /** With `parents`: the new parents are containers, which the servers delete some time after the last node below them. */
   readonly containers?: boolean

@@ -5,14 +5,15 @@ import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
 import { respondTo } from "../platform/digest-md5.ts"
 import { nodeRandomness } from "../platform/randomness.ts"
-import { askOf, type Options } from "./ask.ts"
+import { type Ask, askOf, type Options } from "./ask.ts"
 import { type Client, hasEnded, type SessionOptions, setRenewing } from "./client.ts"
 import { clockOf, setClock, unlessAborted } from "./clock.ts"
 import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
 import { listenerOf } from "./events.ts"
 import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
 import { type KerberosOptions, kerberosLoginWith } from "./kerberos.ts"
-import { bytesOf, createParentsOf, operationsOf } from "./operations.ts"
+import { type AclBelow, inheritedFrom, setAclBelow } from "./inheritance.ts"
+import { bytesOf, operationsOf } from "./operations.ts"
 import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
 import { fromServer, toServer } from "./protocol/path.ts"
@@ -123,11 +124,13 @@ export const clientAt = (transport: Transport, connectString: string, options: S
 
   /** The servers of the latest list. */
   let latest = servers
+  let expiries = 0
   const listeners = new Set<(state: SessionState) => void>()
   const watches = watchesOf()
   const session = sessionOf(settings, watches, {
     ...transport,
     changed: (state) => {
+      if (state === "expired") expiries += 1
       for (const listener of listeners) listener(state)
     },
     orphaned: (known) => {
@@ -158,8 +161,24 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   }
   const read = readOf(ask, reading)
 
+  const askServer = askOf(session, "", errorContext)
+  /** The names in the client's digest credentials. */
+  const users = new Set<string>()
+  const aclBelowBy =
+    (asking: Ask): AclBelow =>
+    async (path, askOptions) =>
+      inheritedFrom((await asking({ _tag: "getACL", path }, askOptions)).acl, users)
+
+  /** A read continues in a renewed session, but the change that waits for it must fail like any other unsent change. */
+  const aclBelow: AclBelow = (path, askOptions) => {
+    const before = expiries
+    return aclBelowBy(askServer)(path, askOptions).finally(() => {
+      if (expiries !== before) throw endingOf("expired", { operation: "getACL", path })
+    })
+  }
+
   const client: Client = {
-    ...operationsOf(ask, read, createParentsOf(askOf(session, "", errorContext), chroot), transport.sizes),
+    ...operationsOf(ask, read, { askServer, aclBelow, chroot }, transport.sizes),
     watch: (path, listener, { ended: onEnd = () => undefined, ...watchOptions } = {}) => {
       const [notify, end] = [listenerOf(listener), listenerOf(onEnd)]
       const watcher: Watcher = { notify: (event) => notify(toClient(event)), end: () => end(ended(path)), identity: listener }
@@ -169,7 +188,9 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     removeWatches: (path, which = "any", removeOptions = {}) => persistentWatches.remove(path, which, removeOptions),
     addAuth: async (scheme, auth, { signal } = {}) => {
       const answered = new Promise<Outcome>((resolve) => {
-        session.authenticate(scheme, bytesOf("addAuth", auth) ?? new Uint8Array(0), resolve)
+        const bytes = bytesOf("addAuth", auth) ?? new Uint8Array(0)
+        if (scheme === "digest") users.add(Buffer.from(bytes).toString().replace(/:.*/s, ""))
+        session.authenticate(scheme, bytes, resolve)
       })
       const outcome = await unlessAborted(signal, answered)
       if (isFailure(outcome)) throw errorOf(outcome, { _tag: "auth", scheme, auth: new Uint8Array(0) }, undefined, errorContext())
@@ -196,10 +217,11 @@ export const clientAt = (transport: Transport, connectString: string, options: S
       }),
     [Symbol.asyncDispose]: () => client.close(),
   }
+  setAclBelow(client, aclBelowBy(ask))
   if (settings.renews) setRenewing(client)
   setReadOutsideChroot(
     client,
-    readOf(askOf(session, "", errorContext), {
+    readOf(askServer, {
       ...reading,
       toServer: (path) => path,
       toClient: (event) => event,

@@ -1,14 +1,14 @@
 /** Operations on nodes: converts arguments to requests, and replies to results. */
 import { usualClientSizes } from "../base/sizes.ts"
-import { permission } from "../request/prepare/access.ts"
 import { errorCode } from "../request/error-code.ts"
 import type { OperationResult } from "../request/reply.ts"
 import type { CreateOp, Operation } from "../request/request.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
-import { type Ask, type Options, toServerNode } from "./ask.ts"
+import { type Ask, type AskOptions, checkRequest, type Options, toServerNode } from "./ask.ts"
 import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"
-import { BadArguments, NoNode, NotEmpty, Unimplemented } from "./error.ts"
-import { refusalOf } from "./failure.ts"
+import { BadArguments, NoAuth, NoNode, NotEmpty, Unimplemented } from "./error.ts"
+import { isClientError, refusalOf, withDetails } from "./failure.ts"
+import { type AclBelow, everything, inherits, ownChildren, withAcls } from "./inheritance.ts"
 import { childOf, fromServer, parentOf } from "./protocol/path.ts"
 import type { Read, WatchableOptions } from "./read.ts"
 
@@ -25,8 +25,13 @@ export type CreateOptions = {
   readonly container?: boolean
   /** Deletes the node when it has no children and its data has not changed for this time. Servers need `extendedTypesEnabled=true`. */
   readonly ttlMs?: number
-  /** The access control list. The default, `openAcl`, gives all permissions to everybody. */
+  /** The access control list. Without it and without `inheritAcl`, everybody has all permissions (`openAcl`). */
   readonly acl?: readonly Acl[] | undefined
+  /**
+   * Without `acl`, gives the node the list of its parent, which the client must be allowed to read. Later requests can overtake this one, because the
+   * client reads that list first. The default is the value of `parents`.
+   */
+  readonly inheritAcl?: boolean
 }
 
 /** A part of a transaction. A part with a `version` fails if the node has another version. */
@@ -66,14 +71,21 @@ const kindOf = ({ ephemeral = false, sequential = false, container = false, ttlM
   return ["create2", (ephemeral ? 1 : 0) + (sequential ? 2 : 0)]
 }
 
-/** The request that creates a node. @throws BadArguments for invalid data or options */
+/** The request that creates a node. Its list is null if it is inherited. @throws BadArguments for invalid data or options */
 export const createRequest = (
   path: string,
   data: Data,
   options: CreateOptions,
 ): Extract<Operation, { readonly _tag: CreateOp }> & { readonly _tag: CreateOp2 } => {
   const [_tag, flags] = kindOf(options)
-  return { _tag, path, data: bytesOf("create", data), acl: options.acl ?? openAcl, flags, ttl: BigInt(options.ttlMs ?? -1) }
+  return {
+    _tag,
+    path,
+    data: bytesOf("create", data),
+    acl: options.acl ?? (options.inheritAcl === true ? null : openAcl),
+    flags,
+    ttl: BigInt(options.ttlMs ?? -1),
+  }
 }
 
 /** Converts a part of a transaction to the protocol's operation. @throws BadArguments for invalid data or options */
@@ -100,21 +112,19 @@ const failedPart = (results: readonly OperationResult[]): { readonly index: numb
   return errors.find(({ err }) => !isConsequence(err)) ?? errors[0]
 }
 
+/** The name of a part in error messages. */
+const partName = (parts: readonly TransactionPart[], index: number): string =>
+  `multi, part ${index + 1} of ${parts.length}: ${parts[index]?._tag}`
+
 /** The results of the parts. @throws the ClientError of the part that failed */
 const partResultsOf = (results: readonly OperationResult[], parts: readonly TransactionPart[]): readonly PartResult[] => {
   const failed = failedPart(results)
-  if (failed !== undefined) {
-    const part = parts[failed.index]
-    throw refusalOf(failed.err, `multi, part ${failed.index + 1} of ${parts.length}: ${part?._tag}`, part?.path)
-  }
+  if (failed !== undefined) throw refusalOf(failed.err, partName(parts, failed.index), parts[failed.index]?.path)
   return results.map((result) => ({
     ...("path" in result ? { path: result.path } : {}),
     ...("stat" in result ? { stat: statOf(result.stat) } : {}),
   }))
 }
-
-const ownChildren = permission.create | permission.delete
-const everything = permission.read | permission.write | permission.admin | ownChildren
 
 /** True if a client that sets this access control list can certainly create and delete children of the node. */
 const isUsable = (acl: readonly Acl[]): boolean =>
@@ -139,32 +149,52 @@ const trialAt = (path: string, acl: readonly Acl[]): readonly Operation[] => [
   { _tag: "check", path, version: anyVersion },
 ]
 
+/** Reports a failure to read the parent's list as one of the operation that needs it. */
+const failAs =
+  (operation: string, path: string | undefined) =>
+  (error: unknown): never => {
+    if (!isClientError(error)) throw error
+    const detail = "the client may not read the ACL of the parent, which the new node inherits"
+    throw withDetails(error, { operation, path, ...(error instanceof NoAuth && { detail }) })
+  }
+
+const unlessMissing = <A>(read: Promise<A>): Promise<A | undefined> =>
+  read.catch((error: unknown) => (error instanceof NoNode ? undefined : Promise.reject(error)))
+
 /** Creates the missing parents of the node in `request`. @throws the ClientError of the node that cannot be created */
 type CreateParents = (request: ReturnType<typeof createRequest>, options: Options & Pick<ParentOptions, "containers">) => Promise<void>
 
 /**
  * Creates the function that creates missing parents, in one transaction. The parents get the node's access control list, if it lets the
- * client create and delete nodes below them. Otherwise their lists also give all permissions to the client, or to everybody if the client
- * is not authenticated.
+ * client create and delete nodes below them. Otherwise their lists also give all permissions to the client. If the client is not
+ * authenticated, or the node inherits its list, they get that of the nearest existing ancestor.
  *
- * The client's root and the nodes above it can be missing too, so `askServer` takes paths that include the chroot. These nodes never become
+ * The client's root and the nodes above it can be missing too, so `askServer` and `aclBelow` take paths that include the chroot. These nodes never become
  * containers, because the client relies on its root.
  */
 export const createParentsOf =
-  (askServer: Ask, chroot: string): CreateParents =>
+  (askServer: Ask, aclBelow: AclBelow, chroot: string): CreateParents =>
   async (request, { signal, containers = false }) => {
     let hasContainers = containers
     const parentNode = (path: string, acl: readonly Acl[]): Operation =>
       hasContainers && (fromServer(chroot, path) ?? "/") !== "/" ? createRequest(path, "", { container: true, acl }) : plainNode(path, acl)
     const node = toServerNode(chroot, request)
-    const wanted = request.acl ?? openAcl
-    const acls = [wanted, [...wanted, { perms: everything, scheme: "auth", id: "" }], openAcl]
+    const wanted = request.acl
+    /** The lists to try. Null stands for the inherited one. */
+    const acls = wanted === null ? [] : [wanted, [...wanted, { perms: everything, scheme: "auth", id: "" }]]
     let acl = wanted
-    let isTried = isUsable(wanted)
+    let isTried = wanted === null || isUsable(wanted)
     let missing = [parentOf(node)]
     while (missing.length > 0) {
-      const parents = missing.map((path) => parentNode(path, acl))
-      const operations = isTried ? parents : [...parents, ...trialAt(childOf(parentOf(node), "trial"), wanted)]
+      const [first = "/"] = missing
+      const list =
+        acl ?? (await unlessMissing(aclBelow(parentOf(first), { signal }).catch(failAs("create", fromServer(chroot, first) ?? first))))
+      if (list === undefined) {
+        missing = [parentOf(first), ...missing]
+        continue
+      }
+      const parents = missing.map((path) => parentNode(path, list))
+      const operations = isTried ? parents : [...parents, ...trialAt(childOf(parentOf(node), "trial"), wanted ?? list)]
       const reply = await askServer({ _tag: "multi", operations }, { signal, describedAs: request }).catch((error: unknown) => {
         // Some servers have no containers.
         if (!(hasContainers && error instanceof Unimplemented)) throw error
@@ -182,8 +212,8 @@ export const createParentsOf =
       // Another client has created this parent in the meantime.
       else if (err === errorCode.nodeExists && isParent) missing = missing.slice(index + 1)
       else if (!isTried && ((err === errorCode.noAuth && index > 0) || (err === errorCode.invalidACL && isParent))) {
-        acl = acls[acls.indexOf(acl) + 1] ?? openAcl
-        isTried = acl === openAcl
+        acl = acls[acls.indexOf(list) + 1] ?? null
+        isTried = acl === null
       } else throw refusalOf(err, "create", fromServer(chroot, path) ?? path)
     }
   }
@@ -233,15 +263,24 @@ type Operations = Pick<
 const bufferOf = (bytes: Uint8Array | null): Buffer =>
   bytes === null ? Buffer.alloc(0) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
+/** Requests whose paths include the chroot. */
+type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly chroot: string }
+
 /** Creates the operations of a client. */
-export const operationsOf = (ask: Ask, read: Read, createParents: CreateParents, sizes = usualClientSizes): Operations => {
+export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot }: Unrooted, sizes = usualClientSizes): Operations => {
+  const createParents = createParentsOf(askServer, aclBelow, chroot)
+  /** Adds the inherited lists. `nameOf` names an operation in errors. */
+  const inheriting = <A extends Operation>(all: readonly A[], nameOf: (index: number) => string, options?: AskOptions) =>
+    withAcls(all, chroot, (parent, index) => aclBelow(parent, options).catch(failAs(nameOf(index), all[index]?.path)))
   const operations: Operations = {
     create: async (path, data = "", { parents = false, containers = false, signal, ...others } = {}) => {
       const options = { ...others, signal }
-      const request = createRequest(path, data, options)
+      const request = createRequest(path, data, { inheritAcl: parents, ...options })
+      if (inherits(request)) checkRequest(request)
       for (;;) {
         try {
-          const reply = await ask(request, options)
+          const [complete = request] = inherits(request) ? await inheriting([request], () => "create", options) : []
+          const reply = await ask(complete, options)
           return { path: reply.path, stat: statOf(reply.stat) }
         } catch (error) {
           if (!parents || !(error instanceof NoNode)) throw error
@@ -287,7 +326,11 @@ export const operationsOf = (ask: Ask, read: Read, createParents: CreateParents,
     setACL: async (path, acl, { version = anyVersion, signal } = {}) =>
       statOf((await ask({ _tag: "setACL", path, acl, version }, { signal })).stat),
     multi: async (parts, options) => {
-      const { results } = await ask({ _tag: "multi", operations: parts.map(operationOf) }, options)
+      const request = { _tag: "multi", operations: parts.map(operationOf) as readonly Operation[] } as const
+      const waits = request.operations.some(inherits)
+      if (waits) checkRequest(request)
+      const complete = waits ? await inheriting(request.operations, (index) => partName(parts, index), options) : request.operations
+      const { results } = await ask({ ...request, operations: complete }, options)
       return partResultsOf(results, parts)
     },
     sync: async (path = "/", options) => void (await ask({ _tag: "sync", path }, options)),

@@ -162,7 +162,13 @@ describe("a server without containers", () => {
       const isRefused = "operations" in request && request.operations.some(({ _tag }) => _tag === "createContainer")
       return isRefused ? refuse() : client.ask(request, options)
     }) as Ask
-    await world.until(createParentsOf(ask, "")(createRequest("/a/b/c", "", { ephemeral: true }), { containers: true }))
+    await world.until(
+      createParentsOf(
+        ask,
+        () => expect.fail("the node has its own list"),
+        "",
+      )(createRequest("/a/b/c", "", { ephemeral: true }), { containers: true }),
+    )
     const multi: Client["multi"] = async (parts, options) =>
       parts.some((part) => "container" in part) ? refuse() : client.multi(parts, options)
     await world.until(provideContainer({ ...client, multi } as Client, "/c/d"))

@@ -36,7 +36,7 @@ const countReads = (client: Client, count: () => void): void => {
 
 describe("a waiting client", () => {
   it.each([
-    [1, 500],
+    [1, 600],
     [9, 700],
     // The clients after the first ten look at the queue themselves from time to time.
     [12, 4000],

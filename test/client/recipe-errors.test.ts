@@ -56,7 +56,8 @@ it("the error after a lost connection still says that the request was not sent",
 const cutAfter = (world: World, client: zk.Client, operation: "create" | "delete" | "setData"): void => {
   const send = client[operation] as (...given: readonly unknown[]) => Promise<unknown>
   const sendLast = (...given: readonly unknown[]): Promise<unknown> => {
-    const sent = send(...given)
+    // With its own list, a creation is sent at once.
+    const sent = operation === "create" ? send(given[0], given[1], { acl: zk.openAcl }) : send(...given)
     void Promise.resolve().then(() => world.disturb(client, 20 * sessionTimeoutMs, false))
     return sent
   }

@@ -324,7 +324,7 @@ describe("a queue", () => {
           await world.until(world.pause(sessionTimeoutMs))
           results.add(`${became}: ${(await world.until(queue(other, "/queue").size())) - 1}`)
         }
-      expect(results).toEqual(new Set(["done: 1", "unknown: 0", "unknown: 1"]))
+      expect(results).toEqual(new Set(["done: 1", "not done: 0", "unknown: 0", "unknown: 1"]))
     },
   )
 

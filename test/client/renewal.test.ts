@@ -87,6 +87,9 @@ describe("a client that renews its session", () => {
     const asked = failure(client.setData("/a", "1"))
     const tried = retry(client, () => client.setData("/a", "2"))
     const read = client.getData("/a")
+    // The read of the inherited list would succeed in the new session.
+    const inheriting = failure(client.create("/a/b", "", { parents: true }))
+    expect(await world.until(inheriting)).toMatchObject({ _tag: "SessionExpired", operation: "create", mayBeDone: false })
     expect(await world.until(asked)).toBeInstanceOf(SessionExpired)
     expect((await world.until(read)).data.toString()).toBe("0")
     await world.until(tried)

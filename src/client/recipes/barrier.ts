@@ -27,7 +27,7 @@ export const barrier = (
 ): Barrier => ({
   raise: (options = {}) =>
     named("raise", path, async () => {
-      const create = (): Promise<unknown> => retryOnLoss(() => client.create(path, "", { signal: options.signal }))
+      const create = (): Promise<unknown> => retryOnLoss(() => client.create(path, "", { inheritAcl: true, signal: options.signal }))
       await unlessAborted(options.signal, unless(NodeExists, below(client, parentOf(path), create)))
     }),
   lower: ({ signal } = {}) =>
@@ -97,7 +97,9 @@ const untilListed = async (
       if (waiting.length >= count && last === own) {
         const text = write([...rounds.filter((names) => names.some((name) => present.includes(name))), waiting])
         const written: Promise<unknown> =
-          version === undefined ? client.create(listPath, text, { signal }) : client.setData(listPath, text, { version, signal })
+          version === undefined
+            ? client.create(listPath, text, { inheritAcl: true, signal })
+            : client.setData(listPath, text, { version, signal })
         await unless([NoNode, NodeExists, BadVersion], written)
       } else {
         // The last client writes the list. If that client's node is deleted before, another client becomes the last one and writes the

@@ -83,7 +83,9 @@ export const counter = (client: TransactionClient, path: string): Counter => {
     addPart: async (addend, options) => {
       const found = await unless(NoNode, readToChange(options))
       const data = String((found?.value ?? 0n) + BigInt(addend))
-      return found === undefined ? { _tag: "create", path, data } : { _tag: "setData", path, data, version: found.version }
+      return found === undefined
+        ? { _tag: "create", path, data, inheritAcl: true }
+        : { _tag: "setData", path, data, version: found.version }
     },
     set: async (value, options) => {
       const next = BigInt(value)

@@ -5,12 +5,13 @@
  * - All other nodes are persistent. The client that has created one deletes it when it is empty, unless somebody has changed it.
  */
 import { isDeepStrictEqual } from "node:util"
-import { openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
+import { type Acl, openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
 import type { Options } from "../ask.ts"
 import { type Client, hasEnded, type PartResult, type Stat } from "../client.ts"
 import { sleep } from "../clock.ts"
 import { BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
+import { aclBelowOf } from "../inheritance.ts"
 import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import { repeatIf } from "../repeat.ts"
@@ -74,22 +75,27 @@ const removeLater = async (client: Client, path: string, { czxid }: Stat): Promi
   }
 }
 
-/** Executes a transaction that creates the node `path`. Undefined if the node exists. */
+/** Executes a transaction that creates the node `path`, with the list that it inherits. Undefined if the node exists. */
 const createWith = (
   client: Client,
   path: string,
-  parts: readonly TransactionPart[],
+  parts: (acl: readonly Acl[]) => readonly TransactionPart[],
   above?: Provide,
 ): Promise<readonly PartResult[] | undefined> =>
-  below(client, parentOf(path), () => provided(() => client.multi(parts)), above).catch((error: unknown) => {
+  below(
+    client,
+    parentOf(path),
+    () => provided(async () => client.multi(parts((await aclBelowOf(client, parentOf(path))) ?? openAcl))),
+    above,
+  ).catch((error: unknown) => {
     throw isClientError(error) ? withDetails(error, { operation: "create" }) : error
   })
 
 /** Creates a temporary parent, and the missing ones above it. The client's root always stays. */
 export const provideParent: Provide = async (client, path) => {
   if (path === "/" || !isComplete(client)) return provideNode(client, path, "", { parents: true })
-  const created = await createWith(client, path, [
-    { _tag: "create", path },
+  const created = await createWith(client, path, (acl) => [
+    { _tag: "create", path, acl },
     { _tag: "setData", path, data: "" },
   ])
   // After a failure, the node stays.
@@ -107,8 +113,13 @@ export const keptDuring = async <A>(client: Pick<Client, "multi">, path: string,
   return work().finally(() => (own.uses -= 1))
 }
 
-/** Servers do not tell that a node is a container. So the containers of recipes have a second entry in their list, which permits nothing new. */
-const containerAcl = [...openAcl, ...readOnlyAcl]
+/** Servers do not tell that a node is a container. So the lists of the recipes' containers end with an entry that permits nothing new. */
+const marked = (acl: readonly Acl[]): readonly Acl[] => [
+  ...acl,
+  ...(isDeepStrictEqual(acl, openAcl) ? readOnlyAcl : [{ perms: 0, scheme: "world", id: "anyone" }]),
+]
+
+const isMarked = (acl: readonly Acl[]): boolean => acl.length > 1 && isDeepStrictEqual(acl, marked(acl.slice(0, -1)))
 
 /** The child that keeps a container. For other libraries, it comes after all contenders. */
 export const keeperName = "keep-lock-9999999999"
@@ -121,8 +132,8 @@ export const provideContainer = async (client: Creator, path: string, above?: Pr
   const created = createWith(
     client,
     path,
-    [
-      { _tag: "create", path, container: true, acl: containerAcl },
+    (acl) => [
+      { _tag: "create", path, container: true, acl: marked(acl) },
       { _tag: "create", path: child },
       { _tag: "delete", path: child },
     ],
@@ -137,7 +148,7 @@ export const keepNode = async (client: object, path: string, { signal }: Options
   const found = await unless(NoAuth, client.getACL(path, { signal }))
   if (found === undefined) return
   if (isTemporary(found.stat)) await keepParent(client, path, { signal })
-  else if (isDeepStrictEqual(found.acl, containerAcl)) await provideNode(client, childOf(path, keeperName), "", { signal })
+  else if (isMarked(found.acl)) await provideNode(client, childOf(path, keeperName), "", { inheritAcl: true, signal })
 }
 
 /** Creates a node without data, and its missing parents. The node stays, also if a recipe has created it before. (kazoo: ensure_path.) */

@@ -50,7 +50,9 @@ const create = async (
   while (true) {
     try {
       // Parents get the node's access control list, so they must stay.
-      await below(client, parentOf(path), () => client.create(path, data, { parents: acl !== undefined, ephemeral: true, acl, signal }))
+      await below(client, parentOf(path), () =>
+        client.create(path, data, { parents: acl !== undefined, ephemeral: true, acl, inheritAcl: true, signal }),
+      )
       return { path, data }
     } catch (error) {
       if (!(error instanceof NodeExists)) throw error

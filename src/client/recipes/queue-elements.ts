@@ -10,7 +10,8 @@ import type { Options } from "../ask.ts"
 import { isRecoverable, type NodeData, type Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { ConnectionLoss, NoNode, SessionClosed, SessionExpired, SessionMoved, ThrottledOp } from "../error.ts"
-import type { TransactionPart } from "../operations.ts"
+import { aclBelowOf } from "../inheritance.ts"
+import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, nameOf } from "../protocol/path.ts"
 import { mayBeDone, retryOnLoss } from "../repeat.ts"
 import { type Lease, leaseOf } from "./lease.ts"
@@ -106,12 +107,18 @@ const deletionOf = (path: string): TransactionPart => ({ _tag: "delete", path })
  */
 const sameQueue = (path: string, { version }: Stat): readonly TransactionPart[] => (version === 0 ? [{ _tag: "check", path, version }] : [])
 
+/** The access options for new nodes of a queue. An element that returns to the queue cannot wait for them, because the client may be closing. */
+const accessIn = async (client: QueueClient, path: string, options: Options): Promise<CreateOptions> => ({
+  acl: await aclBelowOf(client, path, options),
+  inheritAcl: true,
+})
+
 /** Creates the function that removes an element of the queue at `path`, and returns its data. */
 export const takeFrom =
   (client: QueueClient, path: string): Take<Buffer> =>
   async ({ name, stat }, options) => {
     const [element, claim] = [childOf(path, name), childOf(path, claimOf(name))]
-    const { data } = await retryOnLoss(() => client.getData(element, options))
+    const [{ data }, access] = await retryOnLoss(() => Promise.all([client.getData(element, options), accessIn(client, path, options)]))
     // The claim fails if another client works on the element. It follows the deletion, so that it fits into a quota.
     const parts = [
       deletionOf(element),
@@ -123,7 +130,7 @@ export const takeFrom =
     await transactOnce(client, path, parts, {
       ...options,
       removes: true,
-      undo: { parts: [{ _tag: "create", path: element, data }], begun },
+      undo: { parts: [{ _tag: "create", path: element, data, ...access }], begun },
     })
     return data
   }
@@ -147,19 +154,20 @@ export const leaseFrom =
     const outdated = children.filter((child) => child.startsWith(proofPrefix)).map((child) => childOf(path, child))
     await unlessAborted(options.signal, Promise.all(outdated.map((node) => cleanUp(client, () => client.delete(node)))))
     const isOwn = ({ data }: NodeData): boolean => data.toString() === id
+    const access = await retryOnLoss(() => accessIn(client, path, options))
     const known = childOf(path, name)
     const old = leased === name ? undefined : await retryOnLoss(() => client.getData(known, options))
     /** The transaction parts that rename the element; none if it keeps its name. */
     const renaming = (from: string, to: string): readonly TransactionPart[] =>
-      old === undefined ? [] : [deletionOf(from), { _tag: "create", path: to, data: old.data }]
+      old === undefined ? [] : [deletionOf(from), { _tag: "create", path: to, data: old.data, ...access }]
     const removeClaim = async (): Promise<void> => {
       if (isOwn(await client.getData(claim))) await client.multi([deletionOf(proof), deletionOf(claim), ...renaming(element, known)])
     }
     const formerSession = client.session?.id
     const claimed = transactOnce(client, path, [
       ...(old === undefined ? [{ _tag: "check", path: element } as const] : [...renaming(known, element), ...sameQueue(path, stat)]),
-      { _tag: "create", path: claim, data: id, ephemeral: true },
-      { _tag: "create", path: proof, ephemeral: true },
+      { _tag: "create", path: claim, data: id, ephemeral: true, ...access },
+      { _tag: "create", path: proof, ephemeral: true, ...access },
     ])
     try {
       await unlessAborted(options.signal, claimed)
@@ -175,7 +183,7 @@ export const leaseFrom =
       const giveBack = async (): Promise<void> => {
         isReleased = true
         if (isFinished || (hasParts && (await client.exists(proof)) === null)) return
-        const last = { _tag: "create", path: childOf(path, samePrefix(leased)), data, sequential: true } as const
+        const last = { _tag: "create", path: childOf(path, samePrefix(leased)), data, sequential: true, ...access } as const
         try {
           const created = (await client.multi([...parts, last])).at(-1)
           if (created?.path !== undefined) returned(nameOf(created.path))

@@ -372,7 +372,7 @@ export const queue = (client: QueueClient, path: string): Queue => {
     // The application can change its bytes after the call.
     const given = bytesOf("put", data)
     const bytes = given && new Uint8Array(given)
-    return { _tag: "create", path: childOf(path, elementPrefix(priority)), data: bytes, sequential: true } as const
+    return { _tag: "create", path: childOf(path, elementPrefix(priority)), data: bytes, sequential: true, inheritAcl: true } as const
   }
 
   return {

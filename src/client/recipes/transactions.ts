@@ -46,7 +46,7 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
   const name = randomUUID()
   const createIn = async (folder: string): Promise<string> => {
     const receipt = childOf(folder, name)
-    await below(client, folder, () => provideNode(client, receipt, "0", { ephemeral: true }), provideContainer)
+    await below(client, folder, () => provideNode(client, receipt, "0", { ephemeral: true, inheritAcl: true }), provideContainer)
     receipts.folder = folder
     return receipt
   }

@@ -175,7 +175,7 @@ export const createContender = async (
     void cleanUp(client, remove).catch(() => undefined)
     throw error
   }
-  const options = { ephemeral: true, sequential: true, acl } as const
+  const options = { ephemeral: true, sequential: true, acl, inheritAcl: true } as const
   const create = async (): Promise<ContenderNodes> => {
     // Parents get the node's access control list, so they must stay.
     if (client.multi === undefined || names.length === 1)

@@ -61,8 +61,8 @@ client/recipes/parents.ts
 +await client.delete(path)`,
   ContainerNotKept: mutant("ensurePath and counters do not keep the container of a lock", inRaces)`
 client/recipes/parents.ts
--isDeepStrictEqual(found.acl, containerAcl)
-+isDeepStrictEqual(found.acl, [])`,
+-isMarked(found.acl)
++isMarked([])`,
   ParentStays: mutant("a client looks only once if a parent that it has created is empty", inRaces)`
 client/recipes/parents.ts
 -    if (stat.numChildren > 0 || own.uses > 0) return
