@@ -82,7 +82,7 @@ spec:
             - { name: tcp-election, containerPort: 3888 }
           envFrom: [{ configMapRef: { name: zookeeper-members } }]
           env:
-            # A new pod starts before its own name is known. The AdminServer asks for no password, so other pods must not reach it.
+            # A new pod starts before its own name is known. Only the probes need the AdminServer.
             - name: ZOO_CFG_EXTRA
               value: quorumListenOnAllIPs=true admin.serverAddress=127.0.0.1
             # Logs and snapshots are in the same volume.

@@ -51,7 +51,7 @@ const uses: Readonly<Record<string, (client: zk.Client) => Promise<unknown>>> = 
   persistentNode: (client) => zk.persistentNode(client, path, ""),
   "a sequential persistentNode": (client) => zk.persistentNode(client, path, "", { sequential: true }),
   group: (client) => zk.group(client, path).join("one"),
-  discovery: (client) => zk.discovery(client, path).register({ name: "web" }),
+  discovery: (client) => zk.discovery(client, path).register({ name: "web", address: "10.0.0.1" }),
   barrier: (client) => zk.barrier(client, path).raise(),
   "a double barrier": (client) => zk.enter(client, path, 1),
   counter: (client) => zk.counter(client, path).add(1),

@@ -23,7 +23,7 @@ const sourcesOf = (hosts: string, ca: string | undefined, cert: string | undefin
   for (const name of hosts.split(",").map((one) => one.trim())) {
     if (/^https?:\/\//.test(name)) {
       if (!URL.canParse(name)) return `${name}: write the address of an AdminServer, such as http://127.0.0.1:8080`
-      sources.set(name, adminSource({ url: name, ca, cert }))
+      sources.set(name, adminSource({ url: name, ca, cert, auth: process.env["ZOOCHECK_ADMIN_AUTH"] }))
       continue
     }
     const parsed = parseConnectString(name)

@@ -159,9 +159,9 @@ export const wordSource = (ask: (word: string) => Promise<string>, pause: (ms: n
 }
 
 /** Creates the source for an AdminServer. */
-export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert">): Source => {
+export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert" | "auth">): Source => {
   const ask = async (command: string): Promise<string> =>
-    text(await askAdminServer({ ...server, command, file: undefined, auth: undefined }, "GET", AbortSignal.timeout(answerMs)))
+    text(await askAdminServer({ ...server, command, file: undefined }, "GET", AbortSignal.timeout(answerMs)))
   return {
     status: async () => {
       const answer = await ask("server_stats")
@@ -182,7 +182,11 @@ export const adminSource = (server: Pick<AdminRequest, "url" | "ca" | "cert">): 
         wrongDigest: typeof found["wrong_digest"] === "string" ? found["wrong_digest"] : undefined,
       }
     },
-    measure: async () =>
-      reportIn(await ask("load")) ?? { ...nothing, note: "this AdminServer has no command load; name the port for clients instead" },
+    measure: async () => {
+      const answer = await ask("load")
+      const error = String(objectIn(answer)?.["error"])
+      if (error.startsWith("Not authorized")) return { ...nothing, note: `${error}, in ZOOCHECK_ADMIN_AUTH` }
+      return reportIn(answer) ?? { ...nothing, note: "this AdminServer has no command load; name the port for clients instead" }
+    },
   }
 }

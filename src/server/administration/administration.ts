@@ -12,7 +12,17 @@ import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { BackupCommands } from "./backup-commands.ts"
-import { awaitedCommandNames, commandNames, measuresFolders, runAwaitedCommand, runCommand } from "./commands.ts"
+import { callersOf } from "./callers.ts"
+import {
+  awaitedCommandNames,
+  commandNames,
+  hasPublicPart,
+  measuresFolders,
+  refusalPieces,
+  runAwaitedCommand,
+  runCommand,
+  wordOf,
+} from "./commands.ts"
 import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
 import { prometheusText } from "./prometheus.ts"
@@ -84,7 +94,7 @@ const decoded = (part: string): string | undefined => {
 
 /**
  * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
- * the server refuses one of ZooKeeper's commands, the status is still 200, and the JSON contains the error.
+ * one of ZooKeeper's commands fails, the status is still 200, and the JSON contains the error. A caller without the right gets 403.
  * Probes only look at the status, so `ruok` has 503 while the disk hangs.
  */
 const adminAnswers = (
@@ -94,6 +104,8 @@ const adminAnswers = (
 ): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
   const path = commandUrl.replace(/\/+$/, "")
   const names = [...commandNames, ...awaitedCommandNames, ...(backups === null ? [] : ["restore", "snapshot"])].toSorted()
+  const { wordRefusal } = callersOf(status)
+  const headers = { "Content-Type": "application/json" }
   return ({ pathname, searchParams }, request) => {
     if (pathname === path || pathname === `${path}/`)
       return { status: 200, body: listText(path, names), headers: { "Content-Type": "text/html; charset=utf-8" } }
@@ -102,10 +114,13 @@ const adminAnswers = (
     if (name === undefined) return notFound
     const backup = backups?.run(name, searchParams, request)
     if (backup !== undefined) return backup
+    const word = wordOf(name)
+    const refusal = word === undefined ? undefined : wordRefusal(word, request)
+    if (refusal !== undefined && !hasPublicPart(name)) return { status: 403, body: refusalPieces(name, refusal), headers }
     const awaited = runAwaitedCommand(name, status)
-    if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers: { "Content-Type": "application/json" } }))
+    if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers }))
     const code = name === "ruok" && diskFailure(status) !== undefined ? 503 : 200
-    const answer = { status: code, body: runCommand(name, searchParams, status), headers: { "Content-Type": "application/json" } }
+    const answer = { status: code, body: runCommand(name, searchParams, status, refusal !== undefined), headers }
     // The command runs when its body is read.
     return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
   }
@@ -138,9 +153,11 @@ const openAdminServer = Effect.fnUntraced(function* (
   log: Log,
   backups: BackupCommands | null,
 ): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
-  const { http } = status.config.settings.service.administration
+  const { administration, clientPort } = status.config.settings.service
+  const { http } = administration
   if (http === null) return null
-  const { host, port, path, idleTimeoutMs } = http
+  const { port, path, idleTimeoutMs } = http
+  const host = http.host ?? (clientPort.plain ?? clientPort.secure)?.host ?? "127.0.0.1"
   const secure = yield* httpSecurityOf(http, "ssl.quorum.", log)
   const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
   return yield* openHttpPort({

@@ -1,26 +1,17 @@
-/**
- * The commands `snapshot` and `restore` of the AdminServer. They need all permissions for the root node, which the header Authorization proves.
- * (Apache: Commands.SnapshotCommand, RestoreCommand.)
- */
+/** The commands `snapshot` and `restore` of the AdminServer. (Apache: Commands.SnapshotCommand, RestoreCommand.) */
 import { format, type Zxid } from "../../base/zxid.ts"
-import { type AccessSettings, hasPermissionAt, type Identity, permission } from "../../request/prepare/access.ts"
-import type { Authentication } from "../../service/dependencies.ts"
-import type { Tree } from "../../store/tree/tree.ts"
-import { identitiesOf } from "../client-port/authentication.ts"
-import type { AuthenticationSettings, HttpSettings } from "../config/service-settings.ts"
+import type { HttpSettings } from "../config/service-settings.ts"
 import { type Backups, BackupRefused } from "./backups.ts"
+import type { BackupCommand, Callers } from "./callers.ts"
 import { closing, type HttpAnswer, type HttpRequest } from "./http-port.ts"
 import { jsonPieces, longObject } from "./json.ts"
 
 export type BackupCommandsOptions = {
   readonly backups: Backups
   readonly settings: HttpSettings["backups"]
-  readonly tree: () => Tree
+  readonly callers: Callers
   readonly isServing: () => boolean
   readonly isReadOnly: () => boolean
-  readonly access: AccessSettings
-  readonly authentication: Pick<Authentication, "authenticate">
-  readonly certificates: Pick<AuthenticationSettings, "x509SuperUser">
   readonly elapsedMs: () => number
 }
 
@@ -31,7 +22,7 @@ export type BackupCommands = {
   readonly refusal: (name: string, request: HttpRequest) => HttpAnswer | undefined
 }
 
-const names = new Map<string, "snapshot" | "restore">([
+const names = new Map<string, BackupCommand>([
   ["snapshot", "snapshot"],
   ["snap", "snapshot"],
   ["restore", "restore"],
@@ -53,34 +44,19 @@ const zxidNumber = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) 
 export const backupCommandsOf = ({
   backups,
   settings,
-  tree,
+  callers,
   isServing,
   isReadOnly,
-  access,
-  authentication,
-  certificates,
   elapsedMs,
 }: BackupCommandsOptions): BackupCommands => {
   const lastMs = { snapshot: Number.NEGATIVE_INFINITY, restore: Number.NEGATIVE_INFINITY }
 
-  /** The identities that the header proves; empty if it proves none. */
-  const identitiesIn = ({ authorization = "", address, certificate }: HttpRequest): readonly Identity[] => {
-    const [scheme = "", auth, ...rest] = authorization.split(" ")
-    if (rest.length > 0) return []
-    if (scheme === "ip") return [{ scheme, id: address }]
-    if (scheme === "x509") return certificate === undefined ? [] : identitiesOf(certificate, certificates)
-    const proven = scheme === "digest" && auth !== undefined ? authentication.authenticate(scheme, Buffer.from(auth)) : undefined
-    return typeof proven === "object" ? proven : []
-  }
-
-  const refusal = (command: "snapshot" | "restore", request: HttpRequest): HttpAnswer | undefined => {
+  const refusal = (command: BackupCommand, request: HttpRequest): HttpAnswer | undefined => {
     if (!isServing()) return answer(command, 200, "This ZooKeeper instance is not currently serving requests")
     if (request.authorization === undefined) return answer(command, 401, "Auth info is missing for the command")
-    const identities = identitiesIn(request)
-    if (identities.length === 0) return answer(command, 401, "Not authenticated")
-    const root = tree()
-    if (!Object.values(permission).every((one) => hasPermissionAt(root, root.root, one, identities, access)))
-      return answer(command, 403, "Not authorized")
+    if (!callers.isAuthenticated(request)) return answer(command, 401, "Not authenticated")
+    const forbidden = callers.backupRefusal(command, request)
+    if (forbidden !== undefined) return answer(command, 403, forbidden)
     if (!settings[command]) return answer(command, 503, `admin.${command}.enabled is false`)
     const intervalMs = settings.intervalMs / (command === "snapshot" ? snapshotDivisor : 1)
     if (elapsedMs() - lastMs[command] >= intervalMs) return undefined

@@ -135,6 +135,10 @@ type Command = {
   readonly run: (status: ServerStatus, parameters: URLSearchParams) => Answer
   /** True if the command also works while the server serves no clients. */
   readonly always?: true
+  /** The four-letter word that opens the command to remote callers who are no operators. Without it, everybody may run the command. */
+  readonly word?: string
+  /** The part of the answer that everybody gets. */
+  readonly runForAll?: (status: ServerStatus) => Answer
   /** True if the answer needs current sizes of the data folders. */
   readonly measures?: true
 }
@@ -216,6 +220,7 @@ const setTraceMask = ({ stats }: ServerStatus, parameters: URLSearchParams): Fie
 const commands: readonly Command[] = [
   {
     names: ["configuration", "conf", "config"],
+    word: "conf",
     run: (status) => {
       const configuration = configurationOf(status)
       return {
@@ -233,12 +238,13 @@ const commands: readonly Command[] = [
   },
   {
     names: ["connection_stat_reset", "crst"],
+    word: "crst",
     run: ({ service }) => {
       service.resetConnections()
       return none
     },
   },
-  { names: ["connections", "cons"], run: (status) => connections(status, false) },
+  { names: ["connections", "cons"], word: "cons", run: (status) => connections(status, false) },
   {
     names: ["dirs"],
     run: ({ disk }) => ({ datadir_size: disk.sizes().data, logdir_size: disk.sizes().log }),
@@ -246,6 +252,7 @@ const commands: readonly Command[] = [
   },
   {
     names: ["dump"],
+    word: "dump",
     run: (status) => {
       const buckets = [...status.service.localSessionBuckets(), ...status.service.sessionBuckets()]
       const expiring = new Map<number, readonly bigint[]>()
@@ -256,16 +263,18 @@ const commands: readonly Command[] = [
       }
     },
   },
-  { names: ["environment", "env", "envi"], run: ({ system }) => environment(system.machine), always: true },
+  { names: ["environment", "env", "envi"], word: "envi", run: ({ system }) => environment(system.machine), always: true },
   { names: ["get_trace_mask", "gtmk"], run: ({ stats }) => ({ tracemask: stats.traceMask }), always: true },
   {
     names: ["hash"],
+    word: "hash",
     run: ({ stats }) => ({
       digests: stats.digests.map(({ zxid, value }) => ({ zxid: zxidNumber(zxid), digest: value, digest_version: digestVersion })),
     }),
   },
   {
     names: ["initial_configuration", "icfg"],
+    word: "icfg",
     run: ({ configurationText }) => ({ initial_configuration: configurationText === null ? null : withoutSecrets(configurationText) }),
   },
   { names: ["is_read_only", "isro"], run: ({ service }) => ({ read_only: service.mode() === "read-only" }) },
@@ -282,9 +291,10 @@ const commands: readonly Command[] = [
     },
   },
   { names: ["server_stats", "srvr"], run: serverFields, measures: true },
-  { names: ["set_trace_mask", "stmk"], run: setTraceMask, always: true },
+  { names: ["set_trace_mask", "stmk"], word: "stmk", run: setTraceMask, always: true },
   {
     names: ["stat_reset", "srst"],
+    word: "srst",
     run: ({ service }) => {
       service.resetCounters()
       return none
@@ -292,11 +302,14 @@ const commands: readonly Command[] = [
   },
   {
     names: ["stats", "stat"],
+    word: "stat",
+    runForAll: serverFields,
     run: (status) => ({ ...serverFields(status), ...connections(status, true) }),
     measures: true,
   },
   {
     names: ["system_properties", "sysp"],
+    word: "envi",
     run: ({ system }) => new Map(Array.from(environment(system.machine)).sort(([one], [other]) => (one < other ? -1 : 1))),
     always: true,
   },
@@ -308,8 +321,16 @@ const commands: readonly Command[] = [
       return { num_connections: watching, num_paths: paths, num_total_watches: watches }
     },
   },
-  { names: ["watches", "wchc"], run: ({ service }) => ({ session_id_to_watched_paths: longObject(fieldsOf(service.watchesBySession())) }) },
-  { names: ["watches_by_path", "wchp"], run: ({ service }) => ({ path_to_session_ids: longObject(fieldsOf(service.watchesByPath())) }) },
+  {
+    names: ["watches", "wchc"],
+    word: "wchc",
+    run: ({ service }) => ({ session_id_to_watched_paths: longObject(fieldsOf(service.watchesBySession())) }),
+  },
+  {
+    names: ["watches_by_path", "wchp"],
+    word: "wchp",
+    run: ({ service }) => ({ path_to_session_ids: longObject(fieldsOf(service.watchesByPath())) }),
+  },
   { names: ["zabstate"], run: zabState, always: true },
 ]
 
@@ -341,13 +362,22 @@ export const runAwaitedCommand = (name: string, status: ServerStatus) =>
       body: jsonPieces(longObject(Object.entries({ ...fields, command: name, error }))),
     }))
 
+/** The four-letter word that a command needs; undefined if everybody may run it. */
+export const wordOf = (name: string): string | undefined => (name === "load" ? name : byName.get(name)?.word)
+
+/** True if callers without the command's word get a part of its answer. */
+export const hasPublicPart = (name: string): boolean => byName.get(name)?.runForAll !== undefined
+
+/** The response of a command that was not run. */
+export const refusalPieces = (command: string, error: string): Generator<string> =>
+  jsonPieces(longObject(Object.entries({ command, error })))
+
 /** Runs the command with this name. Returns the response as JSON, in small pieces. If the command fails, `error` contains the reason. */
-export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus): Generator<string> {
+export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus, isPublic = false): Generator<string> {
   const command = byName.get(name)
-  const refuse = (error: string): Generator<string> => jsonPieces(longObject(Object.entries({ command: name, error })))
-  if (command === undefined) return yield* refuse(`Unknown command: ${name}`)
-  if (command.always !== true && !isServing(status)) return yield* refuse(notServing)
-  const answer = command.run(status, parameters)
+  if (command === undefined) return yield* refusalPieces(name, `Unknown command: ${name}`)
+  if (command.always !== true && !isServing(status)) return yield* refusalPieces(name, notServing)
+  const answer = (isPublic ? command.runForAll?.(status) : undefined) ?? command.run(status, parameters)
   const fields = new Map<string, FieldValue>(answer instanceof Map ? (answer as ReadonlyMap<string, FieldValue>) : Object.entries(answer))
   fields.set("command", command.names[0])
   if (!fields.has("error")) fields.set("error", null)

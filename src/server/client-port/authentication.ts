@@ -5,9 +5,9 @@
  */
 import { createHash, type X509Certificate } from "node:crypto"
 import type { Randomness } from "../../platform/randomness.ts"
-import type { Identity } from "../../request/prepare/access.ts"
+import type { AccessSettings, Identity } from "../../request/prepare/access.ts"
 import type { Authentication, SaslAnswer, SaslExchange } from "../../service/dependencies.ts"
-import type { AuthenticationSettings } from "../config/service-settings.ts"
+import type { AuthenticationSettings, ServiceSettings } from "../config/service-settings.ts"
 import type { AcceptorExchange } from "../../platform/kerberos/exchange.ts"
 import {
   challengeOf,
@@ -151,3 +151,20 @@ export const identitiesOf = (
   if (id === undefined) return []
   return [...(id === x509SuperUser ? [{ scheme: "super", id }] : []), { scheme: "x509", id }]
 }
+
+/** The authentication schemes that access control lists may contain. */
+const schemesOf = ({ digest, saslUsers, keyEnabled }: AuthenticationSettings): AccessSettings["schemes"] => [
+  "ip",
+  "x509",
+  ...(keyEnabled ? (["key"] as const) : []),
+  ...(digest.enabled ? (["digest"] as const) : []),
+  ...(saslUsers === null ? [] : (["sasl"] as const)),
+]
+
+/** The settings with which permissions are checked. */
+export const accessSettingsOf = ({ requests, authentication }: ServiceSettings): AccessSettings => ({
+  skipAcl: requests.aclSkipped,
+  schemes: schemesOf(authentication),
+  anySaslUser: authentication.anySaslUser ?? undefined,
+  x509SuperUser: authentication.x509SuperUser ?? undefined,
+})

@@ -193,8 +193,10 @@ const readAdministration = (reading: SettingsReader): AdministrationSettings => 
     },
     new Set(["srvr"]),
   )
+  // ZooKeeper 3.9 opens the port without this key, and 3.10 does not. On 127.0.0.1, probes work and no other machine gains access.
+  const isEnabled = get<boolean | undefined>("admin.enableServer", flag(true), undefined)
   const http = {
-    host: get("admin.serverAddress", listeningHost, "0.0.0.0"),
+    host: get<string | null>("admin.serverAddress", listeningHost, isEnabled === true ? null : "127.0.0.1"),
     port: get("admin.serverPort", property({ what: "a TCP port, or 0 for any free port,", from: 0, to: 65535 }), 8080),
     path: get(
       "admin.commandURL",
@@ -211,10 +213,9 @@ const readAdministration = (reading: SettingsReader): AdministrationSettings => 
       intervalMs: get("admin.rateLimiterIntervalInMS", (given) => nonNegative(given, { what: "milliseconds", to: maxInt }), 300_000),
     },
   }
-  const isOff = get("admin.enableServer", wordOr("false", "true"), false)
   return {
     fourLetterWords,
-    http: isOff ? null : { ...http, secure: readAdminTls(reading) },
+    http: isEnabled === false ? null : { ...http, secure: readAdminTls(reading) },
     prometheus: readPrometheus(reading),
   }
 }

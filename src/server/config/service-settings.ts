@@ -167,8 +167,8 @@ export type PrometheusSettings = {
 export type AdministrationSettings = {
   /** The enabled four-letter words. */
   readonly fourLetterWords: "all" | ReadonlySet<string>
-  /** The AdminServer; null if it is disabled. */
-  readonly http: (Address & HttpSettings) | null
+  /** The AdminServer; null if it is disabled. Its `host` is null for that of the client port, which a `server.N` line can set. */
+  readonly http: (HttpSettings & { readonly host: string | null; readonly port: number }) | null
   /** The endpoint for Prometheus; null if it is disabled. */
   readonly prometheus: PrometheusSettings | null
 }
@@ -249,7 +249,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
   administration: {
     fourLetterWords: new Set(["srvr"]),
     http: {
-      host: "0.0.0.0",
+      host: "127.0.0.1",
       port: 8080,
       path: "/commands",
       idleTimeoutMs: 30_000,

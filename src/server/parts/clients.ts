@@ -1,7 +1,6 @@
 /** Runs the service for clients (src/service): derives its settings from the configuration, and gives it clocks and a timer. */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { AccessSettings } from "../../request/prepare/access.ts"
 import { errorCode } from "../../request/error-code.ts"
 import type { Audit } from "../../service/dependencies.ts"
 import { auditLine } from "../../service/requests/auditing.ts"
@@ -15,6 +14,7 @@ import { defaultLimits } from "../../wire/quorum-packet.ts"
 import type { Clocks } from "../administration/server-stats.ts"
 import type { Clock } from "../../platform/clock.ts"
 import type { LogSettings } from "../config/log-keys.ts"
+import { accessSettingsOf } from "../client-port/authentication.ts"
 import type { ServiceSettings } from "../config/service-settings.ts"
 import { auditPart, type Log, warnOnce } from "../log/log.ts"
 import { budgetOf } from "../system/budget.ts"
@@ -43,23 +43,6 @@ export const keyNodeIn = (tree: () => Tree) => (): Uint8Array | null => {
 
 /** Refuses every `reconfig` request, because a standalone server has no ensemble. */
 export const refuseReconfig: Settings["prepare"]["reconfigure"] = () => errorCode.unimplemented
-
-/** The authentication schemes that access control lists may contain. */
-const schemesOf = ({ digest, saslUsers, keyEnabled }: ServiceSettings["authentication"]): Settings["prepare"]["schemes"] => [
-  "ip",
-  "x509",
-  ...(keyEnabled ? (["key"] as const) : []),
-  ...(digest.enabled ? (["digest"] as const) : []),
-  ...(saslUsers === null ? [] : (["sasl"] as const)),
-]
-
-/** The settings with which permissions are checked. */
-export const accessSettingsOf = ({ requests, authentication }: ServiceSettings): AccessSettings => ({
-  skipAcl: requests.aclSkipped,
-  schemes: schemesOf(authentication),
-  anySaslUser: authentication.anySaslUser ?? undefined,
-  x509SuperUser: authentication.x509SuperUser ?? undefined,
-})
 
 /** Explains the usual reason for NoAuth after a login with Kerberos. */
 const logShortNames = (log: Log): ((id: string, listed: string) => void) => {

@@ -7,15 +7,15 @@ import { formatAddress } from "../../wire/address.ts"
 import { openAdministration } from "../administration/administration.ts"
 import { backupCommandsOf } from "../administration/backup-commands.ts"
 import { backupsOf } from "../administration/backups.ts"
+import { callersOf } from "../administration/callers.ts"
 import { fourLetterWord } from "../administration/four-letter-words.ts"
 import type { HttpPortError } from "../administration/http-port.ts"
 import { loadMeterOf } from "../administration/load-report.ts"
 import { watchMemory } from "../administration/memory-warning.ts"
 import { isServing, type ServerStatus } from "../administration/server-status.ts"
-import { authenticationOf, identitiesOf } from "../client-port/authentication.ts"
+import { identitiesOf } from "../client-port/authentication.ts"
 import * as ClientPort from "../client-port/client-port.ts"
 import type { ClientPortError } from "../client-port/client-port.ts"
-import { accessSettingsOf } from "./clients.ts"
 import type { ServiceSettings } from "../config/service-settings.ts"
 import { openAutopurge } from "../disk/autopurge.ts"
 import type { Database } from "../disk/database.ts"
@@ -108,12 +108,9 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   const backups = backupCommandsOf({
     backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, system, (text) => log("WARN", text)),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
-    tree: () => database.state().tree,
+    callers: callersOf(status),
     isServing: () => isServing(status),
     isReadOnly: () => service.status.mode() === "read-only",
-    access: accessSettingsOf(settings),
-    authentication: authenticationOf(settings.authentication, { randomness: system.randomness }),
-    certificates: settings.authentication,
     elapsedMs: given.stats.clocks.elapsedMs,
   })
   yield* openAdministration(status, log, backups)

@@ -217,6 +217,11 @@ export const indexesOf = ({ entries }: AclCache): readonly number[] => {
   return indexes.sort((one, other) => (entries[one] as Entry).id - (entries[other] as Entry).id)
 }
 
+/** The indexes of the lists that nodes use, except the open list. */
+export function* usedIndexes({ entries }: AclCache): Generator<number, void, undefined> {
+  for (const [index, entry] of entries.entries()) if (entry !== undefined && entry.users > 0) yield index
+}
+
 /** The id of the list at an index. */
 export const idAt = (cache: AclCache, index: number): number => (cache.entries[index] as Entry).id
 

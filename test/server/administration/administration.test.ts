@@ -12,7 +12,7 @@ import { type Administration, openAdministration } from "../../../src/server/adm
 import { awaitedCommandNames, commandNames } from "../../../src/server/administration/commands.ts"
 import { type AdministrationSettings, defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
-import { type Given, type StandIn, standIn } from "./stand-in.ts"
+import { configOf, connection, type Given, type StandIn, standIn } from "./stand-in.ts"
 
 const closers: (() => unknown)[] = []
 afterEach(async () => {
@@ -49,10 +49,10 @@ const open = async (settings: Partial<AdministrationSettings>, given: Given = {}
 const base = ({ admin, metrics }: Administration): string => `http://${loopback}:${(admin ?? metrics)?.port}`
 
 /** Opens a connection, sends these bytes, and returns everything that is received until its end. */
-const exchange = (port: number, bytes: string | Uint8Array): Promise<string> =>
+const exchange = (port: number, bytes: string | Uint8Array, localAddress = loopback): Promise<string> =>
   new Promise((resolve) => {
     let text = ""
-    const socket: Socket = connect(port, loopback, () => socket.end(bytes))
+    const socket: Socket = connect({ port, host: loopback, localAddress }, () => socket.end(bytes))
     socket.on("data", (piece) => {
       text += piece.toString("latin1")
     })
@@ -80,6 +80,32 @@ describe("the AdminServer", () => {
       expect([answer.status, answer.headers.get("content-type")]).toEqual([link === "/commands/ok_to_stop" ? 503 : 200, "application/json"])
       expect(await answer.json()).toHaveProperty("command", link?.replace("/commands/", ""))
     }
+  })
+
+  it("gives a remote stranger only probes, metrics and the commands of the whitelist", async () => {
+    const { admin } = await open({ http, fourLetterWords: new Set(["wchp"]) }, { connections: [connection({ port: 54_321 })] })
+    const ask = (name: string, from = "127.0.0.2") => exchange(admin?.port ?? 0, `GET /commands/${name} HTTP/1.0\r\n\r\n`, from)
+    const refused = []
+    for (const name of [...commandNames, ...awaitedCommandNames, "cons"])
+      if ((await ask(name)).startsWith("HTTP/1.1 403")) refused.push(name)
+    expect(refused.join(" ")).toBe(
+      "configuration connection_stat_reset connections dump environment hash initial_configuration set_trace_mask stat_reset system_properties watches load cons",
+    )
+    expect(await ask("dump")).toContain("add dump to 4lw.commands.whitelist")
+    const [remote, local] = [await ask("stats"), await ask("stats", loopback)]
+    expect([remote.includes("node_count"), remote.includes("54321"), local.includes("54321")]).toEqual([true, false, true])
+  })
+
+  it.each([
+    [[], loopback],
+    [["admin.enableServer=true"], "127.0.0.2"],
+    [["admin.enableServer=true", "admin.serverAddress=127.0.0.3"], "127.0.0.3"],
+    [["admin.serverAddress=127.0.0.3"], "127.0.0.3"],
+    [["admin.enableServer=False"], undefined],
+  ])("with %j and clients at 127.0.0.2 listens on %s", async (added, host) => {
+    const lines = ["clientPortAddress=127.0.0.2", "admin.serverPort=0", ...added]
+    const { admin } = await open(configOf(0, "/data", lines).settings.service.administration, { lines })
+    expect(admin?.host).toBe(host)
   })
 
   it("uses the configured path", async () => {

@@ -3,13 +3,13 @@ import { expect, it } from "vitest"
 import { zero } from "../../../src/base/zxid.ts"
 import { backupCommandsOf } from "../../../src/server/administration/backup-commands.ts"
 import { BackupRefused } from "../../../src/server/administration/backups.ts"
-import { accessSettingsOf } from "../../../src/server/parts/clients.ts"
+import { callersOf } from "../../../src/server/administration/callers.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { emptyTree } from "../../../src/store/tree/tree.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
-import { configOf, newFolder } from "./stand-in.ts"
+import { standIn } from "./stand-in.ts"
 
-const { service } = configOf(0, newFolder()).settings
+const status = standIn({})
 
 /** Returns a function that runs a command at a time, and returns the status of the answer. An empty body is no valid snapshot. */
 const commandsWith = (intervalMs: number, perms = 31, isReadOnly = false) => {
@@ -25,12 +25,9 @@ const commandsWith = (intervalMs: number, perms = 31, isReadOnly = false) => {
       restore: (file) => (file[0]!.length > 0 ? Promise.resolve(zero) : Promise.reject(new BackupRefused("empty"))),
     },
     settings: { snapshot: true, restore: true, intervalMs },
-    tree: () => tree,
+    callers: callersOf({ ...status, replica: () => ({ ...status.replica(), tree }) }),
     isServing: () => true,
     isReadOnly: () => isReadOnly,
-    access: accessSettingsOf(service),
-    authentication: { authenticate: () => expect.fail("the address needs no password") },
-    certificates: service.authentication,
     elapsedMs: () => nowMs,
   })
   return async (atMs: number, name: string, body = Uint8Array.of(1)) => {

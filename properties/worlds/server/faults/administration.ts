@@ -18,6 +18,7 @@ import { pick } from "../../../engine/ensembles.ts"
 import type { Stage } from "../../../rounds/round.ts"
 import type { Violation } from "../checks/properties.ts"
 import type { SimulatedEnsemble, SimulatedMember } from "../ensemble.ts"
+import { settingsOfSuperUser, superUser } from "../service/clients/users.ts"
 import type { Endpoint } from "../system/network.ts"
 import { isTroubled } from "../troubles.ts"
 import { ofServer, type SimulatedFault } from "./faults.ts"
@@ -28,6 +29,7 @@ const configPath = "/zookeeper/config"
 
 /** The lines of zoo.cfg. The metrics of the process are left out, because they describe the real one, so that a repeated run would differ. */
 export const administrationLines = [
+  ...settingsOfSuperUser,
   "admin.enableServer=true",
   "admin.rateLimiterIntervalInMS=0",
   "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
@@ -50,7 +52,7 @@ type Asking = { readonly port?: number; readonly body?: Buffer; readonly reading
 /** Sends a request. With `reading`, it pauses or gives up while the response arrives. Returns undefined without a complete response. */
 export const send = ({ machine: { host } }: SimulatedMember, path: string, { port = adminPort, body, reading }: Asking = {}) =>
   new Promise<Answer | undefined>((resolve) => {
-    const headers = { Authorization: "ip 127.0.0.1" }
+    const headers = { Authorization: `digest ${superUser}` }
     const options = { host, path, headers, method: body === undefined ? "GET" : "POST", createConnection: () => connect({ host, port }) }
     const sent = request(options, (response) => {
       const parts: Buffer[] = []

@@ -7,19 +7,21 @@ import { type Acl, openAcl } from "../../../../../src/store/tree/acl.ts"
 export type Credentials = `${string}:${string}`
 
 const users: readonly Credentials[] = ["ann:1", "bob:2"]
-const superUser: Credentials = "super:3"
+export const superUser: Credentials = "super:3"
 
 /** The id of a user in access control lists. */
 export const idOf = (credentials: Credentials): string =>
   `${credentials.split(":", 1)[0]}:${createHash("sha1").update(credentials).digest("base64")}`
 
-/** The lines of zoo.cfg with which the access control lists of these users have an effect, and `super` is a superuser. */
-export const settingsOfUsers = [
+/** The lines of zoo.cfg with which `super` is a superuser. */
+export const settingsOfSuperUser = [
   `DigestAuthenticationProvider.superDigest=${idOf(superUser)}`,
   "DigestAuthenticationProvider.enabled=true",
   "DigestAuthenticationProvider.digestAlg=SHA1",
-  "skipACL=no",
 ] as const
+
+/** The lines of zoo.cfg with which the access control lists of these users have an effect, too. */
+export const settingsOfUsers = [...settingsOfSuperUser, "skipACL=no"] as const
 
 /** The users of a client. The client with the number 0 is the superuser, so that no node is locked forever. */
 export const usersOf = (random: Random, client: number): readonly Credentials[] =>

@@ -1,0 +1,105 @@
+/**
+ * The rights of the AdminServer's callers, which follow the rules of the client port. An *operator* is the superuser, or an identity to which the
+ * root's access control list gives all permissions, and ADMIN by name.
+ */
+import { hasPermission, type Identity, permission } from "../../request/prepare/access.ts"
+import { type ParsedAcl, parsedAt, usedIndexes, usersAt } from "../../store/tree/acl-cache.ts"
+import { findText, parsedAclAt } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
+import { accessSettingsOf, authenticationOf, identitiesOf } from "../client-port/authentication.ts"
+import type { HttpRequest } from "./http-port.ts"
+import type { ServerStatus } from "./server-status.ts"
+
+export type BackupCommand = "snapshot" | "restore"
+
+export type Callers = {
+  /** True if the header Authorization proves an identity. */
+  readonly isAuthenticated: (request: HttpRequest) => boolean
+  /** The reason why the caller may not run a command that needs this four-letter word; undefined if it may. */
+  readonly wordRefusal: (word: string, request: HttpRequest) => string | undefined
+  /** The reason why the caller may not read or replace the whole tree; undefined if it may. */
+  readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
+}
+
+/** Other loopback addresses do not count, because the proxy of a service mesh forwards remote callers from one of them. */
+const localAddresses: ReadonlySet<string> = new Set(["127.0.0.1", "0:0:0:0:0:0:0:1"])
+
+const allPermissions = Object.values(permission)
+
+/** The permissions with which a client gets the same as a snapshot shows of a node. Only ADMIN reveals password hashes. */
+const toSee = ({ list }: ParsedAcl): readonly number[] =>
+  list?.some(({ scheme }) => scheme === "digest") === true ? [permission.read, permission.admin] : [permission.read]
+
+const asOperator = "authenticate as the superuser, or as an identity that the ACL of / names with all permissions"
+
+export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "config" | "replica" | "system">): Callers => {
+  const settings = config.settings.service
+  const access = accessSettingsOf(settings)
+  const { authenticate } = authenticationOf(settings.authentication, system)
+
+  const ofCertificate = ({ certificate }: HttpRequest): readonly Identity[] =>
+    certificate === undefined ? [] : identitiesOf(certificate, settings.authentication)
+
+  const ofHeader = (request: HttpRequest): readonly Identity[] => {
+    const [scheme = "", auth, ...rest] = (request.authorization ?? "").split(" ")
+    if (rest.length > 0) return []
+    if (scheme === "ip") return [{ scheme, id: request.address }]
+    if (scheme === "x509") return ofCertificate(request)
+    const proven = scheme === "digest" && auth !== undefined ? authenticate(scheme, Buffer.from(auth)) : undefined
+    return typeof proven === "object" ? proven : []
+  }
+
+  /** Like a client, a caller has the identities of its address and its certificate without asking. */
+  const identitiesIn = (request: HttpRequest): readonly Identity[] => [
+    { scheme: "ip", id: request.address },
+    ...ofCertificate(request),
+    ...ofHeader(request),
+  ]
+
+  const gives = (acl: ParsedAcl, needed: readonly number[], identities: readonly Identity[]): boolean =>
+    needed.every((one) => hasPermission(acl, one, identities, access))
+
+  const isOperator = (identities: readonly Identity[]): boolean => {
+    const { tree } = replica()
+    const root = parsedAclAt(tree, tree.root)
+    const isNamed = hasPermission({ ...root, worldPerms: 0 }, permission.admin, identities, { ...access, skipAcl: false })
+    return isNamed && gives(root, allPermissions, identities)
+  }
+
+  /** True if the caller, as a client, could do the same to every node. Looks at the distinct lists, which are far fewer than the nodes. */
+  const isOpenTo = (command: BackupCommand, identities: readonly Identity[]): boolean => {
+    const { tree } = replica()
+    const ofMembers = tree.table.rows[findText(tree, "/zookeeper/config") + Row.acl]
+    const ofRoot = tree.table.rows[tree.root + Row.acl]
+    for (const index of usedIndexes(tree.acls)) {
+      // No client may write the node with the members, and a restore leaves it as it is.
+      if (command === "restore" && index === ofMembers && usersAt(tree.acls, index) === 1) continue
+      const acl = parsedAt(tree.acls, index)
+      if (!gives(acl, command === "restore" || index === ofRoot ? allPermissions : toSee(acl), identities)) return false
+    }
+    return true
+  }
+
+  /** The rule of the client port that would stop these identities. */
+  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined => {
+    const { requiredSchemes } = settings.authentication
+    if (requiredSchemes.length > 0 && !identities.some(({ scheme }) => requiredSchemes.includes(scheme))) return "clients must log in"
+    // A certificate that the AdminServer accepts proves nothing here, because the client port has its own trust store.
+    if (settings.clientPort.plain === null && settings.tls.clientCertificate === "need") return "clients need a certificate"
+    return isOpenTo(command, identities) ? undefined : "ACLs protect some nodes"
+  }
+
+  return {
+    isAuthenticated: (request) => ofHeader(request).length > 0,
+    wordRefusal: (word, request) => {
+      const words = settings.administration.fourLetterWords
+      if (localAddresses.has(request.address) || words === "all" || words.has(word) || isOperator(identitiesIn(request))) return undefined
+      return `Not authorized: call from 127.0.0.1, add ${word} to 4lw.commands.whitelist, or ${asOperator}`
+    },
+    backupRefusal: (command, request) => {
+      const identities = identitiesIn(request)
+      const obstacle = isOperator(identities) ? undefined : obstacleFor(command, identities)
+      return obstacle && `Not authorized: ${obstacle}; ${asOperator}`
+    },
+  }
+}
