@@ -153,11 +153,11 @@ export const identitiesOf = (
 }
 
 /** The authentication schemes that access control lists may contain. */
-const schemesOf = ({ digest, saslUsers, keyEnabled }: AuthenticationSettings): AccessSettings["schemes"] => [
+const schemesOf = ({ digest: { enabled }, saslUsers, keyEnabled }: AuthenticationSettings): AccessSettings["schemes"] => [
   "ip",
   "x509",
   ...(keyEnabled ? (["key"] as const) : []),
-  ...(digest.enabled ? (["digest"] as const) : []),
+  ...(enabled ? (["digest"] as const) : []),
   ...(saslUsers === null ? [] : (["sasl"] as const)),
 ]
 
