@@ -7,10 +7,13 @@ export type Randomness = {
   /** Bytes that nobody can predict. */
   readonly bytes: (count: number) => Buffer
   readonly uuid: () => string
+  /** A secret of 128 bits, as text. */
+  readonly key: () => string
 }
 
 export const nodeRandomness: Randomness = {
   fraction: () => Math.random(),
   bytes: (count) => randomBytes(count),
   uuid: () => randomUUID(),
+  key: () => randomBytes(16).toString("base64url"),
 }

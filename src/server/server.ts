@@ -53,6 +53,7 @@ import { openPeerPorts, type PeerPorts, type PeerPortsOptions } from "./parts/pe
 import type { Connections } from "./quorum-port/connections.ts"
 import type { OpenZabHost } from "./replication/zab-host.ts"
 import { type Reconfiguration, reconfigurationOf } from "./members/reconfiguration.ts"
+import { othersCanUseKey, secretsOf } from "./parts/session-secrets.ts"
 import type { ServerError } from "./parts/server-error.ts"
 import { openShortage } from "./extensions/repair/shortage.ts"
 import { readSystem, type Services } from "./system/services.ts"
@@ -102,7 +103,7 @@ const openMemberService = Effect.fnUntraced(function* (
   system: System,
   { inbox, tree, progress, reconfiguration, zabHost }: ServiceParts,
 ) {
-  const { keepConnections, leaderServes } = settings.service.sessions
+  const { keepConnections, leaderServes, secretPasswords } = settings.service.sessions
   const serviceSettings = serviceSettingsOf(settings.service, settings.tickTimeMs, reconfiguration.reconfigure, log, own.id, system)
   const service = yield* openService({
     settings: serviceSettings,
@@ -112,6 +113,7 @@ const openMemberService = Effect.fnUntraced(function* (
       tree,
       progress,
       authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      secrets: secretsOf(secretPasswords, system.randomness, () => othersCanUseKey(inbox.state())),
       audit: yield* openAuditLog(settings.log.audit, log),
       failOver: keepConnections
         ? {

@@ -12,6 +12,7 @@ import { type EndpointError, openEndpoints } from "./parts/endpoints.ts"
 import { DiskError, openFiles } from "./parts/files.ts"
 import type { Log } from "./log/log.ts"
 import { type KerberosError, openAuthentication } from "./parts/logins.ts"
+import { secretsOf } from "./parts/session-secrets.ts"
 import { type StandaloneLog, standaloneLog } from "./parts/standalone-log.ts"
 import { readSystem, type Services } from "./system/services.ts"
 
@@ -55,6 +56,7 @@ export const openStandalone = Effect.fnUntraced(function* ({
     dependencies: {
       tree,
       authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
+      secrets: secretsOf(settings.service.sessions.secretPasswords, system.randomness),
       audit: yield* openAuditLog(settings.log.audit, log),
       propose: transactions.propose,
       forward: () => undefined,

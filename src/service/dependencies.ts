@@ -137,6 +137,18 @@ export type Audit = {
   readonly serverUser: string
 }
 
+/** The means for secret session passwords. */
+export type Secrets = {
+  /** False if this server gives all its clients public passwords (secretSessionPasswords). */
+  readonly isEnabled: boolean
+  /** A random key, in case this server is the first to use one. */
+  readonly newKey: string
+  /** A keyed hash of at least 16 bytes. */
+  readonly hash: (key: string, session: bigint) => Uint8Array
+  /** True if all servers can use a key, and false if one cannot. Undefined while one is unknown. */
+  readonly allCanUse: () => boolean | undefined
+}
+
 /** The surrounding server. */
 export type ServiceDependencies = {
   /** Milliseconds since 1970, for the times in transactions. */
@@ -149,6 +161,8 @@ export type ServiceDependencies = {
   /** Calls `work` in a later turn of the event loop. If it is undefined, each transaction fires all its watches at once. */
   readonly nextTurn?: ((work: () => void) => void) | undefined
   readonly authentication: Authentication
+  /** Without it, all passwords are public, as on Apache's servers. */
+  readonly secrets?: Secrets | undefined
   /** The audit log; undefined if it is disabled. */
   readonly audit?: Audit | undefined
   /**

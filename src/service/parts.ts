@@ -6,7 +6,7 @@
  *        └───────┬─────┴───────┬─────┘
  *            ordering       watching
  *                │             │
- *     registry, connections, output, backlog, statistics, role, time
+ *     passwords, registry, connections, output, backlog, statistics, role, time
  */
 import { advance, unreported } from "../base/progress.ts"
 import type { Sizes } from "../base/sizes.ts"
@@ -24,7 +24,9 @@ import { type Guard, passThrough } from "./guard.ts"
 import { forgetIdentities, type Logins } from "./logins/logins.ts"
 import type { Ordering } from "./ordering/ordering.ts"
 import type { Output } from "./output.ts"
+import type { Passwords } from "./registry/password.ts"
 import { type SessionRegistry, sessionRegistryOf } from "./registry/session-registry.ts"
+import { syncSelf } from "./requests/own-requests.ts"
 import { requestCopies } from "./requests/request-copies.ts"
 import { abandon, type Requests } from "./requests/state.ts"
 import type { Role } from "./role.ts"
@@ -113,9 +115,11 @@ export const partsOf = (
   const registry = sessionRegistryOf(settings, dependencies.wallClockMs, sizes, progress)
   const watching: Watching = { watches, renewals: noRenewals(), settings, sizes, dependencies, output, connections }
   const logins: Logins = { identitiesBytes: 0, settings, dependencies, time, counters, output, connections, watching }
+  const passwords: Passwords = { lastPublicLocal: undefined, dependencies, registry }
   const ordering: Ordering = {
     preparation: preparationOf(dependencies.tree, settings.prepare, counters.quotaErrors, prepareSizes),
     proposed: Zxid.zero,
+    usesKey: undefined,
     memberChanges: new Map(),
     learnerSyncs: [],
     settings,
@@ -125,6 +129,7 @@ export const partsOf = (
     guard,
     counters,
     registry,
+    passwords,
   }
   const requests: Requests = {
     copyRequest: requestCopies(settings.lengthMax, sizes),
@@ -150,6 +155,8 @@ export const partsOf = (
     revalidating: new Map(),
     expiry: noExpiry(),
     pingedAtMs: 0,
+    passwords,
+    sync: (done) => syncSelf(requests, done),
     settings,
     sizes,
     dependencies,

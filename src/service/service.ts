@@ -35,7 +35,7 @@ import { authenticate, authenticateSasl, isAdmitted } from "./logins/logins.ts"
 import { dropLearnerSyncs, syncLearner } from "./ordering/learner-syncs.ts"
 import { containerRemoval, ownerlessRemoval } from "./ordering/node-removal.ts"
 import { orderRequest, parseWrite } from "./ordering/ordering.ts"
-import { orderForLearner, orderNothing } from "./ordering/own-writes.ts"
+import { orderForLearner, orderNothing, reviewKey } from "./ordering/own-writes.ts"
 import { beginReply, send } from "./output.ts"
 import { joinPool, type Parts, partsOf } from "./parts.ts"
 import { costOf, noCost } from "./requests/cost.ts"
@@ -260,6 +260,7 @@ export const serviceOver = (parts: Parts): Service => {
         dependencies.elapsedMs(),
         guard.keepsConnections(),
       )
+      reviewKey(ordering)
     },
     stop: () => {
       role.mode = undefined
@@ -276,6 +277,7 @@ export const serviceOver = (parts: Parts): Service => {
     },
     tick: () => {
       expireSessions(sessions)
+      reviewKey(ordering)
       removeContainers.atTick()
       removeOwnerless()
       limitWatches(watching)

@@ -15,6 +15,7 @@ import { openStandalone, type StandaloneServer } from "../../src/server/standalo
 import { emptySnapshot } from "../../src/protocol/zookeeper/zab/learner.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
+import { passwordOf } from "../../src/service/registry/password.ts"
 import { folder } from "./running.ts"
 
 const closers: (() => Promise<void>)[] = []
@@ -86,6 +87,21 @@ describe("a standalone server", () => {
     // A file with the default mode shows the umask.
     const expected = modeOf("../zoo.cfg") & 0o770
     expect(["version-2/snapshot.0", "version-2/log.1", "backup"].map(modeOf)).toEqual([expected, expected, expected])
+  })
+
+  it("keeps secret session passwords over a restart, and reveals their key in no backup", async () => {
+    const configured = await configure([])
+    const { stop, database } = await start(configured)
+    await using client = await connect(configured.clients)
+    const { id, password } = client.session
+    expect(Buffer.compare(password, passwordOf(id))).not.toBe(0)
+    const backup = await fetch(`${configured.admin}/commands/snapshot`, { headers: { Authorization: "ip" } })
+    const text = await backup.text()
+    expect([text.includes("/zookeeper/quota"), text.includes(database.state().tree.sessionKey?.key ?? "")]).toEqual([true, false])
+    await stop()
+    await start(configured)
+    await client.create("/later")
+    expect(client.session).toMatchObject({ id, password })
   })
 
   it("masks the passwords of a configuration in UTF-16 at the AdminServer", async () => {

@@ -110,6 +110,7 @@ export type AloneOptions = {
   readonly leader?: Pick<ExtendedDependencies, "forward" | "revalidate">
   /** Replaces functions of a leader. */
   readonly leading?: Partial<Pick<ExtendedDependencies, "propose" | "answerSync">>
+  readonly secrets?: ExtendedDependencies["secrets"]
   readonly audit?: ExtendedDependencies["audit"]
   readonly failOver?: ExtendedDependencies["failOver"]
   readonly nextTurn?: ExtendedDependencies["nextTurn"]
@@ -138,6 +139,7 @@ export const alone = ({
   leader = { forward: () => undefined, revalidate: () => undefined },
   applied = () => undefined,
   leading,
+  secrets,
   audit,
   failOver,
   nextTurn,
@@ -163,6 +165,7 @@ export const alone = ({
       ...leader,
       answerSync: () => undefined,
       ...leading,
+      secrets,
       audit,
       failOver,
       nextTurn,

@@ -6,6 +6,7 @@ import { opCode, type Request } from "../../src/request/request.ts"
 import { isProbe, leaseSession, probeSession } from "../../src/service/extensions/leases/probing.ts"
 import { moveXid } from "../../src/service/ordering/ordering.ts"
 import { openAcl } from "../../src/store/tree/acl.ts"
+import { exemptXid } from "../../src/store/tree/session-key.ts"
 import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import type { Txn } from "../../src/store/tree/txn.ts"
 import type { ForwardedRequest } from "../../src/wire/quorum-packet-data.ts"
@@ -650,6 +651,6 @@ describe("a follower that loses its leader", () => {
     }
     local.pass(5000)
     local.client.say(asking(1, exists("/")))
-    expect([xids(local.client), upgrading.sent()]).toEqual([[1], [0, 1, 0, 1]])
+    expect([xids(local.client), upgrading.sent()]).toEqual([[1], [exemptXid, 1, exemptXid, 1]])
   })
 })

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import type { Identity } from "../../src/request/prepare/access.ts"
-import { passwordOf } from "../../src/service/sessions/password.ts"
+import { passwordOf } from "../../src/service/registry/password.ts"
 import { alone, type Talk } from "./alone.ts"
 
 type Frame = { readonly dir: "C>S" | "S>C"; readonly len: number; readonly hex: string; readonly note: string }

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { errorCode } from "../../src/request/error-code.ts"
 import { challengeOf, verifyResponse } from "../../src/platform/digest-md5.ts"
-import { passwordOf } from "../../src/service/sessions/password.ts"
+import { passwordOf } from "../../src/service/registry/password.ts"
 import { emptyTree, setConfiguration, type Tree } from "../../src/store/tree/tree.ts"
 import { type Alone, alone, settings, type Talk } from "./alone.ts"
 

@@ -2,7 +2,7 @@
 import type { Zxid } from "../../src/base/zxid.ts"
 import { type ConnectResponse, readConnectResponse } from "../../src/request/connect.ts"
 import { readReplyHeader, type ReplyHeader } from "../../src/request/reply.ts"
-import { passwordOf } from "../../src/service/sessions/password.ts"
+import { passwordOf } from "../../src/service/registry/password.ts"
 import { handshakeFrame } from "../../src/testing/frames.ts"
 import * as Jute from "../../src/wire/jute.ts"
 import { type Writer, writerOf, writeSized, written } from "../../src/wire/jute-writer.ts"
@@ -17,6 +17,8 @@ export const frame = (write: (writer: Writer) => void): Uint8Array => {
 
 export type Connecting = {
   readonly sessionId?: bigint
+  /** The default is the public password. */
+  readonly passwd?: Uint8Array
   readonly lastZxidSeen?: Zxid
   readonly readOnly?: boolean
   readonly timeOut?: number
@@ -24,7 +26,7 @@ export type Connecting = {
 
 /** A connect request for a new or an existing session. */
 export const connecting = ({ sessionId = 0n, readOnly = false, timeOut = 10_000, ...rest }: Connecting = {}): Uint8Array =>
-  handshakeFrame({ ...rest, timeOut, sessionId, readOnly, ...(sessionId !== 0n && { passwd: passwordOf(sessionId) }) })
+  handshakeFrame({ timeOut, sessionId, readOnly, ...(sessionId !== 0n && { passwd: passwordOf(sessionId) }), ...rest })
 
 export { requestFrame as asking } from "../../src/testing/frames.ts"
 

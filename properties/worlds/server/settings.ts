@@ -22,6 +22,7 @@ export const usualChoices: Choices = {
 /** The settings that runs do not draw, by the reason. */
 export const leftOut: Readonly<Record<string, RegExp>> = {
   "a field of the scenario": /^earlyCommit$/,
+  "it only prepares a return to other versions, which no simulated server runs": /^secretSessionPasswords$/,
   "the campaign decides it": /^(?:tickTime|localSessions\w+|.*\.superDigest)$/,
   "the simulation writes the members into zoo.cfg itself, and knows the addresses of their ports":
     /^(?:dynamicConfigFile|version|clientPort|clientPortAddress)$/,

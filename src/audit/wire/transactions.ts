@@ -39,7 +39,10 @@ const withErrors = (payload: Uint8Array): Uint8Array => {
 const isSame = (one: Uint8Array, other: Uint8Array): boolean => {
   if (one.length === other.length) return Buffer.compare(one, other) === 0
   const [short, long] = one.length < other.length ? [one, other] : [other, one]
-  return long.length - short.length === digestBytes && Buffer.compare(short, long.subarray(0, short.length)) === 0
+  const layout = emptyLayout()
+  // Apache's servers also drop the bytes after the digest, where zoocheck has the session key.
+  const end = locate(readerOf(long), layout) && layout.hasDigest ? layout.restFrom : long.length
+  return [end, end - digestBytes].includes(short.length) && Buffer.compare(short, long.subarray(0, short.length)) === 0
 }
 
 const isEqual = (one: Uint8Array, other: Uint8Array): boolean => isSame(one, other) || isSame(withErrors(one), withErrors(other))

@@ -4,6 +4,7 @@ import { type Sizes, usualSizes } from "../../base/sizes.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import { errorCode } from "../error-code.ts"
 import type { WriteRequest } from "../request.ts"
+import { writeTxnKey } from "../../store/tree/session-key.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion, txnType } from "../../store/tree/txn.ts"
 import { writeHalves, writeInt, writeLong, writerOf } from "../../wire/jute-writer.ts"
@@ -23,6 +24,8 @@ export type SubmittedRequest = {
    */
   readonly request: WriteRequest | { readonly _tag: "refused"; readonly err: number }
   readonly identities: readonly Identity[]
+  /** The key of the session passwords, which follows the digest. Null ends its use. */
+  readonly sessionKey?: string | null | undefined
 }
 
 /** Creates the transactions of one leader from requests, the tree and the outstanding changes. */
@@ -148,7 +151,10 @@ export const preparationOf = (
         writeInt(draft.writer, txnType[request._tag])
         const err = writeRecord(draft, request)
         if (err !== errorCode.ok) refuse(draft, err)
-        else if (settings.digestEnabled) writeDigest(draft)
+        else if (settings.digestEnabled) {
+          writeDigest(draft)
+          if (submitted.sessionKey !== undefined) writeTxnKey(draft.writer, submitted.sessionKey)
+        }
       }
       advance(now.progress, itemsFor(draft.writer.at - draft.from))
       return transactionIn(draft)

@@ -131,7 +131,8 @@ export const backupsOf = (
       const source = tree()
       const zxid = lastZxid(source)
       const digest = { zxid, version: digestVersion, value: digestOf(source) }
-      const snapshot = database.snapshot()
+      // The key would let the receiver take over all sessions.
+      const snapshot = database.snapshot(undefined, false)
       const parts = backupParts(snapshot, digest)
       const file: BackupFile = {
         next: () => {

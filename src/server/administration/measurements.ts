@@ -95,6 +95,7 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
     ephemerals_count: ephemerals,
     approximate_data_size: dataBytes,
     global_sessions: service.sessions().size,
+    public_password_sessions: status.replica().tree.sessionKey?.exempt?.size ?? service.sessions().size,
     disk_wait_ms: status.disk.longestMs(),
     under_repair: Number(isUnderRepair(status.ensemble?.state().repair)),
     wrong_digest: Number(stats.wrongDigestSince !== undefined),

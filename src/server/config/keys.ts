@@ -83,7 +83,7 @@ const fileKeys = [
 ] as const
 
 /** The keys that only zoocheck has. */
-const ownKeys = ["autoRepair", "earlyCommit", "keepConnections", "memoryLimitMb", "scrub.intervalMs"] as const
+const ownKeys = ["autoRepair", "earlyCommit", "keepConnections", "memoryLimitMb", "scrub.intervalMs", "secretSessionPasswords"] as const
 
 /** The keys that can also be set with the Java property `zookeeper.KEY`. */
 const propertyKeys = [

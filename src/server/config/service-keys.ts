@@ -141,6 +141,7 @@ const readSessions = (reading: SettingsReader, defaults: SessionSettings): Sessi
     leaderServes: !get("leaderServes", wordOr("no", "yes"), !defaults.leaderServes),
     keepConnections: get("keepConnections", boolean, defaults.keepConnections),
     earlyCommit: get("earlyCommit", boolean, defaults.earlyCommit),
+    secretPasswords: get("secretSessionPasswords", boolean, defaults.secretPasswords),
   }
 }
 

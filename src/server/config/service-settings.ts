@@ -114,6 +114,8 @@ export type SessionSettings = {
   readonly keepConnections: boolean
   /** True if a leader lets its followers commit early. It also needs `keepConnections`. */
   readonly earlyCommit: boolean
+  /** False if this server issues only the session passwords that Apache's servers accept. */
+  readonly secretPasswords: boolean
 }
 
 export type RequestSettings = {
@@ -234,6 +236,7 @@ export const defaultServiceSettings = (tickTimeMs: number): ServiceSettings => (
     leaderServes: true,
     keepConnections: true,
     earlyCommit: true,
+    secretPasswords: true,
   },
   requests: {
     outstandingMax: 1000,

@@ -138,9 +138,9 @@ export type Database = {
   readonly waitingBytes: () => number
   /**
    * Begins a snapshot of the current tree. The caller reads it in parts, while the server continues to apply transactions. The last part
-   * ends with the bytes of `ending`.
+   * ends with the bytes of `ending`. Without `hasKey`, it omits the key of the session passwords.
    */
-  readonly snapshot: (ending?: Uint8Array) => FrozenSnapshot
+  readonly snapshot: (ending?: Uint8Array, hasKey?: boolean) => FrozenSnapshot
   /** Begins a periodic snapshot now, unless one is being written, or a repair has not begun yet. All transactions in the tree must be committed. */
   readonly takeSnapshot: () => void
   /**
@@ -246,7 +246,7 @@ export const openDatabase = async ({ waits = fileWaits(), ...options }: Database
     takeSnapshot: () => {
       if (!repair.isUntouched()) void snapshots.beginNow()
     },
-    snapshot: (ending) => freeze(tree(), snapshotPartBytes, ending),
+    snapshot: (ending, hasKey) => freeze(tree(), snapshotPartBytes, ending, hasKey),
     truncationProblem: queue.truncationProblem,
     lastTxnUpTo: (zxid) => files.readFiles((names) => lastTxnUpTo(names, zxid)).catch(ignoreUnreadable),
     missingTxns: (learner, wantsTxns = false) =>

@@ -48,6 +48,7 @@ export const gauges = {
   failure_tolerance: "Further voters that may fail before the ensemble of this leader loses its quorum. ZooKeeper has no such metric.",
   early_commit_active: "1 while this leader lets its followers commit early; otherwise 0. ZooKeeper has no such metric.",
   early_commit_blocking_server: "The ID of a learner that prevents early commits. ZooKeeper has no such metric.",
+  public_password_sessions: "Sessions of the ensemble whose password follows from their ID. ZooKeeper has no such metric.",
   under_repair: "1 while this server may have lost files, and counts for no quorum; otherwise 0. ZooKeeper has no such metric.",
   wrong_digest: "1 while this server reports a wrong digest; otherwise 0. ZooKeeper has no such metric.",
 } as const

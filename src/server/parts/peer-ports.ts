@@ -144,7 +144,10 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
     members: reconfiguration.servers(),
     reportedAddress: (id) => (inbox.hasStarted() ? reportedAddress(state(), id) : undefined),
     origins: {
-      own: () => originOf(viewOf(state()), database.hasAlwaysBeenEmpty()),
+      own: () => ({
+        ...originOf(viewOf(state()), database.hasAlwaysBeenEmpty()),
+        hasSecretPasswords: settings.service.sessions.secretPasswords,
+      }),
       isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
     },
     onNotification: (from, notification, origin) =>

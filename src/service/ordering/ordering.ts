@@ -10,11 +10,13 @@ import type { Preparation } from "../../request/prepare/prepare.ts"
 import { isStep } from "../../request/prepare/reconfiguring.ts"
 import { readRequest } from "../../request/reading.ts"
 import { opCode, type WriteRequest } from "../../request/request.ts"
+import { exemptXid, isKeyInUse } from "../../store/tree/session-key.ts"
 import { txnType } from "../../store/tree/txn.ts"
 import type { Layout } from "../../store/tree/txn-layout.ts"
 import * as Jute from "../../wire/jute.ts"
 import type { ServiceDependencies, Settings } from "../dependencies.ts"
 import type { Guard } from "../guard.ts"
+import { isPublicLocal, type Passwords } from "../registry/password.ts"
 import type { Owner, SessionRegistry } from "../registry/session-registry.ts"
 import { ordersTransactions, type Role } from "../role.ts"
 import type { Counters } from "../statistics/counters.ts"
@@ -26,6 +28,8 @@ export type Ordering = {
    * there is none.
    */
   proposed: Zxid
+  /** True if the session key is in use after that transaction; undefined if no proposal has said so. */
+  usesKey: boolean | undefined
   /** Unfinished reconfig requests, by session, on the server that orders transactions. */
   readonly memberChanges: Map<bigint, MemberChange>
   /** Syncs of learners, in order. Each waits for a confirmation, and for the commit of `after`. */
@@ -38,6 +42,7 @@ export type Ordering = {
   readonly guard: Guard
   readonly counters: Counters
   readonly registry: SessionRegistry
+  readonly passwords: Readonly<Passwords>
 }
 
 /** A parsed request; undefined for an operation that is not a write. */
@@ -54,6 +59,8 @@ type SubmittedWrite = {
   readonly owner: Owner | "server"
   readonly identities: readonly Identity[]
   readonly request: ParsedRequest
+  /** True if the transaction begins or ends the use of the session key. */
+  readonly switchesKey?: boolean
 }
 
 /**
@@ -125,6 +132,23 @@ const checkedRequest = (ordering: Ordering, write: SubmittedWrite): WriteRequest
     : request
 }
 
+/** True if the session key is in use after the last proposal. */
+export const usesKey = (ordering: Ordering): boolean => ordering.usesKey ?? isKeyInUse(ordering.dependencies.tree())
+
+/** The session key for the next proposal, or null. A member that is down changes nothing. */
+export const nextKey = (ordering: Ordering): string | null => {
+  const { secrets, tree } = ordering.dependencies
+  if (secrets === undefined || !(secrets.allCanUse() ?? usesKey(ordering))) return null
+  return tree().sessionKey?.key ?? secrets.newKey
+}
+
+/** Decides the key in a transaction. A createSession ends its use without any addition. */
+const proposeKey = (ordering: Ordering, { switchesKey }: SubmittedWrite): string | null | undefined => {
+  const key = nextKey(ordering)
+  ordering.usesKey = key !== null
+  return switchesKey === true ? key : (key ?? undefined)
+}
+
 /**
  * Creates the serialized transaction of a request. For a refused request, this is a transaction of
  * type error with the error code.
@@ -141,7 +165,13 @@ const transactionOf = (
   // Register the session now, because its next request may be proposed before this transaction is
   // applied. This happens when a local session becomes global to create an ephemeral node.
   if (request._tag === "createSession") registry.add(write.session, request.timeOut, dependencies.elapsedMs())
-  const bytes = preparation.prepare({ ...write, request }, zxid, dependencies.wallClockMs())
+  const { session, cxid, identities, switchesKey } = write
+  const sessionKey = request._tag === "createSession" || switchesKey === true ? proposeKey(ordering, write) : undefined
+  const bytes = preparation.prepare(
+    { session, cxid, identities, request, sessionKey },
+    zxid,
+    dependencies.wallClockMs(),
+  )
   const { length } = bytes
   counters.lastProposalBytes = length
   counters.maxProposalBytes = Math.max(counters.maxProposalBytes, length)
@@ -229,23 +259,25 @@ export const orderRequest = (ordering: Ordering, write: SubmittedWrite): void =>
 
 /** Requests the createSession transaction of a global session. */
 export const requestSession = (ordering: Ordering, session: bigint, timeoutMs: number): void => {
+  const cxid = isPublicLocal(ordering.passwords, session) ? exemptXid : 0
   if (ordersTransactions(ordering.role))
     return orderRequest(ordering, {
       session,
-      cxid: 0,
+      cxid,
       owner: ordering.settings.serverId,
       identities: [],
       request: { _tag: "createSession", timeOut: timeoutMs },
     })
   const request = new Uint8Array(4)
   new DataView(request.buffer).setInt32(0, timeoutMs)
-  ordering.dependencies.forward({ sessionId: session, cxid: 0, opcode: opCode.createSession, request, authinfo: null })
+  ordering.dependencies.forward({ sessionId: session, cxid, opcode: opCode.createSession, request, authinfo: null })
 }
 
 /** Forgets the proposals of a role that ends. */
 export const endOrdering = (ordering: Ordering): void => {
   ordering.learnerSyncs.length = 0
   ordering.proposed = zero
+  ordering.usesKey = undefined
   ordering.memberChanges.clear()
   ordering.preparation.forget()
 }

@@ -3,7 +3,7 @@ import { equal, type Zxid } from "../../base/zxid.ts"
 import { readRestoring } from "../../request/restoring.ts"
 import type * as Jute from "../../wire/jute.ts"
 import { ordersTransactions } from "../role.ts"
-import { type Ordering, orderRequest } from "./ordering.ts"
+import { nextKey, type Ordering, orderRequest, usesKey } from "./ordering.ts"
 
 /** The session of these requests. */
 export const noSession = 0n
@@ -15,10 +15,20 @@ const never: Zxid = { epoch: 0x7fff_ffff, counter: 0xffff_ffff }
 export const serverIdentity = { scheme: "super", id: "" } as const
 
 /** Lets a leader propose an empty multi. Its xid is not that of a restore, which may be running. */
-export const orderNothing = (ordering: Ordering): void => {
+export const orderNothing = (ordering: Ordering, switchesKey = false): void => {
   const request = { _tag: "multi", operations: [] } as const
   if (ordersTransactions(ordering.role))
-    orderRequest(ordering, { session: noSession, cxid: -1, owner: "server", identities: [], request })
+    orderRequest(ordering, { session: noSession, cxid: -1, owner: "server", identities: [], request, switchesKey })
+}
+
+/**
+ * Lets a leader begin or end the use of the session key, if that cannot wait for the next
+ * createSession. Clients that reconnect need the end, and local sessions need the beginning.
+ */
+export const reviewKey = (ordering: Ordering): void => {
+  if (!ordersTransactions(ordering.role)) return
+  const isWanted = nextKey(ordering) !== null
+  if (isWanted !== usesKey(ordering) && (!isWanted || ordering.settings.localSessions)) orderNothing(ordering, true)
 }
 
 /** Orders a request that a learner needs to restore a backup. */

@@ -14,12 +14,13 @@ import { awaitsCommit, type Connection } from "../connection.ts"
 import { closeConnection, continueReading } from "../connections.ts"
 import type { MoveAnswer } from "../guard.ts"
 import { requestSession } from "../ordering/ordering.ts"
+import { reviewKey } from "../ordering/own-writes.ts"
 import { beginFrame, send } from "../output.ts"
+import { isPassword, issuePassword } from "../registry/password.ts"
 import { isReserved } from "../registry/session-id.ts"
 import type { Owner } from "../registry/session-registry.ts"
 import { ordersTransactions } from "../role.ts"
 import { heard } from "./expiring.ts"
-import { isPassword, passwordOf } from "./password.ts"
 import type { Sessions } from "./state.ts"
 
 const noPassword = new Uint8Array(16)
@@ -46,7 +47,7 @@ const openSession = (sessions: Sessions, connection: Connection): void => {
   if (!connection.isLocal)
     connection.transport.opened?.({ sessionId: session, timeoutMs: stats.timeoutMs }, connection.after)
   heard(sessions, connection)
-  respond(sessions, connection, session, stats.timeoutMs, passwordOf(session))
+  respond(sessions, connection, session, stats.timeoutMs, issuePassword(sessions.passwords, session))
   continueReading(sessions.connections, connection)
 }
 
@@ -108,6 +109,8 @@ export const takeOverSession = (
   answer: MoveAnswer,
 ): void => {
   const { registry, dependencies, guard } = sessions
+  // The client may get a public password now, which all servers must then accept.
+  reviewKey(sessions.ordering)
   const { proposed } = sessions.ordering
   const hasMoved = registry.tracker().owner(sessionId) !== owner
   const isValid =
@@ -127,14 +130,11 @@ export const sessionMoved = (sessions: Sessions, connection: Connection): void =
   if (awaitsCommit(connection)) closeConnection(sessions.connections, connection, "session_moved")
 }
 
-const resumeSession = (sessions: Sessions, connection: Connection, { sessionId, passwd }: ConnectRequest): void => {
+const resumeSession = (sessions: Sessions, connection: Connection, sessionId: bigint): void => {
   const { registry, dependencies } = sessions
-  sessions.counters.resumeRequests += 1
-  // Close the session's former connection, before the password check as in ZooKeeper. The client
-  // may have lost the former connection, although it is still open on this server.
+  // The client may have lost the former connection, although it is still open on this server.
   const former = sessions.connections.bySession.get(sessionId)
   if (former !== undefined) closeConnection(sessions.connections, former, "client_reconnect")
-  if (!isPassword(sessionId, passwd)) return refuseSession(sessions, connection, "wrong_password")
   const why = clientRefusal(sessions.settings.prepare.pool, "return")
   if (why !== undefined) return closeConnection(sessions.connections, connection, "no_memory_for_session", why)
   if (isReserved(sessionId)) return refuseSession(sessions, connection, "session_expired")
@@ -160,6 +160,24 @@ const resumeSession = (sessions: Sessions, connection: Connection, { sessionId, 
     dependencies.revalidate({ sessionId, timeoutMs })
   }
   sessions.guard.doubt(connection)
+}
+
+/**
+ * Resumes a session if the password is right. Until then nothing touches the session, whereas
+ * ZooKeeper first closes its connection. A refusal ends the session for its client, so it needs a
+ * current tree: another server may already use a key that this one lacks.
+ */
+const checkPassword = (sessions: Sessions, connection: Connection, request: ConnectRequest, isSynced = false): void => {
+  const { sessionId, passwd } = request
+  if (isPassword(sessions.passwords, sessionId, passwd)) return resumeSession(sessions, connection, sessionId)
+  if (sessions.registry.isLocal(sessionId) || (isSynced && sessions.dependencies.tree().sessions.has(sessionId)))
+    return refuseSession(sessions, connection, "wrong_password")
+  if (isSynced) return refuseSession(sessions, connection, "session_expired")
+  if (sessions.role.mode === "read-only")
+    return closeConnection(sessions.connections, connection, "global_session_in_read_only_mode")
+  sessions.sync((isDone) => {
+    if (isDone && connection.phase === "connecting") checkPassword(sessions, connection, request, true)
+  })
 }
 
 const finishMove = (sessions: Sessions, connection: Connection, isValid: boolean, proposed: Zxid): void => {
@@ -195,7 +213,10 @@ export const beginSession = (sessions: Sessions, connection: Connection): void =
   if (isClientAhead(sessions, request)) {
     if (!sessions.guard.delaysSession(connection, request.lastZxidSeen)) refuseAhead(sessions, connection, request)
   } else if (request.sessionId === 0n) startSession(sessions, connection)
-  else resumeSession(sessions, connection, request)
+  else {
+    sessions.counters.resumeRequests += 1
+    checkPassword(sessions, connection, request)
+  }
 }
 
 /** Handles the first frame of a connection. (Spec: Begin, Connect and LearnEnd in module Sessions.) */

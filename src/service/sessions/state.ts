@@ -6,6 +6,7 @@ import type { ServiceDependencies, Settings } from "../dependencies.ts"
 import type { Guard } from "../guard.ts"
 import type { Ordering } from "../ordering/ordering.ts"
 import type { Output } from "../output.ts"
+import type { Passwords } from "../registry/password.ts"
 import type { SessionRegistry } from "../registry/session-registry.ts"
 import type { Role } from "../role.ts"
 import type { Counters } from "../statistics/counters.ts"
@@ -22,6 +23,9 @@ export type Sessions = {
   expiry: Expiry
   /** On a learner: the time of the leader's last PING, or of the role's beginning. */
   pingedAtMs: number
+  readonly passwords: Passwords
+  /** Calls `done` when the tree has all earlier commits, or with false when the role ends. */
+  readonly sync: (done: (isSynced: boolean) => void) => void
 
   readonly settings: Settings
   readonly sizes: Sizes["service"]

@@ -30,6 +30,7 @@ import { containerHigh, type Kind, kind, setKind, ttlOwnerHigh } from "./owner.t
 import { countChanged, countCreated, countDeleted, countQuotas } from "./quota.ts"
 import { parsedAclAt, pathText, writeStatAt } from "./reading.ts"
 import * as Row from "./row.ts"
+import { exemptXid, readTxnKey, useKey } from "./session-key.ts"
 import { addNode, beforeChange, moveBlock, parentEnd, putData, removeNode, rowAt, type Tree, updateDigest } from "./tree.ts"
 import { digestVersion, txnType } from "./txn.ts"
 import { type Body, emptyBody, emptyLayout, type Layout, locate, locateSub } from "./txn-layout.ts"
@@ -427,6 +428,7 @@ const closeSession = (tree: Tree, reader: Jute.Reader, applied: Applied): number
   const session = sessionOf(applied.txn)
   tree.sessions.delete(session)
   tree.shared.delete(session)
+  tree.sessionKey?.exempt?.delete(session)
   const { at, end } = reader
   if (listCount > 0) Jute.rewind(reader, listFrom, end)
   for (let index = 0; index < listCount; index += 1) {
@@ -489,6 +491,14 @@ const applyMulti = (tree: Tree, reader: Jute.Reader, applied: Applied): number =
   return first
 }
 
+/** Applies the session key at the end of a transaction. A session without one shows that the leader uses no key, as with Apache's. */
+const applyKey = (tree: Tree, { bytes, end }: Jute.Reader, txn: Layout): void => {
+  const key = readTxnKey(Jute.readerOf(bytes, txn.restFrom, end))
+  const isNewSession = txn.body.type === txnType.createSession
+  if (isNewSession || key !== undefined) useKey(tree, key ?? null)
+  if (isNewSession && txn.cxid === exemptXid) tree.sessionKey?.exempt?.add(sessionOf(txn))
+}
+
 const hasDigest = (tree: Tree, high: number, low: number): boolean => tree.digestHigh === high && tree.digestLow === low >>> 0
 
 const ownVerdict = (tree: Tree, layout: Layout): DigestVerdict => {
@@ -540,6 +550,7 @@ export const apply = (tree: Tree, reader: Jute.Reader, applied = emptyApplied())
   applied.bytes = reader.bytes
   if (tree.frozen.size > 0) for (const { begins } of tree.frozen) begins?.(zxidOf(txn))
   const { usedBytes } = tree.heap
+  if (txn.restFrom < reader.end || txn.body.type === txnType.createSession) applyKey(tree, reader, txn)
   applied.error = applyBody(tree, reader, txn.body, applied)
   if (needsCompaction(tree.heap)) compactChunks(tree, Math.abs(tree.heap.usedBytes - usedBytes))
   const { zxidHigh, zxidLow } = txn

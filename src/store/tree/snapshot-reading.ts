@@ -11,6 +11,7 @@ import { find } from "./node-table.ts"
 import { kind, kindOf, sessionAt, setKind } from "./owner.ts"
 import { countQuotas } from "./quota.ts"
 import * as Row from "./row.ts"
+import { keyListId, readKeyList } from "./session-key.ts"
 import { addNode, bareTree, parentEnd, putData, type Tree, updateDigest } from "./tree.ts"
 
 /** Reads the sessions, 12 bytes each. If some of these bytes are not loaded yet, reading the count fails, so the tree does not change. */
@@ -42,6 +43,7 @@ const readList = (reader: Jute.Reader, tree: Tree): void => {
   const from = reader.at
   skipAcl(reader)
   if (reader.failure !== null) return
+  if (id === keyListId) tree.sessionKey = readKeyList(Jute.readerOf(reader.bytes, from, reader.at), tree)
   if (!restore(tree.acls, id, reader.bytes.slice(from, reader.at))) Jute.fail(reader, begin, "acl", `duplicate access control list ${id}`)
 }
 

@@ -9,6 +9,7 @@ import { bytesAt, idAt, indexesOf } from "./acl-cache.ts"
 import { lastZxid } from "./apply.ts"
 import { type Numbering, presentRow } from "./node-table.ts"
 import * as Row from "./row.ts"
+import { keyListId, type SessionKey, writeKeyList } from "./session-key.ts"
 import { dataView, pathView, type Tree } from "./tree.ts"
 
 /** A snapshot that is being written. */
@@ -25,8 +26,8 @@ export type Snapshot = {
 /** The approximate size of a part, in bytes. */
 const chunkBytesDefault = 65_536
 
-/** Writes sessions and access control lists. (Spec: CopySessions in module Recovery.) */
-const writeHead = (writer: Write.Writer, tree: Tree): void => {
+/** Writes sessions, their key, and access control lists. (Spec: CopySessions in module Recovery.) */
+const writeHead = (writer: Write.Writer, tree: Tree, key: SessionKey | undefined): void => {
   Write.writeInt(writer, tree.sessions.size)
   for (const [id, timeout] of tree.sessions) {
     Write.writeLong(writer, id)
@@ -34,7 +35,11 @@ const writeHead = (writer: Write.Writer, tree: Tree): void => {
     advance(tree.progress)
   }
   const lists = indexesOf(tree.acls)
-  Write.writeInt(writer, lists.length)
+  Write.writeInt(writer, lists.length + Number(key !== undefined))
+  if (key !== undefined) {
+    Write.writeLong(writer, BigInt(keyListId))
+    writeKeyList(writer, key)
+  }
   for (const index of lists) {
     Write.writeLong(writer, BigInt(idAt(tree.acls, index)))
     Write.writeBytes(writer, bytesAt(tree.acls, index))
@@ -124,7 +129,7 @@ function* chunksOf(tree: Tree, writer: Write.Writer, chunkBytes: number): Genera
  */
 export const beginSnapshot = (tree: Tree, chunkBytes = chunkBytesDefault): Snapshot => {
   const writer = Write.writerOf()
-  writeHead(writer, tree)
+  writeHead(writer, tree, tree.sessionKey)
   return { zxid: lastZxid(tree), chunks: chunksOf(tree, writer, chunkBytes) }
 }
 
@@ -166,12 +171,12 @@ export class CopiesOverflow extends Error {}
 
 /**
  * Begins a consistent snapshot, which is written in parts of about `partBytes` bytes while transactions are applied. `ending` follows the
- * tree in the last part.
+ * tree in the last part. Without `hasKey`, it omits the key of the session passwords.
  *
  * Before a transaction changes or deletes a node, the node's old state is written into the snapshot. So additional memory is needed only
  * for these nodes, not for a copy of the whole tree.
  */
-export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new Uint8Array(0)): FrozenSnapshot => {
+export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new Uint8Array(0), hasKey = true): FrozenSnapshot => {
   const writer = Write.writerOf(partBytes + 1024)
   /** The nodes that are already written, and those that were created after the snapshot began. */
   const done = new RowSet(tree.table.used / Row.width)
@@ -243,7 +248,7 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
     return { done: false, value: takePart() }
   }
 
-  writeHead(writer, tree)
+  writeHead(writer, tree, hasKey ? tree.sessionKey : undefined)
   tree.frozen.add(hook)
   const snapshot: FrozenSnapshot = { zxid: lastZxid(tree), next, return: end, [Symbol.iterator]: () => snapshot }
   return snapshot

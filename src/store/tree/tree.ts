@@ -20,6 +20,7 @@ import { crcBegin, crcEnd, crcOfBytes, crcOfInts } from "./crc32.ts"
 import { allocateRow, emptyTable, enter, find, freeRow, type NodeTable, remove } from "./node-table.ts"
 import { noOwnedRows, type OwnedRows, removeFromIndex } from "./owner.ts"
 import * as Row from "./row.ts"
+import type { SessionKey } from "./session-key.ts"
 
 /**
  * The digest that a snapshot contains, and the transaction after which the tree must have it. Until then, the tree can contain some
@@ -65,6 +66,8 @@ export type Tree = OwnedRows & {
   root: number
   /** Negotiated timeouts in ms, by session. */
   readonly sessions: Map<bigint, number>
+  /** Undefined until a leader has used one. */
+  sessionKey: SessionKey | undefined
   /**
    * Sessions whose id was allocated twice. Two clients share each of these sessions. In earlier versions of zoocheck, some servers
    * allocated the ids 1, 2 and so on again after each start. Snapshots do not contain this set.
@@ -300,6 +303,7 @@ export const bareTree = (sizes = usualSizes.tree): Tree => ({
   acls: Acl.emptyAclCache(sizes),
   root: Row.none,
   sessions: new Map(),
+  sessionKey: undefined,
   shared: new Set(),
   hasSmallSessions: false,
   ...noOwnedRows(),

@@ -55,7 +55,7 @@ export type Layout = {
   digestHigh: number
   digestLow: number
   hasDigest: boolean
-  /** The beginning of trailing bytes, which ZooKeeper ignores. */
+  /** The beginning of trailing bytes, which ZooKeeper ignores. They can contain the session key. */
   restFrom: number
 }
 
@@ -320,9 +320,8 @@ export const locate = (reader: Jute.Reader, layout: Layout): boolean => {
   return true
 }
 
-/** The encoded transaction without the digest at its end. */
+/** The encoded transaction without its digest, and without the bytes after it, which would pass for a digest. */
 export const withoutDigest = (bytes: Uint8Array): Uint8Array => {
   const layout = emptyLayout()
-  const endsWithDigest = locate(Jute.readerOf(bytes), layout) && layout.hasDigest && layout.restFrom === bytes.length
-  return endsWithDigest ? bytes.subarray(0, -digestBytes) : bytes
+  return locate(Jute.readerOf(bytes), layout) && layout.hasDigest ? bytes.subarray(0, layout.restFrom - digestBytes) : bytes
 }

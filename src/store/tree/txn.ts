@@ -84,7 +84,7 @@ export type TxnRecord = {
   readonly txn: Txn
   /** Null for errors, and where digests are disabled. */
   readonly digest: TxnDigest | null
-  /** Trailing bytes, which ZooKeeper ignores; usually none. */
+  /** Trailing bytes, which ZooKeeper ignores. They can contain the session key, so they must not be printed. */
   readonly rest: Uint8Array
 }
 

@@ -99,6 +99,7 @@ describe("the settings of the service", () => {
       leaderServes: false,
       keepConnections: false,
       earlyCommit: false,
+      secretPasswords: true,
     })
     expect(requests).toEqual({
       outstandingMax: 10,

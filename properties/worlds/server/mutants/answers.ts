@@ -26,8 +26,8 @@ service/sessions/connecting.ts
 +  connection.greeting = { ...request, sessionId: 0n }`,
   AnyPassword: deviation("sessions/password", "a session can be resumed with any password")`
 service/sessions/connecting.ts
--!isPassword(sessionId, passwd)
-+false`,
+-isPassword(sessions.passwords, sessionId, passwd)
++true`,
   FormerConnectionServed: deviation("sessions/move", "the former connection of a session is still served")`
 service/sessions/connecting.ts
 -  if (former !== undefined) closeConnection(sessions.connections, former, "client_reconnect")

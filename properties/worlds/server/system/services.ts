@@ -20,6 +20,7 @@ const noNames = (): Promise<never> => Promise.reject(new Error("simulated hosts 
 export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): System => {
   const { world, files, sockets, tls, timers } = scene
   const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = timers as unknown as Clock
+  let keys = 0
   return {
     files: {
       fs: files.sync,
@@ -54,7 +55,13 @@ export const simulatedSystem = (scene: Scene, sizes: ServerSizes, gss?: Gss): Sy
       setImmediate,
       clearImmediate,
     },
-    randomness: { fraction: () => world.random.fraction(), bytes: scene.randomBytes, uuid: scene.randomUUID },
+    randomness: {
+      fraction: () => world.random.fraction(),
+      bytes: scene.randomBytes,
+      uuid: scene.randomUUID,
+      // Keys only have to differ, so they take nothing from the random stream that selects the run.
+      key: () => `key-${(keys += 1)}`.padEnd(22, "-"),
+    },
     machine: {
       hostName: () => world.current()?.machine.host ?? "",
       userName: () => "root",
