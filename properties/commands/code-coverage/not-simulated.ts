@@ -3,6 +3,7 @@
  * others.
  */
 const systemLibrary = "belongs to the system's GSS-API, which the simulation replaces; test/kerberos uses it with a real KDC"
+const atStart = "handles unknown keys and Java properties once at the start, where no fault has an effect"
 const ofNode = "has the service of Node.js, which the layer of the simulation replaces"
 
 /** The reasons, by module. */
@@ -27,7 +28,9 @@ export const notSimulated: Readonly<Record<string, string>> = {
   "src/server/client-port/secure-buffers.ts":
     "slices writes only beside 64 other clients with TLS and large answers; its test has real sockets",
   "src/server/config/client-address.ts": "belongs to commands such as status, and not to the server process",
-  "src/server/config/keys.ts": "handles unknown keys and Java properties once at the start, where no fault has an effect",
+  "src/server/config/java-security.ts": atStart,
+  "src/server/config/key-checks.ts": atStart,
+  "src/server/config/keys.ts": atStart,
   "src/server/quorum-port/settings.ts": "most of its functions are default limits for the audit; a server takes them from its budget",
   "src/platform/kerberos/load.ts": "only imports a module, which the simulation has loaded before a run",
   "src/platform/kerberos/system/binding.ts": systemLibrary,

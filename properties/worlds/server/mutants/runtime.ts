@@ -240,8 +240,8 @@ server/parts/standalone-log.ts
 +const { length } = waiting`,
   CallsWithFormerKeys: mutant("a server uses renewed keys and authorities only for the connections that it accepts")`
 server/peer-security/peer-security.ts
--Object.assign(client, clientOptions(renewed))
-+Object.assign({}, client, clientOptions(renewed))`,
+-client = clientOptions(renewed)
++void renewed`,
   AcceptsWithFormerKeys: mutant("only the first port uses renewed keys and authorities")`
 server/tls/renewal.ts
 -      listeners.push(listener)
