@@ -88,7 +88,7 @@ const setQuota = async (call: Call): Promise<void> => {
   if (before === undefined) await unless(NodeExists, client.create(limitsPath(path), formatLimits(limits), { parents: true, signal }))
   else await client.setData(limitsPath(path), formatLimits(limits), { signal })
   // An earlier command that was interrupted may have created the node for the limits, but not the node for the statistics.
-  await unless(NodeExists, client.create(`${top}${path}/${statsName}`, "count=0,bytes=0", { signal }))
+  await unless(NodeExists, client.create(`${top}${path}/${statsName}`, "count=0,bytes=0", { inheritAcl: true, signal }))
   await warnIfExceeded(call, path, limits)
 }
 

@@ -184,6 +184,14 @@ describe("the shell", () => {
     expect(await run("ls -R /zookeeper/quota")).toEqual([0, "/zookeeper/quota", ""])
   })
 
+  it("protects both nodes of a quota like /zookeeper/quota", async () => {
+    const { run } = shell()
+    for (const line of ["addauth digest bob:secret", "setAcl /zookeeper/quota auth::cdrwa", "create /q", "setquota -n 5 /q"])
+      await run(line)
+    for (const name of ["limits", "stats"])
+      expect((await run(`getAcl /zookeeper/quota/q/zookeeper_${name}`))[1]).toBe("'digest,'bob:secret\n: cdrwa")
+  })
+
   it("deletes a quota whose creation was interrupted", async () => {
     const { run } = shell()
     await run("create /q")
