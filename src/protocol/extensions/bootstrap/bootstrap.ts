@@ -135,7 +135,7 @@ export const awaitedFounders = (view: ViewOf<Own, "mayBeNew">): readonly ServerI
   const { election } = view.state
   const missing =
     election.state === "LOOKING" ? missingFounders(view, uncheckedLeader(view.state) ?? election.vote) : []
-  return missing.length > 0 && isQuorumOf(election.settings.ensemble, (id) => !missing.includes(id)) ? missing : []
+  return isQuorumOf(election.settings.ensemble, (id) => !missing.includes(id)) ? missing : []
 }
 
 /**

@@ -64,10 +64,9 @@ export const canEndLastEpoch = (view: View): boolean =>
   lastListsOf(view.state).every((list) =>
     meetsEveryQuorum(list, (id) => {
       const report = view.reportOf(id)
-      if (report === undefined || !isPresent(view, id)) return isPresent(view, id)
-      return (
-        report.state === "LOOKING" && report.omitsReceiver !== true && compareHistories(report, view.history()) <= 0
-      )
+      const canFollow =
+        report?.state === "LOOKING" && report.omitsReceiver !== true && compareHistories(report, view.history()) <= 0
+      return id === view.state.zab.settings.self || (canFollow && isPresent(view, id))
     }),
   )
 
@@ -108,7 +107,7 @@ export const leaderOfLastList = (state: State, { state: role, leader }: Notifica
 export const learnerRefused = (step: Step): void => {
   const { phase, settings } = step.state.zab
   if (phase === "DISCOVERY" && (settings.past?.lastLists.length ?? 0) > 0)
-    step.endRole("Leaderless", "resigned: a former voter has a newer history")
+    step.endRole("Leaderless", "resigned: a learner has a newer history")
 }
 
 /** The voters of the last lists for which this server waits, although it has a quorum of its own list. */
@@ -116,7 +115,7 @@ export const missingLastVoters = (view: View): Voters => {
   const { state } = view
   if (view.files() !== "intact" || isEstablished(state.zab)) return []
   const unmet = lastListsOf(state).filter((list) => !meetsEveryQuorum(list, (id) => isPresent(view, id)))
-  if (unmet.length === 0 || !isQuorumOf(state.election.settings.ensemble, (id) => isPresent(view, id))) return []
+  if (!isQuorumOf(state.election.settings.ensemble, (id) => isPresent(view, id))) return []
   return [...new Set(unmet.flatMap(votersOf))].filter((id) => !isPresent(view, id))
 }
 
