@@ -47,6 +47,11 @@ export class Configurations {
     return this.#numbered(this.#numberOf(this.#all.filter(({ id }) => id === self || this.first.positions.has(id))), 0n)
   }
 
+  /** The files of a server whose `server.N` lines an operator has changed to these members. */
+  inFilesWith(ids: readonly ServerId[]): VersionedConfiguration {
+    return this.#numbered(this.#numberOf(this.#all.filter(({ id }) => ids.includes(id))), 0n)
+  }
+
   /** The payload of a reconfiguration. If `moves` is true, it gives its leader other addresses. */
   payloadOf(leader: ServerId, { members }: Ensemble, moves: boolean): number {
     return leader + idLimit * (1 + Number(moves) + 2 * this.#numberOf(members))

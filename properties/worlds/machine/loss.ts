@@ -1,5 +1,5 @@
 /** Disks that lose their files, and the limits within which a repair protects the ensemble. (Spec: module RepairCore.) */
-import { isQuorum, meetsEveryQuorum } from "../../../src/base/ensemble.ts"
+import { isQuorum, meetsEveryQuorum, votersOf } from "../../../src/base/ensemble.ts"
 import type { Loss } from "../../../src/protocol/extensions/repair/state.ts"
 import type { State } from "../../../src/protocol/server/state.ts"
 import { lastZxidOf } from "../../../src/protocol/zookeeper/zab/state.ts"
@@ -79,24 +79,29 @@ const reasonToCount = ({ isLost: hasLost, peer }: Server): "seemsNew" | "stopped
   return peer.repair._tag === "Unproven" && peer.repair.atLeast !== undefined ? "stoppedWaiting" : undefined
 }
 
+const votersKnownBy = ({ peer }: Server): readonly number[] => (peer === undefined ? [] : votersOf(peer.election.settings.ensemble))
+
 /**
  * The known limit by which a lost server takes part in an epoch; undefined within the proof. A run without a clock ends in such a state.
  *
- * - The server seems to found an ensemble: it promises an epoch before it has heard of any history. The servers without a history must be a
- *   quorum, or the run must have begun with a new ensemble, whose first votes can still arrive.
+ * - The server seems to found an ensemble: it promises an epoch before it has heard of any history. All its voters must have lost theirs,
+ *   beside Apache's servers a quorum. Or the run must have begun with a new ensemble, whose first votes can still arrive.
  * - The intact servers are no quorum, and the server has stopped waiting because nobody is missing.
  *
  * The operator's command is no event of a run.
  */
-export const limitOfRepair = (reader: Reader, stage: Stage): "DataGivenUp" | "EmptiedSeemsNew" | undefined => {
+export const limitOfRepair = (reader: Reader, stage: Stage, hasApache = false): "DataGivenUp" | "EmptiedSeemsNew" | undefined => {
   const { ensemble, layout, initialEpoch, count } = stage
+  const lacksFiles = (at: Position): boolean => !reader.read(layout.server(at), isIntact)
   let seemsNew = false
   for (let at = 0; at < count; at++) {
     const reason = reader.read(layout.server(at), reasonToCount)
     if (reason === "stoppedWaiting" && !hasIntactQuorum(reader, stage)) return "DataGivenUp"
-    seemsNew ||= reason === "seemsNew"
+    if (reason !== "seemsNew") continue
+    if (reader.read(layout.server(at), votersKnownBy).every((id) => lacksFiles(ensemble.positions.get(id) ?? -1))) return "DataGivenUp"
+    seemsNew = true
   }
   if (!seemsNew) return undefined
-  if (isQuorum(ensemble, (one) => !reader.read(layout.server(one), isIntact))) return "DataGivenUp"
+  if (hasApache && isQuorum(ensemble, lacksFiles)) return "DataGivenUp"
   return initialEpoch === 0 ? "EmptiedSeemsNew" : undefined
 }

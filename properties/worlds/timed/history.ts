@@ -25,7 +25,8 @@ const lossIn = ({ event, after, taken }: Moment): ExemptionName | undefined => {
   if (ghostsOf(after).committed.length === 0 && taken.some(({ outputs }) => outputs.some(({ _tag }) => _tag === "StartAnew")))
     return "FirstWritesSeemBackup"
   if (stage.constants.spares !== undefined && hasGivenUpInChange(after)) return "DataGivenUp"
-  const limit = stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage)
+  const limit =
+    stage.losses === undefined || taken.length === 0 ? undefined : limitOfRepair(readerOf(parts), stage, !haveAllHeartbeats(after))
   // After a commit, some voter has an epoch, and only Apache's servers repeat their first votes.
   return limit === "EmptiedSeemsNew" && ghostsOf(after).committed.length > 0 && haveAllHeartbeats(after) ? undefined : limit
 }

@@ -2,6 +2,7 @@
 import { combinedBounds } from "./combined.ts"
 import {
   confirms,
+  crashes,
   cuts,
   type DefaultBound,
   faults,
@@ -60,6 +61,22 @@ const outcomes = [
   "CommittedIsDurable",
   "StandaloneWritesStay",
 ]
+
+/** Server 1 was the only voter, and the others were observers. The new lines let all vote, so servers 2 and 3 are a quorum without it. */
+const promoting = {
+  ...stopped,
+  features: ["identity"],
+  actions: ["HearUptodate"],
+  recordedVoters: [1],
+  relisted: [2, 3],
+  properties: ["OneLeaderPerEpoch", "PrefixAgreement", "LeaderIsComplete"],
+  victims: [1],
+  prompt: [2, 3],
+  maxRound: 3,
+} as const
+
+/** Server 1 restarts with the new lines. It can crash at any step, and then returns to the old ones. */
+const takingBack = { ...promoting, opening: [rest(), crashes(1), rest(1)], budget: faults({ crash: 2, txns: 2 }) } as const
 
 /** The bounds that `npm run explore` runs without arguments. */
 export const quickBounds = {
@@ -164,6 +181,9 @@ export const quickBounds = {
     maxRound: 3,
     fastDisks: [1, 2, 3, 4],
   },
+  "lists-crashes": { ...takingBack, budget: faults({ crash: 3 }), victims: [1, 3], prompt: all },
+  "lists-back": takingBack,
+  "lists-back-votes": { ...takingBack, ...byVotes },
   "new-ensemble": { ...stopped, features: ["election", "identity", "bootstrap"], isNew: true },
   upgrade: { ...stopped, features: ["identity"], withId: [] },
   "one-id": { ...stopped, features: ["identity"], withId: [1] },

@@ -85,6 +85,12 @@ export class DefaultTurn extends Turn {
       return this.#change({ isStandalone: false })
     }
     super.start()
+    const { constants, configurations } = this.stage
+    const { relisted, recordedVoters = [] } = constants
+    if (relisted !== undefined && recordedVoters.includes(this.id)) {
+      const isNew = this.server.inFiles!.ensemble.members.length > recordedVoters.length
+      this.#change({ inFiles: isNew ? configurations.inFilesWith(recordedVoters) : configurations.inFirstFiles(this.id) })
+    }
     if (this.#beats) this.beat()
   }
 

@@ -80,6 +80,11 @@ export type Constants = Bound & {
   readonly snapshots?: readonly ServerId[]
   /** The voters in the records at the start, as before a membership change by restarts; undefined for those of the configuration. */
   readonly recordedVoters?: readonly ServerId[]
+  /**
+   * A change of the voters from `recordedVoters` to all servers by restarts: the servers that have the new lines at their first start.
+   * A former voter has the other lines at each further start.
+   */
+  readonly relisted?: readonly ServerId[]
   /** The servers that have the id of the ensemble at the start; undefined for all. Without any, they have no records, as after an upgrade. */
   readonly withId?: readonly ServerId[]
   /** The server that begins in standalone mode, with two transactions. */
@@ -156,8 +161,9 @@ const subsetsOf = (members: readonly Member[]): readonly (readonly Member[])[] =
 export const first = (constants: Constants, rules: Machine.Rules, judge: Judge): Machine.World => {
   const usual = Machine.stageOf(settingOf(constants), rules)
   const { ensemble, layout } = usual
-  const { changes, withId, isNew } = constants
+  const { changes, withId, isNew, relisted } = constants
   const configurations = new Configurations(ensemble, changes?.spares ?? 0)
+  const voters = constants.recordedVoters ?? configurations.first.members.map(({ id }) => id)
   const ids = ensemble.members.map(({ id }) => id)
   const targets = (changes?.voters ?? []).map((voters) => ensemble.members.filter(({ id }) => voters.includes(id)))
   // The numbers of configurations must not depend on the order of the search.
@@ -172,6 +178,7 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
       // The transactions from the log files extend the leader's window.
       ...(constants.readsLogs === true && { windowSize: 99 }),
       ...(changes && { membersAfter: configurations.membersAfter }),
+      ...(relisted && { membersAfter: () => configurations.inFilesWith(voters).ensemble, relisted: ensemble }),
       ...(constants.standalone !== undefined && { initialHistory: alone.disk.log }),
     },
     machine: machineFor(constants, rules, usual.machine),
@@ -182,16 +189,15 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
     judge,
   }
   const parts = [...Machine.first(stage).parts]
-  const voters = constants.recordedVoters ?? configurations.first.members.map(({ id }) => id)
   for (const [at, id] of ids.entries()) {
-    const hasRecords = isNew !== true && id !== constants.late && withId?.length !== 0 && voters.includes(id)
+    const hasRecords = isNew !== true && id !== constants.late && withId?.length !== 0 && (relisted !== undefined || voters.includes(id))
     const usualServer = parts[layout.server(at)] as Server
     const { disk } = usualServer
     const server: Server = {
       ...(id === constants.standalone ? { ...Machine.down(alone), isStandalone: true } : usualServer),
       ...(constants.snapshots?.includes(id) === true && { disk: { ...disk, snap: disk.log, log: [], flushed: 0 } }),
-      ...(hasRecords && { identity: { id: (withId ?? voters).includes(id) ? ensembleId : noId, voters } }),
-      inFiles: configurations.inFirstFiles(id),
+      ...(hasRecords && { identity: { id: (withId?.includes(id) ?? true) ? ensembleId : noId, voters } }),
+      inFiles: relisted?.includes(id) === false ? configurations.inFilesWith(voters) : configurations.inFirstFiles(id),
     }
     parts[layout.server(at)] = server
   }
