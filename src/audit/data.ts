@@ -33,16 +33,23 @@ export const hexLines = (bytes: Uint8Array, offset: number): string =>
     return `${(offset + index * lineBytes).toString(16).padStart(8, "0")}  ${digits.padEnd(3 * lineBytes)} ${text}`
   }).join("\n")
 
-/** Adds the bytes at the offset of a finding. Omits those of compressed snapshots, whose offsets refer to the decompressed content. */
-const withBytes = (finding: FindingReport): FindingReport => {
+/** A session key in a log or a snapshot. Damage can hit either its marker or its length, so one of them is enough. */
+const sessionKey = /(?<=(?:zkey|zoocheck-session-key)[^]{4})[^]{1,22}|(?<=\0{3}\cV)[\w-]{22}/g
+
+/** Adds the bytes at the offset of a finding. Masks session keys. Omits compressed snapshots, whose offsets refer to the decompressed content. */
+export const withBytes = (finding: FindingReport): FindingReport => {
   const { path, offset } = finding
   if (path === null || offset === null || /\.(?:gz|snappy)$/.test(path)) return finding
   try {
     const file = openSync(path, "r")
     try {
-      const bytes = new Uint8Array(shownBytes)
-      const count = readSync(file, bytes, 0, shownBytes, offset)
-      return count === 0 ? finding : { ...finding, bytes: hexLines(bytes.subarray(0, count), offset) }
+      // A key can begin before the shown bytes, and end after them.
+      const before = Math.min(offset, shownBytes)
+      const around = Buffer.alloc(3 * shownBytes)
+      const count = readSync(file, around, 0, around.length, offset - before)
+      const masked = around.toString("latin1", 0, count).replace(sessionKey, (key) => "*".repeat(key.length))
+      const bytes = Buffer.from(masked.slice(before, before + shownBytes), "latin1")
+      return bytes.length === 0 ? finding : { ...finding, bytes: hexLines(bytes, offset) }
     } finally {
       closeSync(file)
     }
