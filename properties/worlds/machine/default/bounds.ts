@@ -42,6 +42,9 @@ const twoLosses = {
   files: ["gone", "older", "damaged"],
 } as const
 
+/** Most servers have other files. Only the order of their starts varies, so a bound can have many combinations. */
+const mostReplaced = { ...replacedAtStart, features: ["repair"], allowance: { Replace: 3 }, prompt: all } as const
+
 const fillerPair = { ...serving, ...replacesOne, voters: 2, files: ["gone", "older"], budget: faults({ txns: 2 }) } as const
 
 const shrinking = {
@@ -162,6 +165,30 @@ export const quickBounds = {
   },
   "two-losses": { ...twoLosses, features: ["election", "repair"] },
   "two-losses-votes": { ...twoLosses, ...byVotes, features: ["ZooKeeper's election", "repair"] },
+  "three-losses": {
+    ...mostReplaced,
+    opening: [loses(1, "older"), loses(2)],
+    history: [first1, second1],
+    files: ["gone", "older", "damaged", "noLogs"],
+  },
+  "restore-or-loss": {
+    ...mostReplaced,
+    opening: [loses(1, "noEpochs")],
+    history: [first1, second1],
+    logs: { 2: [first1] },
+    files: ["gone", "noEpochs", "damaged"],
+    victims: [2, 3],
+  },
+  // A majority with foreign files can take over, so only the decisions to give up files are judged.
+  "empty-beside-two": {
+    ...mostReplaced,
+    opening: [loses(3, "foreign")],
+    allowance: { Replace: 2 },
+    history: [],
+    files: ["damaged", "foreign", "copy"],
+    victims: [2],
+    properties: ["MayStartAnew", "MayGiveUp"],
+  },
   "filler-pair": { ...fillerPair, features: ["election", "repair", "early commit"] },
   "filler-votes": { ...fillerPair, ...byVotes, features: ["ZooKeeper's election", "repair"] },
   "filler-crash": {
