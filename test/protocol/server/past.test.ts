@@ -1,6 +1,7 @@
 /** A leader with a new list, or with a restored backup. Server 1 lists five voters. */
 import { expect, it } from "vitest"
 import { majority } from "../../../src/base/ensemble.ts"
+import { lastListsOf } from "../../../src/protocol/extensions/identity/last-voters.ts"
 import { viewOf } from "../../../src/protocol/server/facts.ts"
 import type { Input, Recovered, State } from "../../../src/protocol/server/state.ts"
 import { missingVotersText } from "../../../src/protocol/server/waits.ts"
@@ -28,6 +29,12 @@ it("needs a majority of the old list for its epoch, for the promises and for NEW
 
 it("needs only its own quorum after the change of one voter", () => {
   expect(run(elected({ identity: { ...identity, voters: [1, 2, 3, 4] } }), ...connects(4, 5)).state.zab.epoch).toBe(3)
+})
+
+it("needs no old list if it has its members from another server's reconfiguration", () => {
+  const state = lookingWith({ identity }, majority([1, 2, 3, 4, 5]))
+  const listsWith = (borrowed?: object) => lastListsOf({ ...state, members: { last: { version: 0n }, borrowed } } as State).length
+  expect([listsWith(), listsWith({ version: 0x3_0000_0001n })]).toEqual([1, 0])
 })
 
 it("names the missing voters, and skips epochs if an operator gives them up", () => {

@@ -33,7 +33,7 @@ const canSplit = (one: Voters, other: Voters): boolean =>
 
 /** A reconfiguration keeps the quorums together by itself, and the list of a server that joins by one is only a guess. */
 const changesByRestarts = ({ members, zab }: State, { voters }: Identity): boolean =>
-  members === undefined || (isInitial(members.last) && voters.includes(zab.settings.self))
+  members === undefined || (isInitial(members.borrowed ?? members.last) && voters.includes(zab.settings.self))
 
 /** The lists that this server needs beside its own one. (Spec: Needed.) */
 export const lastListsOf = (state: State): readonly Ensemble[] => {
