@@ -177,9 +177,7 @@ const memberStatusOf = ({
 
 /** The identity with which the state machine starts. */
 const foundIdentityOf = ({ identity, recovered }: Database, dataDir: string, { clock, files, randomness }: System): FoundIdentity => {
-  // The data of a standalone server has no epochs.
-  const isRestored = identity.mayBeRestored && recovered.lastZxid.epoch > 0
-  const undoneEpoch = isRestored ? undoneEpochOf(dataDir, clock.wallMs(), files) : undefined
+  const undoneEpoch = identity.mayBeRestored ? undoneEpochOf(dataDir, recovered.lastZxid.epoch, clock.wallMs(), files) : undefined
   return { ...identity, undoneEpoch, newId: Math.floor(randomness.fraction() * idMax) + 1 }
 }
 
@@ -246,6 +244,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
     tree,
     log,
     zab: () => inbox.state().zab,
+    identity: () => inbox.state().identity,
     known: () => (inbox.hasStarted() ? inbox.state().members : undefined),
     isOwnHost: (host) => isOwnHost(system, host),
     moved: () => {
@@ -332,7 +331,13 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
-    recovered: { ...database.recovered, identity, isInitialized: database.isInitialized, knownCommit: commitRecord.recorded },
+    recovered: {
+      ...database.recovered,
+      identity,
+      isInitialized: database.isInitialized,
+      knownCommit: commitRecord.recorded,
+      hasCopiedTree: commitRecord.hasCopiedTree,
+    },
     host: () => host,
     onStep: (step) => {
       tracing?.record(step)

@@ -4,7 +4,8 @@
  *
  *     0 id | 4 files | 5 flags | 6 number of voters | 8 peerEpoch of the restored history | 12 its zxid, or 0 | 20 voters
  *
- * The flags are 1 for `isEmpty`, and 2 for `hasSecretPasswords`. The number of former voters follows in two bytes, and then their ids. It is omitted if it is 0, and no field follows.
+ * The flags are 1 for `isEmpty`, 2 for `hasSecretPasswords`, and 4 for `keepsMembers`.
+ * The number of former voters follows in two bytes, and then their ids. It is omitted if it is 0, and no field follows.
  */
 import * as Zxid from "../base/zxid.ts"
 import { heartbeatVersion, type Origin, originVersion } from "../protocol/extensions/messages.ts"
@@ -26,7 +27,7 @@ const readVoters = (view: DataView, offset: number, count: number): Origin["vote
 
 /** Appends an origin to an encoded notification, unless the result would not fit into a frame. */
 export const withOrigin = (notification: Uint8Array, origin: Origin): Uint8Array => {
-  const { id, files, isEmpty, restored, voters, former, hasSecretPasswords = false } = origin
+  const { id, files, isEmpty, restored, voters, former, hasSecretPasswords = false, keepsMembers = false } = origin
   const votersEnd = fixedBytes + voters.length * voterBytes
   const length = notification.length + votersEnd + (former === undefined ? 0 : countBytes + former.length * voterBytes)
   if (length > messageBytesMax) return notification
@@ -35,7 +36,7 @@ export const withOrigin = (notification: Uint8Array, origin: Origin): Uint8Array
   const view = viewOf(bytes.subarray(notification.length))
   view.setUint32(0, id)
   view.setUint8(4, states.indexOf(files))
-  view.setUint8(5, Number(isEmpty) + 2 * Number(hasSecretPasswords))
+  view.setUint8(5, Number(isEmpty) + 2 * Number(hasSecretPasswords) + 4 * Number(keepsMembers))
   view.setUint16(6, voters.length)
   view.setInt32(8, restored?.peerEpoch ?? 0)
   writeZxid(view, 12, restored?.zxid ?? Zxid.zero)
@@ -64,6 +65,7 @@ export const originIn = (notification: Uint8Array, version: number): Origin | un
     restored: Zxid.equal(zxid, Zxid.zero) ? undefined : { peerEpoch: view.getInt32(8), zxid },
     voters: readVoters(view, fixedBytes, count),
     ...((view.getUint8(5) & 2) === 2 && { hasSecretPasswords: true }),
+    ...((view.getUint8(5) & 4) === 4 && { keepsMembers: true }),
     ...(hasFormer && { former: readVoters(view, votersEnd + countBytes, formerCount) }),
   }
 }

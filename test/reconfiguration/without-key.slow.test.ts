@@ -1,9 +1,10 @@
-/** A voter without `reconfigEnabled` keeps the members of its files, so it must not count for a change that its quorums can bypass. */
+/** A voter without `reconfigEnabled` keeps the members of its files, so no change may let its quorums bypass the new ones. */
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
+import { ReconfigDisabled } from "../../src/client/index.ts"
 import { growing } from "./growing.ts"
 
-it("follows a change of one voter, and stays outside after a second one until it has the key", async () => {
+it("a leader changes one voter, and refuses a second change until all voters have the key", async () => {
   const all = await growing(4)
   onTestFinished(all.stop)
   for (const id of [1, 2, 3]) await all.start(id, [1, 2, 3])
@@ -18,11 +19,13 @@ it("follows a change of one voter, and stays outside after a second one until it
   await all.serves(4, "follower")
   await all.change(client, { add: all.line(4) })
   await all.serves(1, "follower")
-  await all.change(client, { remove: String((await all.leads(2, 3)) === 2 ? 3 : 2) })
-  await expect.poll(() => all.log(1), { timeout: 30_000 }).toMatch(/can have a quorum without those in .*; set reconfigEnabled=true/)
-  expect(await all.modeOf(1)).toBeUndefined()
+  const leader = await all.leads(2, 3)
+  const removal = { remove: String(leader === 2 ? 3 : 2) }
+  await expect(all.change(client, removal)).rejects.toBeInstanceOf(ReconfigDisabled)
+  expect(all.log(leader)).toContain("set reconfigEnabled=true on server 1")
   await all.kill(1)
   appendFileSync(file, "\nreconfigEnabled=true\n")
   await all.start(1, [])
   await all.serves(1, "follower")
+  expect(await all.change(client, removal)).not.toContain(`server.${removal.remove}=`)
 })

@@ -35,6 +35,7 @@ const leader = () => {
     config: config.own === null ? expect.fail("the server is not a member") : config,
     tree: () => tree,
     log: (_level, text) => void logged.push(text),
+    identity: () => undefined,
     zab: () => state.zab,
     known: () => known,
     isOwnHost: async () => true,

@@ -23,7 +23,7 @@ VARIABLES
     run,
     \* sent[s]: the run in the last heartbeat of s.
     sent,
-    \* The servers whose trees are from a snapshot, and not confirmed.
+    \* The servers whose trees may only repeat a leader's defect, and are not confirmed.
     copies,
     \* The length of the log when a tree was damaged, or -1.
     damagedAt
@@ -57,19 +57,30 @@ Damage(s) ==
     /\ tree' = [tree EXCEPT ![s] = 1]
     /\ UNCHANGED <<leader, log, applied, run, sent, copies>>
 
-Compares(s, digest) ==
+Compares(s, own, digest) ==
     LET zxid   == applied[s] + 1
-        offset == tree[s] - digest
+        offset == own - digest
         since  == IF run[s] # None /\ (run[s].offset = 0) = (offset = 0) THEN run[s].since ELSE zxid
     IN  /\ applied' = [applied EXCEPT ![s] = zxid]
         /\ run' = [run EXCEPT ![s] = [since |-> since, until |-> zxid, offset |-> offset, isCopy |-> FALSE]]
 
 Write ==
     /\ Len(log) < MaxWrites /\ ~IsContradicted(leader)
-    /\ log' = Append(log, tree[leader]) /\ Compares(leader, tree[leader])
+    /\ log' = Append(log, tree[leader]) /\ Compares(leader, tree[leader], tree[leader])
     /\ UNCHANGED <<tree, leader, sent, copies, damagedAt>>
 
-Apply(s) == applied[s] < Len(log) /\ Compares(s, log[applied[s] + 1]) /\ UNCHANGED <<tree, leader, log, sent, copies, damagedAt>>
+Apply(s) ==
+    /\ applied[s] < Len(log) /\ Compares(s, tree[s], log[applied[s] + 1])
+    /\ UNCHANGED <<tree, leader, log, sent, copies, damagedAt>>
+
+Heirs(s) == {s}
+
+\* The leader's defect is in an earlier transaction of its log, which one lagging server gets.
+Inherit(s) ==
+    /\ copies = {} /\ applied[s] < damagedAt /\ tree[s] = 0 /\ tree[leader] # 0
+    /\ tree' = [tree EXCEPT ![s] = tree[leader]] /\ Compares(s, tree[leader], log[applied[s] + 1])
+    /\ copies' = Heirs(s)
+    /\ UNCHANGED <<leader, log, sent, damagedAt>>
 
 Report(s) ==
     /\ sent' = [sent EXCEPT ![s] = IF run[s] = None THEN None ELSE [run[s] EXCEPT !.isCopy = s \in copies]]
@@ -95,7 +106,7 @@ Replace(s) ==
     /\ run' = [run EXCEPT ![s] = None]
     /\ UNCHANGED <<leader, log, sent, damagedAt>>
 
-Next == Write \/ \E s \in Voter : Damage(s) \/ Apply(s) \/ Report(s) \/ Confirm(s) \/ Elect(s) \/ Replace(s)
+Next == Write \/ \E s \in Voter : Damage(s) \/ Apply(s) \/ Inherit(s) \/ Report(s) \/ Confirm(s) \/ Elect(s) \/ Replace(s)
 
 Spec == Init /\ [][Next]_vars
 

@@ -71,6 +71,7 @@ export const machineOf = <Given>(
     start: (settings, recovered) => {
       const step = new Draft(parts, initial(settings, recovered))
       step.set({ repair: atStart(parts.repairRules.lossOf(recovered.loss)) })
+      if (recovered.hasCopiedTree === true) step.set({ copyAgreesWith: [] })
       Peer.start(step)
       return resultOf(step)
     },

@@ -31,6 +31,8 @@ export type Recovered = ZabRecovered & {
   readonly isInitialized?: boolean | undefined
   /** The last commit that an earlier process of this server has recorded. */
   readonly knownCommit?: Repair.KnownCommit | undefined
+  /** True if that process had a copy of a leader's tree, which no quorum had confirmed. */
+  readonly hasCopiedTree?: boolean | undefined
 }
 
 /** The state of a running server. */

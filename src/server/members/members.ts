@@ -1,5 +1,4 @@
 /** Reads configurations of the ensemble from transactions, the tree and notifications, and adds the addresses of the members. */
-import { quorumsMeet } from "../../base/ensemble.ts"
 import {
   addressBook,
   committedConfiguration,
@@ -49,15 +48,6 @@ export const whyUnreadable = (text: string, known: Pick<Membership, "version">, 
   const remedy = `upgrade this server, or point its dynamicConfigFile at a corrected copy of zoo.cfg.dynamic.${hex}`
   return `version ${hex} of the configuration cannot be read: ${wrong}; ${remedy}`
 }
-
-/**
- * The reason why a voter without `reconfigEnabled` must not go on beside its leader's members: it keeps its own ones, as if it could not
- * read the change, and each list can have a quorum without the other.
- */
-export const whyBypassed = (leaders: Membership | undefined, own: Membership): string | undefined =>
-  leaders === undefined || isInitial(leaders) || leaders.version <= own.version || quorumsMeet(leaders.ensemble, own.ensemble)
-    ? undefined
-    : `the leader's members ${idsText(leaders)} can have a quorum without those in ${own.file}; set reconfigEnabled=true on this server`
 
 /** The offset of the transaction type, a 4-byte integer, in the payload. */
 const typeAt = 28

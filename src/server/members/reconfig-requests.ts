@@ -1,5 +1,7 @@
 /** Lets a leader convert `reconfig` requests to configurations. (Apache: PrepRequestProcessor, case reconfig.) */
+import { isVoter, quorumsMeet } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
+import type { Identity } from "../../protocol/extensions/identity/state.ts"
 import { nextMembers, observersAmong, turnOf } from "../../protocol/zookeeper/reconfiguration/plan.ts"
 import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
 import type { ReconfigRequest, Reconfigure } from "../../request/prepare/draft.ts"
@@ -7,7 +9,7 @@ import { errorCode } from "../../request/error-code.ts"
 import { configurationText, lengthProblem, type Membership } from "../config/membership.ts"
 import { membersAfter, membersBetween } from "../config/reconfiguring.ts"
 import type { Log } from "../log/log.ts"
-import { idsText, membershipAfter } from "./members.ts"
+import { idsText, membershipAfter, membershipIn } from "./members.ts"
 
 const versionOf = ({ epoch, counter }: Zxid): bigint => (BigInt(epoch) << 32n) | BigInt(counter)
 
@@ -18,16 +20,24 @@ const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
   return `observers cannot acknowledge this change: remove server ${observers.join(", ")}, and then repeat the request`
 }
 
+/** The voters without `reconfigEnabled` whose own lists could elect a leader beside these members. */
+const bypassing = (identity: Identity | undefined, { ensemble }: Membership): readonly string[] =>
+  Object.entries(identity?.origins ?? {}).flatMap(([id, origin]) => {
+    const own = origin?.keepsMembers === true ? membershipIn(identity?.configurations[Number(id)] ?? "")?.ensemble : undefined
+    return own !== undefined && isVoter(own, Number(id)) && !quorumsMeet(own, ensemble) ? id : []
+  })
+
 type ReconfigureOptions = {
   readonly standaloneEnabled: boolean
   readonly zab: () => ZabState
+  readonly identity: () => Identity | undefined
   /** The members in the last configuration of the log. */
   readonly members: () => Membership
   readonly log: Log
 }
 
 /** Creates the function that computes the next configuration for a request. */
-export const reconfigureOf = ({ standaloneEnabled, zab, members, log }: ReconfigureOptions): Reconfigure => {
+export const reconfigureOf = ({ standaloneEnabled, zab, identity, members, log }: ReconfigureOptions): Reconfigure => {
   /**
    * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts).
    * `from` contains the members before the request. `version` is the version of the last configuration that was proposed.
@@ -56,6 +66,12 @@ export const reconfigureOf = ({ standaloneEnabled, zab, members, log }: Reconfig
     const from = continues ? (unfinished?.from ?? before) : before
     const after = membersAfter(from, request, versionOf(zxid))
     if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
+    const keeping = bypassing(identity(), after).join(", ")
+    if (keeping !== "")
+      return refuse(
+        errorCode.reconfigDisabled,
+        `the old members could elect a second leader; set reconfigEnabled=true on server ${keeping}`,
+      )
     const participantsMin = standaloneEnabled ? 2 : 1
     const next = nextMembers(leader, { before: before.ensemble, after: after.ensemble, participantsMin })
     switch (next) {

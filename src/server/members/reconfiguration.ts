@@ -2,9 +2,9 @@
  * Reconfiguration: a leader converts `reconfig` requests to configurations (reconfig-requests.ts), and every server adopts those that are
  * committed. (Apache: QuorumPeer.processReconfig.)
  */
-import { isVoter } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Files } from "../../platform/files.ts"
+import type { Identity } from "../../protocol/extensions/identity/state.ts"
 import {
   type ConfigurationReader,
   isInitial,
@@ -37,7 +37,6 @@ import {
   hasWildcard,
   haveSameAddresses,
   textAfter,
-  whyBypassed,
   whyUnreadable,
   withVersion,
 } from "./members.ts"
@@ -49,6 +48,7 @@ export type ReconfigurationOptions = {
   readonly tree: () => Tree
   readonly log: Log
   readonly zab: () => ZabState
+  readonly identity: () => Identity | undefined
   /** The configurations that the state machine knows; undefined before its first step, and if the members never change. */
   readonly known: () => Known | undefined
   /** False if this machine has no address of this host. */
@@ -62,7 +62,7 @@ export type Reconfiguration = {
   readonly first: Known
   /** Reads configurations for the state machine. */
   readonly reader: ConfigurationReader
-  /** The reason why this server must refuse a packet of its leader: it has a newer configuration that this server cannot read or obey. */
+  /** The reason why this server must refuse a packet of its leader: it has a newer configuration that cannot be read. */
   readonly unreadableIn: (packet: WirePacket) => string | undefined
   /** The last configuration of the log after it was truncated or replaced. */
   readonly inTree: () => VersionedConfiguration | undefined
@@ -97,6 +97,7 @@ export const reconfigurationOf = ({
   tree,
   log,
   zab,
+  identity,
   known: knownNow,
   isOwnHost,
   moved,
@@ -128,13 +129,10 @@ export const reconfigurationOf = ({
   const known = (): Known => knownNow() ?? first
   const members = (): Membership => lastMembers(known())
 
-  /** The leader's members in a packet. A transaction of an earlier epoch can be from a time before the operator gave up `reconfig`. */
-  const presentIn = (packet: WirePacket): Membership | undefined => {
-    if (packet._tag === "NEWLEADER") return membershipIn(packet.config)
-    return "txn" in packet && packet.txn.zxid.epoch === zab().epoch ? membershipAfter(packet.txn) : undefined
-  }
-
-  /** Warns if `reconfigEnabled` is false, although other servers have reconfigured the ensemble. This server keeps the members in its files. */
+  /**
+   * Warns if `reconfigEnabled` is false, although other servers have reconfigured the ensemble. This server then uses the old members in
+   * its files, so the ensemble can have two leaders.
+   */
   const warnOfNewerMembers = (inLog: Membership | undefined): void => {
     if (
       reconfigEnabled ||
@@ -205,7 +203,7 @@ export const reconfigurationOf = ({
       isForAll: (configuration) => !hasWildcard(configuration),
     },
     unreadableIn: (packet) => {
-      if (!reconfigEnabled) return isVoter(settings.ensemble, self) ? whyBypassed(presentIn(packet), settings) : undefined
+      if (!reconfigEnabled) return undefined
       if (packet._tag === "NEWLEADER") return whyUnreadable(packet.config, known().last)
       if (!("txn" in packet)) return undefined
       const text = textAfter(packet.txn)
@@ -231,7 +229,9 @@ export const reconfigurationOf = ({
       const line = lineIn(members())
       return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
     },
-    reconfigure: reconfigEnabled ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, zab, members, log }) : undefined,
+    reconfigure: reconfigEnabled
+      ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, zab, identity, members, log })
+      : undefined,
     begins: (timeMs) => {
       const { inFiles } = known()
       const written = inTree()

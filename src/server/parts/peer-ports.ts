@@ -147,6 +147,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
       own: () => ({
         ...originOf(viewOf(state()), database.hasAlwaysBeenEmpty()),
         hasSecretPasswords: settings.service.sessions.secretPasswords,
+        keepsMembers: !settings.reconfigEnabled,
       }),
       isForeign: (origin) => inbox.hasStarted() && isForeign(state(), origin?.id),
     },

@@ -77,6 +77,8 @@ export type ReplayedTree = {
   replayed?: Applied | undefined
   /** The number of transactions after which the tree's digest differed from the recorded one, and the first of them. */
   readonly differing: { count: number; first: Zxid | undefined }
+  /** The first transaction of the last wrong digests, also after a matching one. */
+  differedAt?: Zxid | undefined
   /** Undefined if the last comparison of digests has matched. */
   wrongDigests?: WrongDigests | undefined
   /** The first of the transactions whose digests have all matched. The digest of a snapshot does not count: it is the tree's own one. */
@@ -95,6 +97,7 @@ const replaying = (tree: Tree): ReplayedTree => ({ tree, reader: undefined, diff
 const differs = (state: ReplayedTree, timeMs = 0, expectedLow = 0): void => {
   const { tree, differing } = state
   state.wrongDigests ??= { since: lastZxid(tree), firstMs: timeMs, lastMs: timeMs, offset: 1 }
+  state.differedAt = state.wrongDigests.since
   state.wrongDigests.lastMs = timeMs
   state.wrongDigests.offset = (tree.digestLow - expectedLow) >>> 0 || 1
   state.matchesSince = undefined
@@ -131,9 +134,9 @@ export const applyChecked = (
 }
 
 /** The latest comparisons with the digests of transactions, all with the same result; undefined if there was none. */
-export const comparisonsOf = ({ tree, wrongDigests, matchesSince, lastOfSnapshot }: ReplayedTree) => {
+export const comparisonsOf = ({ tree, wrongDigests, matchesSince, lastOfSnapshot, differedAt }: ReplayedTree) => {
   const since = wrongDigests?.since ?? matchesSince
-  if (since !== undefined) return { since, until: lastZxid(tree), offset: wrongDigests?.offset ?? 0 }
+  if (since !== undefined) return { since, until: lastZxid(tree), offset: wrongDigests?.offset ?? 0, differedAt }
   const { zxid = zero, offset } = lastOfSnapshot ?? {}
   return offset === undefined ? undefined : { since: zxid, until: zxid, offset }
 }

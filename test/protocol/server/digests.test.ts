@@ -27,6 +27,19 @@ it("a copy counts only after a quorum of others has agreed with it", () => {
   expect([after(2, matches), after(3, differs), after(3, earlier), after(3, matches)]).toEqual([true, true, true, false])
 })
 
+it("a tree that begins to differ in an earlier epoch is a copy, also when it matches again, until a quorum agrees", () => {
+  const isCopyAfter = (differedAt: Comparisons["since"]) => {
+    const step = stepIn(leading)
+    const own = { ...matches, differedAt }
+    const before = reportOf(step.state, { ...differs, differedAt })?.isCopy
+    return [before, ...[2, 3].map((from) => (heard(step, from, matches, own), reportOf(step.state, own)?.isCopy))]
+  }
+  expect([isCopyAfter(at(2, 9)), isCopyAfter(at(3, 1))]).toEqual([
+    [true, true, false],
+    [false, false, false],
+  ])
+})
+
 it("a tree that is wrong again after its replacement only raises the alarm, until a digest has matched", () => {
   const step = stepIn(leading)
   const endsWith = (own: Comparisons, others: Comparisons): number => {

@@ -11,6 +11,9 @@ LeaderIsRight(own, reports) == own.offset # 0
 \* For Counts: a copy of the leader's tree is a second witness.
 CountsCopies(report) == TRUE
 
+\* For Heirs: only a snapshot makes a copy.
+TrustsLogs(s) == {}
+
 \* For Overlap: reports about other transactions count.
 IgnoresZxids(one, other) == TRUE
 =============================================================================

@@ -5,8 +5,9 @@
  * one. Its server then leaves its role, saves the tree, and fetches a snapshot. It keeps its promises
  * and its log until then, so it needs no repair.
  *
- * A tree from a snapshot only repeats that of its leader, so it counts once a quorum of other servers has
- * agreed with it. Without a quorum, nothing but the alarm follows, so a bug in the digest cannot stop an ensemble.
+ * A *copy* may only repeat its leader's defect: it is from a snapshot, or began to differ with a transaction
+ * from that leader's log. It counts once a quorum of other servers has agreed with it. Without a quorum,
+ * nothing but the alarm follows, so a bug in the digest cannot stop an ensemble.
  *
  * Apache's servers only raise the alarm.
  *
@@ -32,8 +33,10 @@ export type Own = {
    * is wrong too, a further snapshot would not help.
    */
   readonly hasReplacedTree?: boolean | undefined
-  /** The servers that have agreed with a tree from a snapshot. Missing once they are a quorum. */
+  /** The servers that have agreed with a copy. Missing once they are a quorum. */
   readonly copyAgreesWith?: readonly ServerId[] | undefined
+  /** The beginning of the last difference that this server has examined. */
+  readonly differedAt?: Zxid.Zxid | undefined
 }
 
 export type Output = { readonly _tag: "Repair"; readonly task: { readonly _tag: "SaveTree"; readonly why: string } }
@@ -69,9 +72,19 @@ const note = (step: Step, own: Comparisons | undefined, others: Reports): void =
   if (dispute !== step.state.dispute) step.set({ dispute })
 }
 
+/** The beginning of a difference that this server has not examined yet. */
+const newDifference = (state: State, own: Comparisons | undefined): Zxid.Zxid | undefined =>
+  own?.differedAt !== undefined && !Zxid.equal(own.differedAt, state.differedAt ?? Zxid.zero)
+    ? own.differedAt
+    : undefined
+
+/** True if a transaction of an earlier epoch begins a difference. It can be from a leader's damaged log. (Spec: Inherit.) */
+const hasInherited = (state: State, own: Comparisons | undefined): boolean =>
+  (newDifference(state, own)?.epoch ?? Infinity) < state.zab.acceptedEpoch
+
 /** The comparisons in the heartbeats of this server. */
-export const reportOf = ({ copyAgreesWith }: State, own: Comparisons | undefined): Comparisons | undefined =>
-  own && { ...own, isCopy: copyAgreesWith !== undefined }
+export const reportOf = (state: State, own: Comparisons | undefined): Comparisons | undefined =>
+  own && { ...own, isCopy: state.copyAgreesWith !== undefined || hasInherited(state, own) }
 
 /** Notes a server that agrees with this one. (Spec: Confirm.) */
 const agreed = (step: Step, from: ServerId): void => {
@@ -92,6 +105,8 @@ export const heard = (
 ): void => {
   const { dispute, hasReplacedTree, zab } = step.state
   if (hasReplacedTree === true && own?.offset === 0) step.set({ hasReplacedTree: false })
+  if (hasInherited(step.state, own)) step.set({ copyAgreesWith: [] })
+  if (newDifference(step.state, own) !== undefined) step.set({ differedAt: own?.differedAt })
   const isOther = report !== undefined && report.offset !== own?.offset
   if (!isOther && report !== undefined && own !== undefined && overlap(own, report)) agreed(step, from)
   if (dispute === undefined && !isOther) return

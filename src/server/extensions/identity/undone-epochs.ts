@@ -19,10 +19,12 @@ const numberIn = (file: string, { fs }: Files): number => {
 
 /**
  * The latest epoch that the ensemble can have used: an epoch for every ten minutes since 2020, which also follows that of an earlier
- * restore. After a recent one, the renamed folders of the replaced data know better.
+ * restore. After a recent one, the renamed folders of the replaced data know better. Without such folders, a backup of epoch 0 looks
+ * like a standalone server that grows, which has undone nothing.
  */
-export const undoneEpochOf = (dataDir: string, wallMs: number, files: Files): number => {
+export const undoneEpochOf = (dataDir: string, backupEpoch: number, wallMs: number, files: Files): number | undefined => {
   const replaced = files.fs.readdirSync(dataDir).map((name) => numberIn(join(dataDir, name, "acceptedEpoch"), files))
+  if (backupEpoch === 0 && !replaced.some((epoch) => epoch > 0)) return undefined
   // A wrong clock or a damaged file must not use up the epochs.
   return Math.max(0, ...[Math.floor((wallMs - firstMs) / stepMs), ...replaced].filter((epoch) => epoch <= usedEpochMax))
 }

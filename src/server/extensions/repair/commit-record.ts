@@ -2,6 +2,8 @@
  * The record of the last commit. After a restart, nothing else tells committed transactions from an uncommitted tail. It needs no sync,
  * because an outdated record proves less, but nothing wrong. It is overwritten in place, because a file that changes its name would make a
  * copy of the running server's folder fail. (Spec: Record in module Discarding.)
+ *
+ * It also says whether the tree is an unconfirmed copy, which must not become a witness by a restart; see src/protocol/extensions/digests.
  */
 import { join } from "node:path"
 import { crc32 } from "node:zlib"
@@ -14,6 +16,8 @@ import { Files, SystemClock } from "../../system/services.ts"
 
 const name = "last-commit"
 
+const copyMark = " copy"
+
 /** The pause between two renewals, in ms. */
 const renewEveryMs = 1000
 
@@ -21,8 +25,8 @@ const renewEveryMs = 1000
 const closingMs = 2000
 
 /** All texts have the same length, so that each one covers the former one. */
-const textOf = (commit: KnownCommit | undefined): string => {
-  const fields = commit === undefined ? "" : `${Zxid.format(commit.zxid)} ${commit.epoch} ${commit.leader}`
+const textOf = (commit: KnownCommit | undefined, isCopy = false): string => {
+  const fields = commit === undefined ? "" : `${Zxid.format(commit.zxid)} ${commit.epoch} ${commit.leader}${isCopy ? copyMark : ""}`
   return `${`${fields} ${crc32(fields)}`.padEnd(63)}\n`
 }
 
@@ -31,7 +35,7 @@ const commitIn = (text: string, { loss, lastZxid }: Recovered): KnownCommit | un
   const [digits = "", epoch, leader] = text.split(" ")
   const zxid = Zxid.parse(digits)
   const commit = zxid && { zxid, epoch: Number(epoch), leader: Number(leader) }
-  if (commit === undefined || textOf(commit) !== text || loss !== undefined) return undefined
+  if (commit === undefined || textOf(commit, text.includes(copyMark)) !== text || loss !== undefined) return undefined
   return Zxid.compare(commit.zxid, lastZxid) <= 0 ? commit : { ...commit, zxid: lastZxid }
 }
 
@@ -44,9 +48,10 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
   let written = yield* Effect.promise(() => promises.readFile(file, "utf8").catch(() => textOf(undefined)))
   written = written.slice(0, textOf(undefined).length)
   const recorded = commitIn(written, recovered)
+  const hasCopiedTree = written.includes(copyMark)
 
   const renew = async (): Promise<void> => {
-    const text = inbox.hasStarted() ? textOf(lastCommitOf(inbox.state())) : written
+    const text = inbox.hasStarted() ? textOf(lastCommitOf(inbox.state()), inbox.state().copyAgreesWith !== undefined) : written
     if (text === written) return
     const handle = await promises.open(file, "r+").catch(() => promises.open(file, "wx+"))
     await handle.write(Buffer.from(text), 0, text.length, 0).finally(() => handle.close())
@@ -64,5 +69,5 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
     // A running renewal has an earlier commit.
     return Effect.promise(() => renewOnce().then(renewOnce)).pipe(Effect.timeoutOption(closingMs))
   })
-  return { recorded, renew: () => void renewOnce() }
+  return { recorded, hasCopiedTree, renew: () => void renewOnce() }
 })
