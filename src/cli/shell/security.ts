@@ -9,7 +9,7 @@ import type { KerberosOptions } from "../../client/kerberos.ts"
 import type { KerberosLogin } from "../../platform/kerberos/settings.ts"
 import { readNamed } from "../../platform/small-files.ts"
 import { clientVariables, type Environment, propertiesOf } from "../../server/config/java-properties.ts"
-import { keyOfProperty } from "../../server/config/keys.ts"
+import { keyOfProperty, type ReadKey } from "../../server/config/keys.ts"
 import { loginFile, readClientLogin } from "../../server/config/login-config.ts"
 import { parseProperties } from "../../server/config/properties.ts"
 import { type Problem, problemLine, protection, type Setting, settingsReader } from "../../server/config/settings-reader.ts"
@@ -47,6 +47,14 @@ export const tlsOptionsFrom = async (file: string | undefined, environment: Envi
   const problems: Problem[] = []
   const reading = settingsReader(file ?? "CLIENT_JVMFLAGS", given, problems, [], readNamed)
   const settings = readTlsOfClient(reading)
+  const refuseCheck = (key: ReadKey, javaKey: ReadKey): void =>
+    reading.refuse(
+      reading.isGiven(key) ? key : javaKey,
+      "this client cannot check for revoked certificates",
+      `set zookeeper.${key}=false to connect without the check`,
+    )
+  if (settings.checksLists) refuseCheck("ssl.crl", "com.sun.net.ssl.checkRevocation")
+  if (settings.asksStatus) refuseCheck("ssl.ocsp", "ocsp.enable")
   if (problems.length > 0) throw new TlsConfigurationError(problems.map(problemLine).join("\n"))
   const { readClientTls } = await import("../../server/tls/security.ts")
   const options = await Effect.runPromise(readClientTls(settings).pipe(Effect.provide(nodeLayer)))
