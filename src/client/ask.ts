@@ -3,9 +3,10 @@ import type { OperationResult, Reply, ReplyTo } from "../request/reply.ts"
 import type { Request } from "../request/request.ts"
 import { BadArguments } from "./error.ts"
 import { errorOf, type ErrorContext, operationName } from "./failure.ts"
+import type { Need } from "./inheritance.ts"
 import { fromServer, pathProblem, toServer } from "./protocol/path.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
-import type { Session } from "./protocol/session-types.ts"
+import type { RequestOrder } from "./request-order.ts"
 
 /** Options of every operation. */
 export type Options = {
@@ -24,6 +25,10 @@ export type AskOptions = Options & {
   readonly withdrawal?: AbortSignal | undefined
   /** The request to name in error messages, instead of the request that was sent. */
   readonly describedAs?: Request
+  /** Makes creations without a list inherit one. If the part with this index cannot inherit, converts the reason to the request's error. */
+  readonly inheriting?: ((index: number, reason: unknown) => unknown) | undefined
+  /** Refuses to create a node whose inherited list prevents this use. */
+  readonly needs?: Need | undefined
 }
 
 /** Sends a request and resolves with its reply. @throws a ClientError, or the reason of the signal */
@@ -74,17 +79,11 @@ const problemOf = (request: object): Problem | undefined => {
   return undefined
 }
 
-/** @throws BadArguments if a field of the request is invalid */
-export const checkRequest = (request: Request): void => {
-  const wrong = problemOf(request)
-  if (wrong !== undefined) throw new BadArguments({ operation: operationName(request), ...wrong })
-}
-
 const withPath = <A extends object>(one: A, path: (path: string) => string): A =>
   "path" in one ? { ...one, path: path(one.path as string) } : one
 
 /** Creates the function that sends the requests of a client. `chroot` is empty, or the path of the node that is the client's root. */
-export const askOf = (session: Session, chroot: string, errorContext: () => ErrorContext): Ask => {
+export const askOf = (session: Pick<RequestOrder, "ask">, chroot: string, errorContext: () => ErrorContext): Ask => {
   const toClientPath = (path: string): string => fromServer(chroot, path) ?? path
   const withServerPath = <A extends object>(one: A): A => withPath(one, (path) => toServerNode(chroot, { ...one, path }))
   const toServers = <A extends Request>(request: A): A => {
@@ -98,9 +97,10 @@ export const askOf = (session: Session, chroot: string, errorContext: () => Erro
     const moved = withPath(reply, toClientPath)
     return "results" in moved ? { ...moved, results: moved.results.map((one: OperationResult) => withPath(one, toClientPath)) } : moved
   }
-  return async (request, { signal, withdrawal, onOutcome, describedAs = request } = {}) => {
+  return async (request, { signal, withdrawal, onOutcome, describedAs = request, inheriting, needs } = {}) => {
     const path = pathOf(describedAs)
-    checkRequest(request)
+    const wrong = problemOf(request)
+    if (wrong !== undefined) throw new BadArguments({ operation: operationName(request), ...wrong })
     signal?.throwIfAborted()
     withdrawal?.throwIfAborted()
     const outcome = await new Promise<Outcome>((resolve, reject) => {
@@ -118,12 +118,20 @@ export const askOf = (session: Session, chroot: string, errorContext: () => Erro
       }
       signal?.addEventListener("abort", abort, { once: true })
       withdrawal?.addEventListener("abort", abortUnsent, { once: true })
-      withdraw = session.ask(toServers(request), (found) => {
+      const finish = (): void => {
         signal?.removeEventListener("abort", abort)
         withdrawal?.removeEventListener("abort", abortUnsent)
+      }
+      const settle = (found: Outcome): void => {
+        finish()
         onOutcome?.(found, isAborted)
         resolve(found)
-      })
+      }
+      const fail = (error: unknown, index: number): void => {
+        finish()
+        reject(inheriting?.(index, error))
+      }
+      withdraw = session.ask(toServers(request), settle, inheriting && { needs, fail })
     })
     // The error is created here, so that its stack trace contains the caller.
     if (isFailure(outcome)) throw errorOf(outcome, describedAs, path, errorContext())

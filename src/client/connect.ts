@@ -5,23 +5,24 @@ import type { ConnectionOptions } from "node:tls"
 import { deferred } from "../base/deferred.ts"
 import { respondTo } from "../platform/digest-md5.ts"
 import { nodeRandomness } from "../platform/randomness.ts"
-import { type Ask, askOf, type Options } from "./ask.ts"
+import { askOf, type Options } from "./ask.ts"
 import { type Client, hasEnded, type SessionOptions, setRenewing } from "./client.ts"
 import { clockOf, setClock, unlessAborted } from "./clock.ts"
 import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
 import { listenerOf } from "./events.ts"
 import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
 import { type KerberosOptions, kerberosLoginWith } from "./kerberos.ts"
-import { type AclBelow, inheritedFrom, setAclBelow } from "./inheritance.ts"
+import { type AclBelow, aclFor, inheritanceOf, type Logins, setInheritance } from "./inheritance.ts"
 import { bytesOf, operationsOf } from "./operations.ts"
 import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
 import { fromServer, toServer } from "./protocol/path.ts"
 import { isFailure, type Outcome } from "./protocol/requests.ts"
-import { sessionOf } from "./protocol/session.ts"
+import { closeSilenceMs, sessionOf } from "./protocol/session.ts"
 import { isOver, type Login, type SessionKey, type SessionSettings, type SessionState } from "./protocol/session-types.ts"
 import { type Watcher, watchesOf, type WatchEvent } from "./protocol/watches.ts"
 import { readOf, setReadOutsideChroot } from "./read.ts"
+import { requestOrderOf } from "./request-order.ts"
 import { setSizes } from "./sizes.ts"
 import { nodeTransport, type Transport } from "./transport.ts"
 
@@ -95,6 +96,13 @@ const endInBackground = (transport: Transport, settings: SessionSettings, known:
   session.close(settings.timeoutMs)
 }
 
+/** The scheme `auth` stands for all identities of a client, so it serves only if SASL or a certificate is the only one. */
+const otherLoginOf = ({ sasl, tls }: ConnectOptions): Logins["other"] => {
+  const hasCertificate = (tls?.cert ?? tls?.pfx ?? tls?.secureContext) !== undefined
+  if (hasCertificate === (sasl === undefined)) return { scheme: "auth", id: "" }
+  return sasl !== undefined && "username" in sasl ? { scheme: "sasl", id: sasl.username } : undefined
+}
+
 /** Parses a connect string. @throws BadArguments if it is invalid */
 const targetOf = (connectString: string, operation: string): ConnectString => {
   const target = parseConnectString(connectString)
@@ -141,7 +149,15 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   transport.attach(session)
 
   const errorContext = (): ErrorContext => ({ ...session.facts(), requestBytesMax })
-  const ask = askOf(session, chroot, errorContext)
+  const digests = new Set<string>()
+  const inheritance = inheritanceOf({ digests, other: otherLoginOf(options) })
+  const askAhead = askOf(session, "", errorContext)
+  const order = requestOrderOf(
+    session,
+    (parent) => inheritance.below(askAhead, parent, {}),
+    () => expiries,
+  )
+  const ask = askOf(order, chroot, errorContext)
   const toServers = (path: string): string => toServer(chroot, path)
   const persistentWatches = persistentWatchesOf(ask, watches, toServers, session.setWatches)
   const ended = (path: string): ClientError => {
@@ -161,19 +177,26 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   }
   const read = readOf(ask, reading)
 
-  const askServer = askOf(session, "", errorContext)
-  /** The names in the client's digest credentials. */
-  const users = new Set<string>()
-  const aclBelowBy =
-    (asking: Ask): AclBelow =>
-    async (path, askOptions) =>
-      inheritedFrom((await asking({ _tag: "getACL", path }, askOptions)).acl, users)
-
+  const askServer = askOf(order, "", errorContext)
   /** A read continues in a renewed session, but the change that waits for it must fail like any other unsent change. */
-  const aclBelow: AclBelow = (path, askOptions) => {
+  const aclBelow: AclBelow = async (path, { signal, needs } = {}) => {
     const before = expiries
-    return aclBelowBy(askServer)(path, askOptions).finally(() => {
+    const inherited = await inheritance.below(askServer, path, { signal }).finally(() => {
       if (expiries !== before) throw endingOf("expired", { operation: "getACL", path })
+    })
+    return aclFor(inherited, needs)
+  }
+
+  /** Closes the session after the held requests, unless they wait for a connection or for a silent server. */
+  const closeInTurn = (withinMs: number | undefined): void => {
+    if (!order.isHolding() || (withinMs === undefined ? !session.isOpen() : withinMs <= 0)) return session.close(withinMs)
+    const { after, elapsedMs } = clockOf(client)
+    const sinceMs = elapsedMs()
+    const close = (): void => session.close(withinMs && withinMs - (elapsedMs() - sinceMs))
+    const cancel = after(withinMs ?? closeSilenceMs, close)
+    order.inTurn(() => {
+      cancel()
+      close()
     })
   }
 
@@ -184,13 +207,15 @@ export const clientAt = (transport: Transport, connectString: string, options: S
       const watcher: Watcher = { notify: (event) => notify(toClient(event)), end: () => end(ended(path)), identity: listener }
       return persistentWatches.watch(path, watcher, watchOptions)
     },
-    changes: (path, watchOptions = {}) => changesAt(client, session.readsAtOnce, path, watchOptions),
+    changes: (path, watchOptions = {}) => changesAt(client, () => !order.isHolding() && session.readsAtOnce(), path, watchOptions),
     removeWatches: (path, which = "any", removeOptions = {}) => persistentWatches.remove(path, which, removeOptions),
     addAuth: async (scheme, auth, { signal } = {}) => {
       const answered = new Promise<Outcome>((resolve) => {
         const bytes = bytesOf("addAuth", auth) ?? new Uint8Array(0)
-        if (scheme === "digest") users.add(Buffer.from(bytes).toString().replace(/:.*/s, ""))
-        session.authenticate(scheme, bytes, resolve)
+        order.inTurn(() => {
+          if (scheme === "digest") digests.add(Buffer.from(bytes).toString())
+          session.authenticate(scheme, bytes, resolve)
+        })
       })
       const outcome = await unlessAborted(signal, answered)
       if (isFailure(outcome)) throw errorOf(outcome, { _tag: "auth", scheme, auth: new Uint8Array(0) }, undefined, errorContext())
@@ -213,11 +238,11 @@ export const clientAt = (transport: Transport, connectString: string, options: S
       new Promise<void>((resolve) => {
         if (hasEnded(client, client.state)) return resolve()
         client.onState((state) => (hasEnded(client, state) ? resolve() : undefined))
-        session.close(withinMs)
+        closeInTurn(withinMs)
       }),
     [Symbol.asyncDispose]: () => client.close(),
   }
-  setAclBelow(client, aclBelowBy(ask))
+  setInheritance(client, { ...inheritance, ask })
   if (settings.renews) setRenewing(client)
   setReadOutsideChroot(
     client,

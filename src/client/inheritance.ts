@@ -1,68 +1,173 @@
 /**
- * Gives new nodes the access control list of their parent. Servers have no inheritance, so the client reads that list before each creation: no watch
- * reports a new list, and an outdated one could open a node.
+ * Computes the access control list that new nodes inherit from their parent. Servers have no inheritance, so the client reads that list before each
+ * creation: no watch reports a new list, and an outdated one could open a node.
  */
-import { permission } from "../request/prepare/access.ts"
-import type { Operation } from "../request/request.ts"
+import { createHash } from "node:crypto"
+import { errorCode } from "../request/error-code.ts"
+import { type Identity, permission } from "../request/prepare/access.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
-import { type AskOptions, toServerNode } from "./ask.ts"
-import { parentOf } from "./protocol/path.ts"
-
-/** Reads the list for new children of a node. @throws NoNode, and NoAuth if the client may not read the node's list */
-export type AclBelow = (parent: string, options?: AskOptions) => Promise<readonly Acl[]>
+import type { Ask, AskOptions, Options } from "./ask.ts"
+import { NoAuth } from "./error.ts"
+import { withDetails } from "./failure.ts"
+import { childOf } from "./protocol/path.ts"
+import { anyVersion, failedPart, plainNode, trialAt } from "./transaction-parts.ts"
 
 /** The permissions to create and delete children. */
 export const ownChildren = permission.create | permission.delete
 export const everything = permission.read | permission.write | permission.admin | ownChildren
+const usage = everything & ~permission.admin
 
-/** The list for the children of a node with the list `acl`. `users` has the names of the client's digest credentials. */
-export const inheritedFrom = (acl: readonly Acl[], users: ReadonlySet<string>): readonly Acl[] => {
-  if (acl.length === 0 || acl.some(({ perms, scheme }) => scheme === "world" && (perms & everything) === everything)) return openAcl
-  const granting = acl.filter(({ perms }) => perms !== 0)
-  return granting.map((entry) => {
-    // Recipes write to their nodes. Clients that may replace a child gain nothing if they may also write it.
-    const perms = (entry.perms & ownChildren) === ownChildren ? entry.perms | permission.write : entry.perms
-    // Without ADMIN permission, a client sees `x` for each password hash. The server can fill in only the client's own.
-    const isOwn = entry.scheme === "digest" && entry.id.endsWith(":x") && users.has(entry.id.slice(0, -":x".length))
-    return isOwn ? { perms, scheme: "auth", id: "" } : { ...entry, perms }
-  })
+/** The permissions that a list gives to everybody. */
+export const worldPermsOf = (acl: readonly Acl[]): number =>
+  acl.reduce((all, { perms, scheme }) => (scheme === "world" ? all | (perms & everything) : all), 0)
+
+/** A recipe's later use of a new node: changing its data and children, or deleting it. */
+export type Need = "change" | "delete"
+
+/** The list for new children of `parent`, and the uses that the client has no permission for. */
+export type Inherited = { readonly parent: string; readonly acl: readonly Acl[]; readonly unmet: readonly Need[] }
+
+/** Reads the list for new children of a node. @throws NoNode, and NoAuth if the client cannot copy the node's list or lacks what it `needs` */
+export type AclBelow = (parent: string, options?: AskOptions) => Promise<readonly Acl[]>
+
+const refusal = (parent: string, reason: string): NoAuth =>
+  new NoAuth({ operation: "create", path: parent, detail: `the ACL of ${parent} ${reason}` })
+
+const remedies: Readonly<Record<Need, string>> = {
+  change: "would not let this client change the new node; authenticate the client, or give it create and delete permission there",
+  delete: "would not let this client delete the new node; give it delete permission there",
 }
 
-/** True for a creation that has no list yet. */
-export const inherits = (operation: Operation): boolean => "acl" in operation && operation.acl === null
+/** @throws NoAuth if the client could not use the new node as it `needs` */
+export const aclFor = ({ parent, acl, unmet }: Inherited, needs: Need | undefined): readonly Acl[] => {
+  if (needs !== undefined && unmet.includes(needs)) throw refusal(parent, remedies[needs])
+  return acl
+}
 
-/**
- * Adds the missing lists to the operations of one transaction. Reads the list of each parent once, unless the transaction creates that parent.
- * `aclBelow` gets paths with the chroot, because the client's root has a parent too.
- */
-export const withAcls = async <A extends Operation>(
-  operations: readonly A[],
-  chroot: string,
-  aclBelow: (parent: string, index: number) => Promise<readonly Acl[]>,
-): Promise<readonly A[]> => {
-  // The application can change its bytes while the client waits.
-  const copies = operations.map((one) => ("data" in one && one.data !== null ? { ...one, data: new Uint8Array(one.data) } : one))
-  const known = new Map<string, readonly Acl[]>()
-  const complete: A[] = []
-  for (const [index, one] of copies.entries()) {
-    if (!("acl" in one)) complete.push(one)
-    else {
-      const node = toServerNode(chroot, one)
-      const parent = parentOf(node)
-      const acl = one.acl ?? known.get(parent) ?? (await aclBelow(parent, index))
-      if (one.acl === null) known.set(parent, acl)
-      known.set(node, acl)
-      complete.push({ ...one, acl })
+/** The logins of a client. */
+export type Logins = {
+  /** The digest credentials, as `user:password`. */
+  readonly digests: Set<string>
+  /** An entry for the login by SASL or the certificate; undefined if the client has neither, or cannot name one of them alone. */
+  readonly other: Identity | undefined
+}
+
+/** Values of the servers' `digestAlg`, which they do not report. The first one is the default. */
+const hashes = ["sha1", "sha256", "sha3-256", "sha512", "sha384", "sha224", "sha3-512", "sha3-384", "sha3-224", "sha512-256", "md5"]
+
+const userIn = (credentials: string): string => credentials.replace(/:.*/s, "")
+
+/** Without ADMIN permission, a client sees `x` for each password hash. */
+const isMasked = ({ scheme, id }: Acl): boolean => scheme === "digest" && id.endsWith(":x")
+
+/** Tests the client's permissions for a new child with a list, in a transaction that changes nothing. Undefined if a quota or the parent prevents that. */
+const unmetWith = async (ask: Ask, parent: string, acl: readonly Acl[], options: Options): Promise<readonly Need[] | undefined> => {
+  const node = childOf(parent, "zoocheck-permission-trial")
+  const [create, remove, fail] = trialAt(node, acl)
+  const child = childOf(node, "child")
+  const uses = [
+    { _tag: "setData", path: node, data: null, version: anyVersion },
+    plainNode(child, openAcl),
+    { _tag: "delete", path: child, version: anyVersion },
+  ] as const
+  const operations = [create, ...uses, remove, fail]
+  // The result of a lost trial does not matter.
+  const { results } = await ask({ _tag: "multi", operations }, { ...options, describedAs: { _tag: "getACL", path: parent } })
+  const { index = 0, err } = failedPart(results) ?? {}
+  if (operations[index] === fail) return []
+  if (err !== errorCode.invalidACL && (err !== errorCode.noAuth || index === 0)) return undefined
+  return operations[index] === remove ? ["delete"] : ["change", "delete"]
+}
+
+/** The functions of a client that choose lists. Each one sends its requests with `ask`. */
+export type Inheritance = {
+  readonly below: (ask: Ask, parent: string, options: Options) => Promise<Inherited>
+  /** A list that admits one identity of the client; undefined for an anonymous client. The client must be allowed to create children of `parent`. */
+  readonly own: (ask: Ask, parent: string, options: Options) => Promise<readonly Acl[] | undefined>
+  readonly isAuthenticated: () => boolean
+}
+
+export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
+  let knownHash: string | undefined
+  /** The id of a digest login. The scheme `auth` is no substitute, because it also stands for other logins and for a shared certificate. */
+  const digestOf = async (ask: Ask, parent: string, credentials: string, options: Options): Promise<Identity | undefined> => {
+    const idBy = (hash: string): Identity => ({
+      scheme: "digest",
+      id: `${userIn(credentials)}:${createHash(hash).update(credentials).digest("base64")}`,
+    })
+    if (knownHash !== undefined) return idBy(knownHash)
+    for (const hash of hashes) {
+      const unmet = await unmetWith(ask, parent, [{ perms: usage, ...idBy(hash) }], options)
+      if (unmet?.includes("change") === true) continue
+      if (unmet !== undefined) knownHash = hash
+      return idBy(hash)
     }
+    return undefined
   }
-  return complete
+
+  const own: Inheritance["own"] = async (ask, parent, options) => {
+    const [credentials] = digests
+    if (credentials !== undefined) return digestOf(ask, parent, credentials, options).then((id) => id && [{ perms: usage, ...id }])
+    const acl = other && [{ perms: usage, ...other }]
+    return acl && (await unmetWith(ask, parent, acl, options))?.includes("change") !== true ? acl : undefined
+  }
+
+  const unmasked = async (ask: Ask, parent: string, acl: readonly Acl[], options: Options): Promise<readonly Acl[]> => {
+    const entries: Acl[] = []
+    for (const entry of acl) {
+      const user = userIn(entry.id)
+      const [credentials, ...more] = [...digests].filter((one) => userIn(one) === user)
+      const isClear = credentials !== undefined && more.length === 0 && acl.filter(({ id }) => id === entry.id).length === 1
+      const identity = isMasked(entry) ? isClear && (await digestOf(ask, parent, credentials, options)) : entry
+      if (!identity) {
+        const remedy = "give this client admin permission there, or pass `acl` to `create` or `ensurePath`"
+        throw refusal(parent, `cannot be inherited, because the server hides the password hash of ${JSON.stringify(user)}; ${remedy}`)
+      }
+      entries.push({ ...identity, perms: entry.perms })
+    }
+    return entries
+  }
+
+  const below: Inheritance["below"] = async (ask, parent, options) => {
+    const found = await ask({ _tag: "getACL", path: parent }, options).catch((error: unknown) => {
+      const detail = "the client may not read the ACL of the parent, which the new node inherits"
+      throw error instanceof NoAuth ? withDetails(error, { detail }) : error
+    })
+    const worldPerms = worldPermsOf(found.acl)
+    if (found.acl.length === 0 || worldPerms === everything) return { parent, acl: openAcl, unmet: [] }
+    const granting = found.acl.filter((entry) => (entry.perms & ~(isMasked(entry) ? worldPerms : 0)) !== 0)
+    // Recipes write to their nodes. Clients that may replace a child gain nothing if they may also write it.
+    const acl = (await unmasked(ask, parent, granting, options)).map((entry) =>
+      (entry.perms & ownChildren) === ownChildren ? { ...entry, perms: entry.perms | permission.write } : entry,
+    )
+    const isCreateOnly = acl.some(({ perms }) => (perms & ownChildren) === permission.create)
+    const unmet = (isCreateOnly ? await unmetWith(ask, parent, acl, options) : undefined) ?? []
+    // The creator gains nothing, because it could pass any list for its own node.
+    const creator = unmet.includes("change") ? await own(ask, parent, options) : undefined
+    if (creator === undefined) return { parent, acl, unmet }
+    const extended = [...acl, ...creator]
+    return { parent, acl: extended, unmet: (await unmetWith(ask, parent, extended, options)) ?? [] }
+  }
+
+  return { below, own, isAuthenticated: () => digests.size > 0 || other !== undefined }
 }
 
-/** The property with a client's `AclBelow`. Copies and proxies of the client also have this property. */
-const property = Symbol("zoocheck/aclBelow")
+/** The property with a client's `Inheritance`. Copies and proxies of the client also have this property. */
+const property = Symbol("zoocheck/inheritance")
 
-export const setAclBelow = (client: object, aclBelow: AclBelow): void => void Object.assign(client, { [property]: aclBelow })
+type Bound = Inheritance & { readonly ask: Ask }
+
+export const setInheritance = (client: object, bound: Bound): void => void Object.assign(client, { [property]: bound })
+
+/** Undefined for an application's own object. */
+export const inheritanceIn = (client: object): Bound | undefined => Reflect.get(client, property) as Bound | undefined
 
 /** The list that `inheritAcl` would give to a child now, for a request that must later be sent without delay. Undefined for an application's own object. */
-export const aclBelowOf = async (client: object, parent: string, options?: AskOptions): Promise<readonly Acl[] | undefined> =>
-  (Reflect.get(client, property) as AclBelow | undefined)?.(parent, options)
+export const aclBelowOf = async (
+  client: object,
+  parent: string,
+  { signal, needs }: AskOptions = {},
+): Promise<readonly Acl[] | undefined> => {
+  const bound = inheritanceIn(client)
+  return bound && aclFor(await bound.below(bound.ask, parent, { signal }), needs)
+}

@@ -4,13 +4,15 @@ import { errorCode } from "../request/error-code.ts"
 import type { OperationResult } from "../request/reply.ts"
 import type { CreateOp, Operation } from "../request/request.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
-import { type Ask, type AskOptions, checkRequest, type Options, toServerNode } from "./ask.ts"
+import { type Ask, type AskOptions, toServerNode } from "./ask.ts"
 import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"
-import { BadArguments, NoAuth, NoNode, NotEmpty, Unimplemented } from "./error.ts"
+import { BadArguments, NoNode, NotEmpty, Unimplemented } from "./error.ts"
 import { isClientError, refusalOf, withDetails } from "./failure.ts"
-import { type AclBelow, everything, inherits, ownChildren, withAcls } from "./inheritance.ts"
+import { type AclBelow, everything, ownChildren } from "./inheritance.ts"
 import { childOf, fromServer, parentOf } from "./protocol/path.ts"
 import type { Read, WatchableOptions } from "./read.ts"
+import { inherits } from "./request-order.ts"
+import { anyVersion, failedPart, plainNode, trialAt } from "./transaction-parts.ts"
 
 /** The data of a node. Text is encoded as UTF-8. */
 export type Data = string | Uint8Array | null
@@ -27,10 +29,7 @@ export type CreateOptions = {
   readonly ttlMs?: number
   /** The access control list. Without it and without `inheritAcl`, everybody has all permissions (`openAcl`). */
   readonly acl?: readonly Acl[] | undefined
-  /**
-   * Without `acl`, gives the node the list of its parent, which the client must be allowed to read. Later requests can overtake this one, because the
-   * client reads that list first. The default is the value of `parents`.
-   */
+  /** Without `acl`, gives the node the list of its parent, which the client must be allowed to read. The default is the value of `parents`. */
   readonly inheritAcl?: boolean
 }
 
@@ -44,8 +43,6 @@ export type TransactionPart =
 /** Create operations whose reply contains the stat of the new node. */
 type CreateOp2 = Exclude<CreateOp, "create">
 
-/** Matches every version of a node. */
-const anyVersion = -1
 const encoder = new TextEncoder()
 
 const refuse = (operation: string, detail: string): never => {
@@ -103,15 +100,6 @@ const operationOf = (part: TransactionPart): Operation => {
   }
 }
 
-/** True for parts that failed only because another part did. Their code is 0 before the failed part, and runtimeInconsistency after it. */
-const isConsequence = (err: number): boolean => err === errorCode.ok || err === errorCode.runtimeInconsistency
-
-/** The part that made the transaction fail, and its error code; undefined if the transaction succeeded. */
-const failedPart = (results: readonly OperationResult[]): { readonly index: number; readonly err: number } | undefined => {
-  const errors = results.flatMap((result, index) => (result._tag === "error" ? [{ index, err: result.err }] : []))
-  return errors.find(({ err }) => !isConsequence(err)) ?? errors[0]
-}
-
 /** The name of a part in error messages. */
 const partName = (parts: readonly TransactionPart[], index: number): string =>
   `multi, part ${index + 1} of ${parts.length}: ${parts[index]?._tag}`
@@ -130,39 +118,18 @@ const partResultsOf = (results: readonly OperationResult[], parts: readonly Tran
 const isUsable = (acl: readonly Acl[]): boolean =>
   acl.some(({ perms, scheme }) => (scheme === "world" || scheme === "auth") && (perms & ownChildren) === ownChildren)
 
-const plainNode = (path: string, acl: readonly Acl[]): Operation => ({
-  _tag: "create",
-  path,
-  data: new Uint8Array(0),
-  acl,
-  flags: 0,
-  ttl: -1n,
-})
-
-/**
- * Operations that create a node, delete it, and then fail on purpose, because the last one checks the deleted node. A transaction that ends
- * with these operations changes nothing, but its result shows if the client has the permissions to create and delete nodes there.
- */
-const trialAt = (path: string, acl: readonly Acl[]): readonly Operation[] => [
-  plainNode(path, acl),
-  { _tag: "delete", path, version: anyVersion },
-  { _tag: "check", path, version: anyVersion },
-]
-
 /** Reports a failure to read the parent's list as one of the operation that needs it. */
-const failAs =
-  (operation: string, path: string | undefined) =>
-  (error: unknown): never => {
-    if (!isClientError(error)) throw error
-    const detail = "the client may not read the ACL of the parent, which the new node inherits"
-    throw withDetails(error, { operation, path, ...(error instanceof NoAuth && { detail }) })
-  }
+const errorAs = (operation: string, path: string | undefined, error: unknown): unknown =>
+  isClientError(error) ? withDetails(error, { operation, path }) : error
 
 const unlessMissing = <A>(read: Promise<A>): Promise<A | undefined> =>
   read.catch((error: unknown) => (error instanceof NoNode ? undefined : Promise.reject(error)))
 
 /** Creates the missing parents of the node in `request`. @throws the ClientError of the node that cannot be created */
-type CreateParents = (request: ReturnType<typeof createRequest>, options: Options & Pick<ParentOptions, "containers">) => Promise<void>
+type CreateParents = (
+  request: ReturnType<typeof createRequest>,
+  options: Pick<AskOptions, "signal" | "needs"> & Pick<ParentOptions, "containers">,
+) => Promise<void>
 
 /**
  * Creates the function that creates missing parents, in one transaction. The parents get the node's access control list, if it lets the
@@ -174,7 +141,7 @@ type CreateParents = (request: ReturnType<typeof createRequest>, options: Option
  */
 export const createParentsOf =
   (askServer: Ask, aclBelow: AclBelow, chroot: string): CreateParents =>
-  async (request, { signal, containers = false }) => {
+  async (request, { signal, needs, containers = false }) => {
     let hasContainers = containers
     const parentNode = (path: string, acl: readonly Acl[]): Operation =>
       hasContainers && (fromServer(chroot, path) ?? "/") !== "/" ? createRequest(path, "", { container: true, acl }) : plainNode(path, acl)
@@ -187,8 +154,8 @@ export const createParentsOf =
     let missing = [parentOf(node)]
     while (missing.length > 0) {
       const [first = "/"] = missing
-      const list =
-        acl ?? (await unlessMissing(aclBelow(parentOf(first), { signal }).catch(failAs("create", fromServer(chroot, first) ?? first))))
+      const fail = (error: unknown): Promise<never> => Promise.reject(errorAs("create", fromServer(chroot, first) ?? first, error))
+      const list = acl ?? (await unlessMissing(aclBelow(parentOf(first), { signal, needs }).catch(fail)))
       if (list === undefined) {
         missing = [parentOf(first), ...missing]
         continue
@@ -269,23 +236,19 @@ type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly
 /** Creates the operations of a client. */
 export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot }: Unrooted, sizes = usualClientSizes): Operations => {
   const createParents = createParentsOf(askServer, aclBelow, chroot)
-  /** Adds the inherited lists. `nameOf` names an operation in errors. */
-  const inheriting = <A extends Operation>(all: readonly A[], nameOf: (index: number) => string, options?: AskOptions) =>
-    withAcls(all, chroot, (parent, index) => aclBelow(parent, options).catch(failAs(nameOf(index), all[index]?.path)))
   const operations: Operations = {
     create: async (path, data = "", { parents = false, containers = false, signal, ...others } = {}) => {
       const options = { ...others, signal }
       const request = createRequest(path, data, { inheritAcl: parents, ...options })
-      if (inherits(request)) checkRequest(request)
+      const inheriting = inherits(request) ? (_: number, reason: unknown) => errorAs("create", path, reason) : undefined
       for (;;) {
         try {
-          const [complete = request] = inherits(request) ? await inheriting([request], () => "create", options) : []
-          const reply = await ask(complete, options)
+          const reply = await ask(request, { ...options, inheriting })
           return { path: reply.path, stat: statOf(reply.stat) }
         } catch (error) {
           if (!parents || !(error instanceof NoNode)) throw error
         }
-        await createParents(request, { signal, containers })
+        await createParents(request, { ...options, containers })
       }
     },
     delete: async (path, { version = anyVersion, recursive = false, signal } = {}) => {
@@ -327,10 +290,8 @@ export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot
       statOf((await ask({ _tag: "setACL", path, acl, version }, { signal })).stat),
     multi: async (parts, options) => {
       const request = { _tag: "multi", operations: parts.map(operationOf) as readonly Operation[] } as const
-      const waits = request.operations.some(inherits)
-      if (waits) checkRequest(request)
-      const complete = waits ? await inheriting(request.operations, (index) => partName(parts, index), options) : request.operations
-      const { results } = await ask({ ...request, operations: complete }, options)
+      const failPart = (index: number, reason: unknown): unknown => errorAs(partName(parts, index), parts[index]?.path, reason)
+      const { results } = await ask(request, { ...options, inheriting: request.operations.some(inherits) ? failPart : undefined })
       return partResultsOf(results, parts)
     },
     sync: async (path = "/", options) => void (await ask({ _tag: "sync", path }, options)),

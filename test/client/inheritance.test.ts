@@ -1,14 +1,15 @@
 /** Recipes, and `create` with `parents`, keep new nodes as closed as their nearest existing ancestor. */
 import { describe, expect, it } from "vitest"
 import * as zk from "../../src/client/index.ts"
+import { digestOf } from "../../src/server/client-port/authentication.ts"
 import { worldOf } from "./world.ts"
 
-const user = (name: string, perms = 31): zk.Acl => ({ perms, scheme: "digest", id: `${name}:secret` })
+const user = (name: string, perms = 31, hash = "sha1"): zk.Acl => ({ perms, scheme: "digest", id: digestOf(`${name}:secret`, hash) })
 const everybody = (perms: number): zk.Acl => ({ perms, scheme: "world", id: "anyone" })
 
 /** A world whose node /app has this list. */
-const appWith = async (acl: readonly zk.Acl[]) => {
-  const world = worldOf(1)
+const appWith = async (acl: readonly zk.Acl[], hash = "sha1") => {
+  const world = worldOf(1, { hash })
   const clientOf = async (name?: string, chroot = ""): Promise<zk.Client> => {
     const client = world.client({ chroot })
     if (name !== undefined) await world.until(client.addAuth("digest", `${name}:secret`))
@@ -69,6 +70,12 @@ describe.each(Object.entries(uses))("%s", (_, use) => {
     expect(await listsBelow("/app")).toEqual([acl])
   })
 
+  it("creates nothing if the hash of another user is hidden", async () => {
+    const { world, owner, listsBelow } = await appWith([user("app", 15), user("other", 15)])
+    await expect(world.until(use(owner))).rejects.toThrow(/ACL of \/app .*admin permission.*`acl`/)
+    expect(await listsBelow("/app")).toEqual([])
+  })
+
   it("works for a client that may only create, delete and read there", async () => {
     const { world, owner, listsBelow } = await appWith([everybody(13)])
     await world.until(owner.setACL("/", [everybody(13)]))
@@ -100,12 +107,103 @@ it("a list that was closed after the first use applies at once", async () => {
   expect(await listsBelow("/app")).toEqual([[user("app")]])
 })
 
-it("a client without ADMIN permission keeps its own rights, and opens nothing", async () => {
-  const { world, owner, listsBelow } = await appWith([user("ops"), user("app", 15)])
-  await world.until(zk.counter(owner, path).add(1))
-  const masked = (name: string, perms: number): zk.Acl => ({ perms, scheme: "digest", id: `${name}:x` })
-  expect(await listsBelow("/app")).toEqual([[masked("ops", 31), masked("app", 15)]])
-  expect(await world.until(zk.counter(owner, path).value())).toBe(1n)
+it.each(["sha1", "sha256"])("a hidden %s hash is replaced by that of the same user, and not by other logins", async (hash) => {
+  const { world, owner, clientOf } = await appWith([user("app", 15, hash)], hash)
+  await world.until(owner.addAuth("digest", "other:secret"))
+  await world.until(owner.create(path, "private", { parents: true }))
+  expect((await world.until((await clientOf("app")).getData(path))).data.toString()).toBe("private")
+  await expect(world.until((await clientOf("other")).getData(path))).rejects.toThrow(zk.NoAuth)
+})
+
+it("a hidden hash is not guessed among two logins with the same name", async () => {
+  const { world, owner } = await appWith([user("app", 15)])
+  await world.until(owner.addAuth("digest", "app:other"))
+  await expect(world.until(owner.create(path, "", { parents: true }))).rejects.toThrow(/admin permission/)
+})
+
+describe("below a node where everybody may only create and read", () => {
+  const changes = {
+    lock: (client: zk.Client) => zk.lock(client, path).then((lease) => lease.release()),
+    counter: (client: zk.Client) => zk.counter(client, path).add(1),
+    queue: (client: zk.Client) => leased(client).then((task) => task.done()),
+  }
+  const written = (client: zk.Client) => client.create(path, "", { parents: true }).then(() => client.setData(path, "x"))
+
+  it.each(Object.entries({ ...changes, written }))("%s works for an authenticated client", async (_, change) => {
+    const { world, owner } = await appWith([everybody(5)])
+    await world.until<unknown>(change(owner))
+    expect((await world.until(owner.getACL("/app/a"))).acl).toEqual([everybody(5), { ...user("app", 15), id: "app:x" }])
+  })
+
+  it.each(Object.entries(changes))("%s creates nothing for an anonymous client", async (_, change) => {
+    const { world, clientOf, listsBelow } = await appWith([everybody(5)])
+    await expect(world.until<unknown>(change(await clientOf()))).rejects.toThrow(/ACL of \/app .*authenticate/)
+    expect(await listsBelow("/app")).toEqual([])
+  })
+
+  it("a lock that could not be released is not taken", async () => {
+    const { world, owner, listsBelow } = await appWith([everybody(5)])
+    await expect(world.until(zk.lock(owner, "/app"))).rejects.toThrow(/delete permission/)
+    expect(await listsBelow("/app")).toEqual([])
+  })
+})
+
+describe("requests keep their order", () => {
+  it("after a creation that inherits", async () => {
+    const { world, owner } = await appWith(zk.openAcl)
+    const data = Buffer.from("2")
+    const all = Promise.all([
+      owner.create("/app/s-", "", { parents: true, sequential: true }),
+      owner.create("/app/s-", "", { sequential: true }),
+      owner.create("/app/x", "1", { parents: true }),
+      owner.setData("/app/x", data),
+      owner.create("/app/x/y", "", { inheritAcl: true }),
+      owner.getData("/app/x"),
+      owner.close(),
+    ])
+    data.fill(0)
+    const [first, second, , , , read] = await world.until(all)
+    expect([first.path, second.path, read.data.toString()]).toEqual(["/app/s-0000000000", "/app/s-0000000001", "2"])
+  })
+
+  it("so a creation inherits the list that an earlier request sets", async () => {
+    const { world, owner } = await appWith(zk.openAcl)
+    const create = (name: string) => owner.create(`/app/${name}`, "", { parents: true })
+    await world.until(Promise.all([create("a"), create("b"), owner.setACL("/app", [user("app")]), create("c")]))
+    const lists = await world.until(Promise.all(["b", "c"].map(async (name) => (await owner.getACL(`/app/${name}`)).acl)))
+    expect(lists).toEqual([zk.openAcl, [user("app")]])
+  })
+})
+
+describe("ensurePath with a list", () => {
+  it("protects an open node", async () => {
+    const { world, owner, clientOf } = await appWith(zk.openAcl)
+    await world.until(zk.queue(owner, path).put("x"))
+    await world.until(zk.ensurePath(owner, path, { acl: [user("app")] }))
+    await expect(world.until(zk.queue(await clientOf(), path).poll())).rejects.toThrow(zk.NoAuth)
+  })
+
+  it("does not replace another list, and fails if that gives more to everybody", async () => {
+    const acl = [user("app"), everybody(1)]
+    const { world, owner } = await appWith(acl)
+    await world.until(zk.ensurePath(owner, "/app", { acl: zk.readOnlyAcl }))
+    await expect(world.until(zk.ensurePath(owner, "/app", { acl: [user("app")] }))).rejects.toThrow(/setACL/)
+    expect((await world.until(owner.getACL("/app"))).acl).toEqual(acl)
+  })
+})
+
+it("strangers can neither read nor replace the receipt of a private queue", async () => {
+  const { world, owner, clientOf } = await appWith([user("app")])
+  const stranger = await clientOf()
+  const receipts = async () => (await world.until(stranger.getChildren("/_receipts"))).children.map((name) => `/_receipts/${name}`)
+  await world.until(zk.queue(owner, "/open").put("x"))
+  const [open = ""] = await receipts()
+  expect((await world.until(stranger.getACL(open))).acl).toEqual(zk.openAcl)
+  await world.until(zk.queue(owner, path).put("x"))
+  const [closed = "", ...others] = await receipts()
+  expect(others).toEqual([])
+  await expect(world.until(stranger.getData(closed))).rejects.toThrow(zk.NoAuth)
+  await expect(world.until(stranger.delete(closed, { recursive: true }))).rejects.toThrow(zk.NoAuth)
 })
 
 it("a client that may not read the list is refused, unless it names its own", async () => {
@@ -119,10 +217,10 @@ it("a client that may not read the list is refused, unless it names its own", as
 })
 
 it("the parents of a node with an unusable list are not opened for an anonymous client", async () => {
-  const acl = [user("app"), everybody(5)]
+  const acl = [everybody(5)]
   const { world, owner, clientOf } = await appWith(acl)
   await world.until((await clientOf()).create(path, "", { parents: true, acl: zk.readOnlyAcl }))
-  expect((await world.until(owner.getACL("/app/a"))).acl).toEqual([{ ...user("app"), id: "app:x" }, everybody(5)])
+  expect((await world.until(owner.getACL("/app/a"))).acl).toEqual(acl)
 })
 
 it.each(["/", "/c"])("a missing chroot inherits too, when %s is created", async (node) => {

@@ -7,7 +7,7 @@ import type { Client, SessionOptions } from "../../src/client/client.ts"
 import type { Session } from "../../src/client/protocol/session-types.ts"
 import type { Transport } from "../../src/client/transport.ts"
 import { nodeRandomness } from "../../src/platform/randomness.ts"
-import { authenticationOf } from "../../src/server/client-port/authentication.ts"
+import { authenticationOf, digestOf } from "../../src/server/client-port/authentication.ts"
 import { defaultServiceSettings } from "../../src/server/config/service-settings.ts"
 import { findText } from "../../src/store/tree/reading.ts"
 import { cversion } from "../../src/store/tree/row.ts"
@@ -64,8 +64,11 @@ const randomFrom = (seed: number): (() => number) => {
   }
 }
 
-/** Creates a world. If `requiresLogin` is true, the server accepts only clients that log in by SASL as `bob` with the password `secret`. */
-export const worldOf = (seed: number, { requiresLogin = false } = {}): World => {
+/**
+ * Creates a world. If `requiresLogin` is true, the server accepts only clients that log in by SASL as `bob` with the password `secret`. Without
+ * `hash`, the id of a digest user is its credentials.
+ */
+export const worldOf = (seed: number, { requiresLogin = false, hash = "" } = {}): World => {
   const random = randomFrom(seed)
   let now = 0
   let count = 0
@@ -80,7 +83,8 @@ export const worldOf = (seed: number, { requiresLogin = false } = {}): World => 
   let wrongEnsembles = 0
   const authentication = {
     authenticate: (scheme: string, auth: Uint8Array) => {
-      if (scheme !== "ensemble") return scheme === "digest" ? [{ scheme, id: Buffer.from(auth).toString() }] : undefined
+      const text = Buffer.from(auth).toString()
+      if (scheme !== "ensemble") return scheme === "digest" ? [{ scheme, id: hash === "" ? text : digestOf(text, hash) }] : undefined
       wrongEnsembles += 1
       return "wrong ensemble" as const
     },

@@ -18,7 +18,7 @@ import { watchesAt, watchRegistrationsOf } from "./watch-registrations.ts"
 import type { Watches } from "./watches.ts"
 
 /** If `close` has no time limit, the client waits at most this long for the next message of the server. */
-const closeSilenceMs = 2000
+export const closeSilenceMs = 2000
 
 /** Creates a session. `start` begins to connect. */
 export const sessionOf = (settings: SessionSettings, watches: Watches, dependencies: SessionDependencies): Session => {

@@ -2,7 +2,7 @@
  * A counter that many clients can change. Each change is made exactly once. (Curator: DistributedAtomicLong; kazoo: Counter, with
  * the same data format.)
  */
-import type { Options } from "../ask.ts"
+import type { AskOptions, Options } from "../ask.ts"
 import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
 import type { TransactionPart } from "../operations.ts"
@@ -69,7 +69,8 @@ export const counter = (client: TransactionClient, path: string): Counter => {
       await transactOnce(client, path, parts, { signal, outdated })
       return made
     }
-    const provide = (): Promise<void> => provideNode(client, path, "0", { parents: true, signal })
+    const changeable: AskOptions = { needs: "change", signal }
+    const provide = (): Promise<void> => provideNode(client, path, "0", { parents: true, ...changeable })
     return repeatIf(isOneOf(BadVersion), () => below(client, path, attempt, provide))
   }
   const change = (next: Change, { signal }: Options = {}): Promise<CounterChange> =>

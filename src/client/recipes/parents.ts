@@ -9,9 +9,9 @@ import { type Acl, openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
 import type { Options } from "../ask.ts"
 import { type Client, hasEnded, type PartResult, type Stat } from "../client.ts"
 import { sleep } from "../clock.ts"
-import { BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from "../error.ts"
+import { BadArguments, BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { aclBelowOf } from "../inheritance.ts"
+import { aclBelowOf, everything, worldPermsOf } from "../inheritance.ts"
 import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import { repeatIf } from "../repeat.ts"
@@ -85,7 +85,7 @@ const createWith = (
   below(
     client,
     parentOf(path),
-    () => provided(async () => client.multi(parts((await aclBelowOf(client, parentOf(path))) ?? openAcl))),
+    () => provided(async () => client.multi(parts((await aclBelowOf(client, parentOf(path), { needs: "change" })) ?? openAcl))),
     above,
   ).catch((error: unknown) => {
     throw isClientError(error) ? withDetails(error, { operation: "create" }) : error
@@ -151,9 +151,26 @@ export const keepNode = async (client: object, path: string, { signal }: Options
   else if (isMarked(found.acl)) await provideNode(client, childOf(path, keeperName), "", { inheritAcl: true, signal })
 }
 
-/** Creates a node without data, and its missing parents. The node stays, also if a recipe has created it before. (kazoo: ensure_path.) */
+/** Gives an open node the list `acl`. Any other list was chosen on purpose, and stays. @throws BadArguments if it gives more to everybody */
+const protect = async (client: object, path: string, { acl, signal }: Pick<CreateOptions, "acl"> & Options): Promise<void> => {
+  if (acl === undefined || !isComplete(client)) return
+  const found = await unless(NoAuth, client.getACL(path, { signal }))
+  if (found === undefined || (worldPermsOf(found.acl) & ~worldPermsOf(acl)) === 0) return
+  if (worldPermsOf(found.acl) === everything) return void (await client.setACL(path, acl, { version: found.stat.aversion, signal }))
+  const detail = "the node exists, and its ACL gives everybody more permissions than `acl`; change it with setACL"
+  throw new BadArguments({ operation: "ensurePath", path, detail })
+}
+
+/**
+ * Creates a node without data, and its missing parents. The node stays, also if a recipe has created it before. An existing open node gets `acl`, but
+ * its children do not. (kazoo: ensure_path.) @throws BadArguments if the node has another list that gives everybody more than `acl`
+ */
 export const ensurePath = async (client: Creator, path: string, options: Pick<CreateOptions, "acl"> & Options = {}): Promise<void> => {
   const create = (): Promise<unknown> => unless(NodeExists, client.create(path, "", { ...options, parents: true }))
-  const keep = (): Promise<true> => keepNode(client, path, options).then(() => true)
-  while ((await create()) === undefined && (await unless(NoNode, keep())) === undefined);
+  const keep = async (): Promise<true> => {
+    await keepNode(client, path, options)
+    await protect(client, path, options)
+    return true
+  }
+  while ((await create()) === undefined && (await unless([NoNode, BadVersion], keep())) === undefined);
 }

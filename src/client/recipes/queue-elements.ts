@@ -109,7 +109,7 @@ const sameQueue = (path: string, { version }: Stat): readonly TransactionPart[] 
 
 /** The access options for new nodes of a queue. An element that returns to the queue cannot wait for them, because the client may be closing. */
 const accessIn = async (client: QueueClient, path: string, options: Options): Promise<CreateOptions> => ({
-  acl: await aclBelowOf(client, path, options),
+  acl: await aclBelowOf(client, path, { ...options, needs: "delete" }),
   inheritAcl: true,
 })
 

@@ -4,18 +4,19 @@
  * transaction was executed.
  */
 import { randomUUID } from "node:crypto"
-import { type AskOptions, checkPath, type Options } from "../ask.ts"
+import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
-import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded } from "../error.ts"
+import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded, Unimplemented } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
+import { everything, inheritanceIn, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
 import { sizesOf } from "../sizes.ts"
 import { perClient, type Reads } from "./recipe-client.ts"
 import { below, provideContainer } from "./parents.ts"
-import { isOneOf, provideNode, retryOnOverload, unless, untilWritten } from "./retry.ts"
+import { isOneOf, provided, provideNode, retryOnOverload, unless, untilWritten } from "./retry.ts"
 
 /** The operations of the client that are needed here. */
 export type TransactionClient = Pick<Client, "create" | "multi" | "sync"> & Pick<Reads, "getData">
@@ -25,7 +26,13 @@ export type TransactionClient = Pick<Client, "create" | "multi" | "sync"> & Pick
  * the node, and after a failure that leaves the node's version unknown. `number` is the data of the node, and also its version: each
  * executed transaction increases both by one.
  */
-type Receipt = { path: string | undefined; number: number }
+type Receipt = {
+  path: string | undefined
+  number: number
+  isPrivate?: boolean
+  /** The last recipe whose list was read for this receipt. */
+  checkedFor?: string | undefined
+}
 
 type Receipts = {
   /** Receipts that no transaction is using. */
@@ -38,15 +45,56 @@ const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined }))
 
 const folderName = "_receipts"
 
+/** True if the list of a node, or of its nearest existing ancestor, withholds a permission from strangers. */
+const isClosed = async (ask: Ask, path: string): Promise<boolean> => {
+  try {
+    return worldPermsOf((await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl) !== everything
+  } catch (error) {
+    if (error instanceof NoNode) return path !== "/" && isClosed(ask, parentOf(path))
+    if (error instanceof NoAuth) return true
+    throw error
+  }
+}
+
 /**
- * Creates the node of a receipt. Its parent `_receipts` is created as close to the root as the client's permissions allow, away
+ * Creates a receipt that only this client can use, or returns undefined if the client is anonymous. A list on the receipt is not enough, because the
+ * folder's list decides who may replace it. So the receipt has its own container, which strangers cannot empty.
+ */
+const createPrivate = async (client: TransactionClient, container: string): Promise<string | undefined> => {
+  const inheritance = inheritanceIn(client)
+  const acl = await retryOnLoss(async () => inheritance?.own(inheritance.ask, parentOf(container), {}))
+  if (acl === undefined) return undefined
+  const path = childOf(container, randomUUID())
+  const parts = [
+    { _tag: "create", path: container, container: true, acl },
+    { _tag: "create", path, data: "0", ephemeral: true, acl },
+  ] as const
+  try {
+    await provided(() => client.multi(parts))
+    return path
+  } catch (error) {
+    // Some servers have no containers.
+    if (!(error instanceof Unimplemented)) throw error
+    await provideNode(client, container, "0", { ephemeral: true, acl })
+    return container
+  }
+}
+
+/**
+ * Creates the node of a receipt. Its folder `_receipts` is created as close to the root as the client's permissions allow, away
  * from the application's nodes.
  */
-const createReceipt = async (client: TransactionClient, receipts: Receipts, path: string): Promise<string> => {
+const createReceipt = async (client: TransactionClient, receipts: Receipts, path: string, isPrivate: boolean): Promise<string> => {
   const name = randomUUID()
   const createIn = async (folder: string): Promise<string> => {
-    const receipt = childOf(folder, name)
-    await below(client, folder, () => provideNode(client, receipt, "0", { ephemeral: true, inheritAcl: true }), provideContainer)
+    const node = childOf(folder, name)
+    const changeable: AskOptions = { needs: "change" }
+    const create = async (): Promise<string> => {
+      const own = isPrivate ? await createPrivate(client, node) : undefined
+      if (own === undefined) await provideNode(client, node, "0", { ephemeral: true, inheritAcl: true, ...changeable })
+      return own ?? node
+    }
+    const receipt = await below(client, folder, create, provideContainer)
     receipts.folder = folder
     return receipt
   }
@@ -168,11 +216,15 @@ export const transactOnce = async (
   const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
+  const inheritance = inheritanceIn(client)
+  // The folder is shared, so it can be more open than the recipe. An anonymous client has no identity for a private receipt.
+  const needsPrivacy = inheritance?.isAuthenticated() === true ? () => unlessAborted(signal, isClosed(inheritance.ask, path)) : undefined
   const create = async (): Promise<string> => {
-    const created = createReceipt(client, receipts, path)
+    const isPrivate = needsPrivacy !== undefined && (await needsPrivacy())
+    const created = createReceipt(client, receipts, path, isPrivate)
     try {
       const own = await unlessAborted(signal, created)
-      Object.assign(receipt, { path: own, number: 0 })
+      Object.assign(receipt, { path: own, number: 0, isPrivate, checkedFor: needsPrivacy && path })
       return own
     } catch (error) {
       void created.then((unused) => discard(client, unused)).catch(() => undefined)
@@ -180,6 +232,13 @@ export const transactOnce = async (
     }
   }
   try {
+    if (needsPrivacy !== undefined && receipt.path !== undefined && receipt.isPrivate !== true && receipt.checkedFor !== path) {
+      if (await needsPrivacy()) {
+        discard(client, receipt.path)
+        receipt.path = undefined
+      }
+      receipt.checkedFor = path
+    }
     while (true) {
       signal?.throwIfAborted()
       if (await attempt(client, receipt, receipt.path ?? (await create()), partsOf, options)) return

@@ -15,7 +15,7 @@
  * contender joins either before or after all of them.
  */
 import { randomUUID } from "node:crypto"
-import type { Options } from "../ask.ts"
+import type { AskOptions, Options } from "../ask.ts"
 import type { Stat } from "../client.ts"
 import { unlessAborted } from "../clock.ts"
 import { BadArguments, NoAuth, NoNode, SessionExpired } from "../error.ts"
@@ -176,11 +176,15 @@ export const createContender = async (
     throw error
   }
   const options = { ephemeral: true, sequential: true, acl, inheritAcl: true } as const
+  const removable: AskOptions = { needs: "delete" }
   const create = async (): Promise<ContenderNodes> => {
     // Parents get the node's access control list, so they must stay.
     if (client.multi === undefined || names.length === 1)
-      return client.create(childOf(queue, names[0]), data, { ...options, parents: acl !== undefined })
-    const created = await client.multi(names.map((name) => ({ _tag: "create", path: childOf(queue, name), data, ...options })))
+      return client.create(childOf(queue, names[0]), data, { ...options, ...removable, parents: acl !== undefined })
+    const created = await client.multi(
+      names.map((name) => ({ _tag: "create", path: childOf(queue, name), data, ...options })),
+      removable,
+    )
     const [path = "", ...others] = created.map((part) => part.path ?? "")
     return { path, aliases: others }
   }
