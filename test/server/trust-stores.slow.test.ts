@@ -1,6 +1,7 @@
 /** Trust stores and cipher suites have the same effect on every port of a running server. */
 import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
+import { get } from "node:https"
 import { connect, type ConnectionOptions } from "node:tls"
 import { expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
@@ -90,6 +91,47 @@ it.for([false, true])("the key store of the AdminServer can be its trust store, 
       connect({ host: "127.0.0.1", port, rejectUnauthorized: false, key: readFileSync(file), cert: readFileSync(file) }),
     )
   expect([await answers(own), await answers(stranger)]).toEqual([true, !isNeeded])
+})
+
+it("a certificate is an identity at the AdminServer only if the client port accepts it", async (context) => {
+  const root = newAuthority(context, "ec")
+  const issuing = root.issue("issuing", ["basicConstraints=critical,CA:TRUE"])
+  const below = (name: string, names: string, issuer = issuing): string => root.issueFor(name, names, "-cert", issuer, "-keyfile", issuer)
+  const lower = root.issue("lower", ["basicConstraints=critical,CA:TRUE"])
+  const [own, here] = [root.issue("server"), "IP:127.0.0.1"]
+  const statusesWith = async (trusted: string, more: readonly string[], chains: readonly (readonly string[])[]) => {
+    const [port = 0] = await freePorts(1)
+    const lines = [
+      ...["ssl.", "ssl.quorum."].map((prefix) => `${prefix}keyStore.location=${own}`),
+      `ssl.trustStore.location=${trusted}`,
+      `ssl.quorum.trustStore.location=${root.trust()}`,
+      "client.portUnification=true",
+      ...["enableServer=true", `serverPort=${port}`, "serverAddress=127.0.0.1", "forceHttps=true", "needClientAuth=true"].map(
+        (key) => `admin.${key}`,
+      ),
+      ...more,
+    ]
+    const alone = await ensemble({ participants: [1], hasClientPorts: true, lines })
+    await alone.start(1)
+    await untilServing(alone.configs.get(1)?.settings.service.clientPort.plain?.port ?? 0)
+    const statusOf = (chain: readonly string[]) =>
+      new Promise((resolve, reject) => {
+        const pems = chain.map((file) => readFileSync(file, "utf8"))
+        const options = { agent: false, rejectUnauthorized: false, key: pems[0], cert: pems.join(""), headers: { Authorization: "x509" } }
+        // A caller with an identity learns that the command needs a POST request.
+        get(`https://127.0.0.1:${port}/commands/restore`, options, (answer) => resolve(answer.resume().statusCode)).on("error", reject)
+      })
+    return Promise.all(chains.map(statusOf))
+  }
+  const alice = [below("alice", here), issuing]
+  const others = [
+    [below("elsewhere", "IP:192.0.2.1"), issuing],
+    [below("stranger", here, lower), lower],
+  ]
+  expect(await statusesWith(issuing, ["ssl.clientHostnameVerification=true"], [alice, ...others])).toEqual([405, 401, 401])
+  expect(await statusesWith(root.trust(), [], [alice])).toEqual([405])
+  // Without a revocation list, the client port refuses every certificate.
+  expect(await statusesWith(issuing, ["ssl.crl=true"], [alice])).toEqual([401])
 })
 
 it.for([

@@ -1,4 +1,5 @@
 /** Opens the AdminServer and the endpoint for Prometheus, if they are enabled. (Apache: JettyAdminServer, UnifiedConnectionFactory.) */
+import type { X509Certificate } from "node:crypto"
 import type { Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -13,6 +14,7 @@ import { type Log, logRejections } from "../log/log.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { BackupCommands } from "./backup-commands.ts"
 import { callersOf } from "./callers.ts"
+import type { IsClientCertificate } from "./client-certificates.ts"
 import {
   awaitedCommandNames,
   commandNames,
@@ -36,10 +38,12 @@ const httpSecurityOf: (
   settings: Pick<HttpSettings, "secure" | "idleTimeoutMs">,
   prefix: TlsPrefix,
   log: Log,
+  isClient?: IsClientCertificate,
 ) => Effect.Effect<HttpSecurity | undefined, TlsError, Services | Scope.Scope> = Effect.fnUntraced(function* (
   { secure, idleTimeoutMs },
   prefix,
   log,
+  isClient,
 ) {
   if (secure === null) return undefined
   const system = yield* readSystem
@@ -47,14 +51,23 @@ const httpSecurityOf: (
   const refused = logRejections(log, "AdminServer")
   return (add) => {
     const pending = new Set<Socket>()
+    const ofClients = new WeakSet<X509Certificate>()
     const arrivals = secureArrivals({
       system,
       ...tls,
+      // Other callers stay connected without an identity, because probes and monitoring need none.
+      checkNames:
+        isClient === undefined
+          ? null
+          : async (certificate, address, isWaiting) => {
+              if (await isClient(certificate, address, isWaiting)) ofClients.add(certificate)
+              return undefined
+            },
       handshakeTimeoutMs: idleTimeoutMs,
       detectionTimeoutMs: secure.tls.detectionTimeoutMs,
       secured: (socket, certificate, accepted) => {
         if (accepted !== undefined) pending.delete(accepted)
-        add(socket, certificate)
+        add(socket, certificate !== undefined && ofClients.has(certificate) ? certificate : undefined)
       },
       plain: secure.acceptsPlain
         ? (socket, first) => {
@@ -152,13 +165,14 @@ const openAdminServer = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
   backups: BackupCommands | null,
+  isClient: IsClientCertificate | undefined,
 ): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { administration, clientPort } = status.config.settings.service
   const { http } = administration
   if (http === null) return null
   const { port, path, idleTimeoutMs } = http
   const host = http.host ?? (clientPort.plain ?? clientPort.secure)?.host ?? "127.0.0.1"
-  const secure = yield* httpSecurityOf(http, "ssl.quorum.", log)
+  const secure = yield* httpSecurityOf(http, "ssl.quorum.", log, isClient)
   const nameIn = ({ pathname }: URL): string => pathname.split("/").at(-1) ?? ""
   return yield* openHttpPort({
     key: "admin.serverPort",
@@ -221,8 +235,9 @@ export const openAdministration = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
   backups: BackupCommands | null = null,
+  isClient?: IsClientCertificate,
 ): Effect.fn.Return<Administration, HttpPortError | TlsError, Services | Scope.Scope> {
-  const admin = yield* openAdminServer(status, log, backups)
+  const admin = yield* openAdminServer(status, log, backups, isClient)
   const metrics = yield* openMetrics(status, log)
   return { admin, metrics }
 })

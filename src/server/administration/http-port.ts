@@ -141,7 +141,7 @@ export type HttpRequest = {
   readonly authorization: string | undefined
   /** The client's IP address. */
   readonly address: string
-  /** The client's verified certificate, on a connection with TLS. */
+  /** The caller's certificate, if the client port would accept it too. */
   readonly certificate: X509Certificate | undefined
   /** The body in the parts in which it has arrived. Joining a gigabyte would block the server. */
   readonly body: readonly Uint8Array[]

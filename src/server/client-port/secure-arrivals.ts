@@ -105,11 +105,12 @@ export const secureArrivals = ({
     allowPartialChains(handshakes, renewed)
   })
   /**
-   * Certificates with those of their issuers, which only the check of revocation needs. Some releases of Node.js 24 and 26 drop the issuers before they
+   * Certificates with those of their issuers, which only the checks after the handshake need. Some releases of Node.js 24 and 26 drop the issuers before they
    * report the connection. The first key of a handshake is the only sign of it before that.
    */
   const chains = new WeakMap<TLSSocket, X509Certificate | undefined>()
-  if (checkRevocation !== null)
+  const hasChecks = checkNames !== null || checkRevocation !== null
+  if (hasChecks)
     handshakes.on("keylog", (_line, socket) => {
       if (chains.has(socket)) return
       chains.set(socket, undefined)
@@ -123,7 +124,7 @@ export const secureArrivals = ({
     const certificate = chains.get(socket) ?? socket.getPeerX509Certificate()
     if (certificate !== undefined && !socket.authorized) return refuse(socket, "certificate", refusalOf(socket))
     if (certificate === undefined && tls.rejectUnauthorized === true) return refuse(socket, "certificate", "has sent no certificate")
-    if (certificate === undefined || (checkNames === null && checkRevocation === null)) return secured(socket, certificate, accepted)
+    if (certificate === undefined || !hasChecks) return secured(socket, certificate, accepted)
     checking?.(socket)
     // Until the check has ended, nothing reads from the socket.
     const ignore = (): void => undefined

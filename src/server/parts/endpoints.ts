@@ -8,6 +8,7 @@ import { openAdministration } from "../administration/administration.ts"
 import { backupCommandsOf } from "../administration/backup-commands.ts"
 import { backupsOf } from "../administration/backups.ts"
 import { callersOf } from "../administration/callers.ts"
+import { clientCertificateCheck } from "../administration/client-certificates.ts"
 import { fourLetterWord } from "../administration/four-letter-words.ts"
 import type { HttpPortError } from "../administration/http-port.ts"
 import { loadMeterOf } from "../administration/load-report.ts"
@@ -87,11 +88,12 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   }
   log("INFO", budgetText(budgetOf(system.machine, settings.clientPort.frameBytesMax)), "Process")
   yield* watchMemory(given.pool, log)
+  const security = yield* securityOf(settings, log)
   const port = yield* ClientPort.open({
     settings: settings.clientPort,
     pool: given.pool,
     outstandingMax: settings.requests.outstandingMax,
-    security: yield* securityOf(settings, log),
+    security,
     refused: clientLogOf(log, system.clock).closed,
     serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
   })
@@ -113,7 +115,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     isReadOnly: () => service.status.mode() === "read-only",
     elapsedMs: given.stats.clocks.elapsedMs,
   })
-  yield* openAdministration(status, log, backups)
+  yield* openAdministration(status, log, backups, clientCertificateCheck(security, system.clock))
   yield* openAutopurge(settings.purge, database, log)
   yield* openScrubbing({
     files: database.scrubbed,

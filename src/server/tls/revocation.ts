@@ -3,12 +3,13 @@
  * certificates name. OpenSSL could check the lists in the trust store during the handshake, but would refuse all callers if the clock of the authority
  * is a minute ahead. (Java: PKIXRevocationChecker.)
  */
-import { X509Certificate } from "node:crypto"
+import type { X509Certificate } from "node:crypto"
 import { isIP } from "node:net"
 import type { Clock } from "../../platform/clock.ts"
 import type { Network } from "../../platform/network.ts"
 import type { TlsSettings } from "../config/service-settings.ts"
 import type { System } from "../system/system.ts"
+import { authoritiesOf, pathToAuthority } from "./chain.ts"
 import type { Renewals } from "./renewal.ts"
 import type { Point, RevocationList, Subject, Validity } from "./revocation-data.ts"
 import type { ServerTls } from "./security.ts"
@@ -210,27 +211,16 @@ export const revocationCheck = (asksStatus: boolean, { authorities, lists }: Tru
   }
 
   return async (certificate) => {
-    const chain: X509Certificate[] = []
-    for (let one: X509Certificate | undefined = certificate; one !== undefined; one = one.issuerCertificate) chain.push(one)
-    const unknown = "the authority of the certificate is unknown, so its revocation cannot be checked"
-    // The caller chooses the order of its chain, so the next certificate is the issuer of the last one.
-    let one = certificate
-    for (let checked = 0; checked < chain.length; checked += 1) {
-      // A trusted certificate needs no check.
-      if (authorities.some(({ fingerprint256 }) => fingerprint256 === one.fingerprint256)) return undefined
-      const subject = one
-      const issuer = [...authorities, ...chain].find((other) => subject.checkIssued(other) && subject.verify(other.publicKey))
-      if (issuer === undefined) return unknown
+    const path = pathToAuthority(certificate, authorities)
+    if (path === undefined) return "the authority of the certificate is unknown, so its revocation cannot be checked"
+    for (const [subject, issuer] of path)
       try {
         const { isRevoked } = await results(subject.fingerprint256, () => find(subject, issuer))
         if (isRevoked) return "the certificate is revoked"
       } catch (error) {
         return `the revocation of the certificate cannot be checked: ${messageOf(error)}`
       }
-      if (authorities.includes(issuer)) return undefined
-      one = issuer
-    }
-    return unknown
+    return undefined
   }
 }
 
@@ -242,8 +232,8 @@ export const revocationCheckOf = (
   system: System,
 ): RevocationCheck | null => {
   if (!checksLists && !asksStatus) return null
-  const checkWith = ({ ca = [], lists = [] }: ServerTls): RevocationCheck =>
-    revocationCheck(asksStatus, { authorities: [ca].flat().map((one) => new X509Certificate(one)), lists }, system)
+  const checkWith = (store: ServerTls): RevocationCheck =>
+    revocationCheck(asksStatus, { authorities: authoritiesOf(store), lists: store.lists ?? [] }, system)
   let check = checkWith(tls)
   renewals?.((renewed) => {
     check = checkWith(renewed)

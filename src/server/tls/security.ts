@@ -74,7 +74,7 @@ const readStore = (store: string, file: KeyFile, system: System): Effect.Effect<
   })
 
 /** The reason why a certificate is not valid now; undefined for a valid certificate. */
-const validityProblem = ({ validFrom, validTo }: X509Certificate, nowMs: number): string | undefined =>
+export const validityProblem = ({ validFrom, validTo }: X509Certificate, nowMs: number): string | undefined =>
   nowMs > Date.parse(validTo) ? `expired on ${validTo}` : nowMs < Date.parse(validFrom) ? `is not valid before ${validFrom}` : undefined
 
 const pemOf = (certificates: readonly X509Certificate[]): string => certificates.map(String).join("")
