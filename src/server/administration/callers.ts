@@ -1,6 +1,6 @@
 /**
- * The rights of the AdminServer's callers, which follow the rules of the client port. An *operator* is the superuser, or an identity to which the
- * root's access control list gives all permissions, and ADMIN by name.
+ * The rights of the AdminServer's callers, which follow the rules of the client port. An *operator* is the superuser, or a caller whom the client
+ * port admits, and to whom the root's access control list gives all permissions while it denies ADMIN to the world.
  */
 import { hasPermission, type Identity, permission } from "../../request/prepare/access.ts"
 import { type ParsedAcl, parsedAt, usedIndexes, usersAt } from "../../store/tree/acl-cache.ts"
@@ -30,7 +30,8 @@ const allPermissions = Object.values(permission)
 const toSee = ({ list }: ParsedAcl): readonly number[] =>
   list?.some(({ scheme }) => scheme === "digest") === true ? [permission.read, permission.admin] : [permission.read]
 
-const asOperator = "authenticate as the superuser, or as an identity that the ACL of / names with all permissions"
+const asOperator =
+  "authenticate as the superuser, or as a client that the ACL of / names with all permissions, while world:anyone lacks the permission a"
 
 export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "config" | "replica" | "system">): Callers => {
   const settings = config.settings.service
@@ -59,11 +60,22 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
   const gives = (acl: ParsedAcl, needed: readonly number[], identities: readonly Identity[]): boolean =>
     needed.every((one) => hasPermission(acl, one, identities, access))
 
+  /** The demand of the client port that these identities do not meet. */
+  const unmetDemand = (identities: readonly Identity[]): string | undefined => {
+    const { requiredSchemes } = settings.authentication
+    const hasOneOf = (schemes: readonly string[]): boolean => identities.some(({ scheme }) => schemes.includes(scheme))
+    if (requiredSchemes.length > 0 && !hasOneOf(requiredSchemes)) return "clients must log in"
+    const needsCertificate = settings.clientPort.plain === null && settings.tls.clientCertificate === "need"
+    return needsCertificate && !hasOneOf(["x509"]) ? "clients need a certificate" : undefined
+  }
+
   const isOperator = (identities: readonly Identity[]): boolean => {
+    if (identities.some(({ scheme }) => scheme === "super")) return true
     const { tree } = replica()
     const root = parsedAclAt(tree, tree.root)
-    const isNamed = hasPermission({ ...root, worldPerms: 0 }, permission.admin, identities, { ...access, skipAcl: false })
-    return isNamed && gives(root, allPermissions, identities)
+    const administers = (some: readonly Identity[]): boolean => hasPermission(root, permission.admin, some, { ...access, skipAcl: false })
+    // While everybody may change the list, everybody can add their own name.
+    return !administers([]) && administers(identities) && gives(root, allPermissions, identities) && unmetDemand(identities) === undefined
   }
 
   /** True if the caller, as a client, could do the same to every node. Looks at the distinct lists, which are far fewer than the nodes. */
@@ -81,13 +93,8 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
   }
 
   /** The rule of the client port that would stop these identities. */
-  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined => {
-    const { requiredSchemes } = settings.authentication
-    if (requiredSchemes.length > 0 && !identities.some(({ scheme }) => requiredSchemes.includes(scheme))) return "clients must log in"
-    // A certificate that the AdminServer accepts proves nothing here, because the client port has its own trust store.
-    if (settings.clientPort.plain === null && settings.tls.clientCertificate === "need") return "clients need a certificate"
-    return isOpenTo(command, identities) ? undefined : "ACLs protect some nodes"
-  }
+  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined =>
+    unmetDemand(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
 
   return {
     isAuthenticated: (request) => ofHeader(request).length > 0,

@@ -50,7 +50,10 @@ describe("backups", () => {
     ["a stranger, if one node is protected", { node: [user("app")] }, "bob", []],
     ["the owner of all protected nodes", { node: [user("app")] }, "app", both],
     ["the superuser", { root: [user("ops")], node: [user("app")], lines: needsLogin, isSecure: true }, "super", both],
-    ["a user whom the root names", { root: [user("ops"), ...readOnlyAcl], node: [user("app")], lines: needsLogin }, "ops", both],
+    ["a user whom the root names", { root: [user("ops"), ...readOnlyAcl], node: [user("app")] }, "ops", both],
+    ["a named user without the required login", { root: [user("ops")], lines: needsLogin }, "ops", []],
+    ["a named user without the required certificate", { root: [user("ops")], isSecure: true }, "ops", []],
+    ["a user whom an open root names", { root: [user("ops"), ...openAcl], node: [user("app")] }, "ops", []],
     ["a user whom an open root names as a reader", { root: [user("ops", 1), ...openAcl], node: [user("app")] }, "ops", []],
     ["a stranger, if a node has the same list as the members", { node: readOnlyAcl }, "bob", ["snapshot"]],
     ["a reader, from whom the client port hides a password hash", { node: [user("app"), ...readOnlyAcl] }, "bob", []],
@@ -75,5 +78,5 @@ it.each<[string, string, HttpRequest, boolean]>([
   ["the superuser", "dump", from("super"), true],
   ["a user whom the root names", "dump", from("ops"), true],
 ])("a guarded command for %s", (_, word, request, isAllowed) => {
-  expect(callersWith({ root: [user("ops"), ...openAcl] }).wordRefusal(word, request) === undefined).toBe(isAllowed)
+  expect(callersWith({ root: [user("ops"), ...readOnlyAcl] }).wordRefusal(word, request) === undefined).toBe(isAllowed)
 })
