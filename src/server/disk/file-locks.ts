@@ -8,7 +8,7 @@
  */
 import { constants } from "node:fs"
 import { resolve } from "node:path"
-import type { Files, SqliteDatabase } from "../../platform/files.ts"
+import { type Files, privateMode, type SqliteDatabase } from "../../platform/files.ts"
 import type { System } from "../system/system.ts"
 
 /** The result of an attempt to lock a file. */
@@ -43,7 +43,8 @@ const failsWith = (code: string, act: () => void): boolean => {
 
 /** Creates the file unless it exists. SQLite could also create the file, but does not report the reason for a failure. */
 const create = (file: string, files: Files): void => {
-  failsWith("EEXIST", () => files.fs.closeSync(files.fs.openSync(file, "wx")))
+  // Every user who can read the file can block its owner with a read lock.
+  failsWith("EEXIST", () => files.fs.closeSync(files.fs.openSync(file, "wx", privateMode)))
 }
 
 const isWritable = (file: string, files: Files): boolean => !failsWith("EACCES", () => files.fs.accessSync(file, constants.W_OK))

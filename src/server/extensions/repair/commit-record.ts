@@ -9,6 +9,7 @@ import { join } from "node:path"
 import { crc32 } from "node:zlib"
 import * as Effect from "effect/Effect"
 import * as Zxid from "../../../base/zxid.ts"
+import { privateMode } from "../../../platform/files.ts"
 import { type KnownCommit, lastCommitOf } from "../../../protocol/extensions/repair/state.ts"
 import type { Recovered } from "../../../protocol/server/state.ts"
 import type { Inbox } from "../../inputs/inbox.ts"
@@ -53,7 +54,7 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
   const renew = async (): Promise<void> => {
     const text = inbox.hasStarted() ? textOf(lastCommitOf(inbox.state()), inbox.state().copyAgreesWith !== undefined) : written
     if (text === written) return
-    const handle = await promises.open(file, "r+").catch(() => promises.open(file, "wx+"))
+    const handle = await promises.open(file, "r+").catch(() => promises.open(file, "wx+", privateMode))
     await handle.write(Buffer.from(text), 0, text.length, 0).finally(() => handle.close())
     written = text
   }
