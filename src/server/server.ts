@@ -22,6 +22,7 @@ import { rules } from "../protocol/server/rules.ts"
 import { createServer, createZab, proposalOf } from "../protocol/server/server.ts"
 import type { State, Step } from "../protocol/server/state.ts"
 import type { Txn } from "../protocol/zookeeper/zab/packet.ts"
+import { isKeyInUse } from "../store/tree/session-key.ts"
 import type { Tree } from "../store/tree/tree.ts"
 import { protocolMetrics } from "./administration/protocol-metrics.ts"
 import { serverStats } from "./administration/server-stats.ts"
@@ -113,7 +114,16 @@ const openMemberService = Effect.fnUntraced(function* (
       tree,
       progress,
       authentication: yield* openAuthentication(settings, keyNodeIn(tree), log),
-      secrets: secretsOf(secretPasswords, system.randomness, () => othersCanUseKey(inbox.state())),
+      secrets: secretsOf(
+        secretPasswords,
+        system.randomness,
+        othersCanUseKey({
+          state: () => inbox.state(),
+          isInUse: () => isKeyInUse(tree()),
+          elapsedMs: system.clock.now,
+          warn: (text) => log("WARN", text, "Clients"),
+        }),
+      ),
       audit: yield* openAuditLog(settings.log.audit, log),
       failOver: keepConnections
         ? {

@@ -11,6 +11,18 @@ const leaderWith = (origins: object): State =>
     identity: { origins },
   }) as unknown as State
 
+const watching = (origins: object, isInUse = false) => {
+  const warnings: string[] = []
+  let nowMs = 0
+  const canUse = othersCanUseKey({
+    state: () => leaderWith(origins),
+    isInUse: () => isInUse,
+    elapsedMs: () => nowMs,
+    warn: (text) => void warnings.push(text),
+  })
+  return { warnings, at: (ms: number) => ((nowMs = ms), canUse()) }
+}
+
 it.each([
   ["all members can", { 2: present, 3: present }, true],
   ["a member was never heard", { 2: present }, undefined],
@@ -19,5 +31,15 @@ it.each([
   ["an unlisted observer cannot", { 2: present, 3: present, 4: apache }, false],
   ["a stranger cannot", { 2: present, 3: present, 5: apache }, true],
 ])("decides if the others can use a session key: %s", (_, origins, expected) => {
-  expect(othersCanUseKey(leaderWith(origins))).toBe(expected)
+  expect(watching(origins).at(0)).toBe(expected)
+})
+
+it.each([
+  ["at once about a member that cannot", { 2: present, 3: apache }, true, [1, 1, 1, 1]],
+  ["after a minute about a member that was never heard", { 2: present }, false, [0, 0, 1, 1]],
+  ["never about a silent member while the key is in use", { 2: present }, true, [0, 0, 0, 0]],
+])("warns %s", (_, origins, isInUse, expected) => {
+  const { at, warnings } = watching(origins, isInUse)
+  expect([5000, 64_999, 65_000, 200_000].map((ms) => (at(ms), warnings.length))).toEqual(expected)
+  expect(warnings.filter((text) => !text.includes("server 3 "))).toEqual([])
 })

@@ -8,6 +8,7 @@ import { afterEach, describe, expect, it } from "vitest"
 import { freePorts } from "../../properties/campaigns/processes/real/ports.ts"
 import { connect } from "../../src/client/index.ts"
 import { runAdmin } from "../../src/cli/zk-server/admin.ts"
+import { treeIn } from "../../src/server/administration/backups.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../src/server/config/load.ts"
 import { openDatabase } from "../../src/server/disk/database.ts"
 import { foldersOf } from "../../src/server/disk/folders.ts"
@@ -86,7 +87,18 @@ describe("a standalone server", () => {
     const modeOf = (name: string): number => statSync(join(configured.dataDir, name)).mode & 0o777
     // A file with the default mode shows the umask.
     const expected = modeOf("../zoo.cfg") & 0o770
-    expect(["version-2/snapshot.0", "version-2/log.1", "backup"].map(modeOf)).toEqual([expected, expected, expected])
+    const names = ["version-2/snapshot.0", "version-2/log.1", "version-2/zoocheck.lock", "backup"]
+    expect(names.map(modeOf)).toEqual(names.map(() => expected))
+  })
+
+  it("withholds the session key from a backup, without making its sessions public", async () => {
+    const source = await configure(["preAllocSize=8"])
+    await start(source)
+    await using client = await connect(source.clients)
+    await client.create("/kept")
+    const answer = await fetch(`${source.admin}/commands/snapshot`, { headers: { Authorization: "ip" } })
+    const tree = await treeIn([new Uint8Array(await answer.arrayBuffer())], nodeSystem)
+    expect([tree.sessions.size, tree.sessionKey]).toEqual([1, { key: "withheld", exempt: new Set() }])
   })
 
   it("keeps secret session passwords over a restart, and reveals their key in no backup", async () => {

@@ -138,7 +138,7 @@ export type Database = {
   readonly waitingBytes: () => number
   /**
    * Begins a snapshot of the current tree. The caller reads it in parts, while the server continues to apply transactions. The last part
-   * ends with the bytes of `ending`. Without `hasKey`, it omits the key of the session passwords.
+   * ends with the bytes of `ending`. Without `hasKey`, it withholds the key of the session passwords.
    */
   readonly snapshot: (ending?: Uint8Array, hasKey?: boolean) => FrozenSnapshot
   /** Begins a periodic snapshot now, unless one is being written, or a repair has not begun yet. All transactions in the tree must be committed. */

@@ -10,7 +10,7 @@ import type { Preparation } from "../../request/prepare/prepare.ts"
 import { isStep } from "../../request/prepare/reconfiguring.ts"
 import { readRequest } from "../../request/reading.ts"
 import { opCode, type WriteRequest } from "../../request/request.ts"
-import { exemptXid, isKeyInUse } from "../../store/tree/session-key.ts"
+import { exemptXid, isKeyInUse, knownKey } from "../../store/tree/session-key.ts"
 import { txnType } from "../../store/tree/txn.ts"
 import type { Layout } from "../../store/tree/txn-layout.ts"
 import * as Jute from "../../wire/jute.ts"
@@ -132,14 +132,17 @@ const checkedRequest = (ordering: Ordering, write: SubmittedWrite): WriteRequest
     : request
 }
 
-/** True if the session key is in use after the last proposal. */
-export const usesKey = (ordering: Ordering): boolean => ordering.usesKey ?? isKeyInUse(ordering.dependencies.tree())
+/** True if a known session key is in use after the last proposal. */
+export const usesKey = (ordering: Ordering): boolean => {
+  const tree = ordering.dependencies.tree()
+  return ordering.usesKey ?? (isKeyInUse(tree) && knownKey(tree) !== undefined)
+}
 
 /** The session key for the next proposal, or null. A member that is down changes nothing. */
 export const nextKey = (ordering: Ordering): string | null => {
   const { secrets, tree } = ordering.dependencies
-  if (secrets === undefined || !(secrets.allCanUse() ?? usesKey(ordering))) return null
-  return tree().sessionKey?.key ?? secrets.newKey
+  if (secrets === undefined || !(secrets.allCanUse() ?? ordering.usesKey ?? isKeyInUse(tree()))) return null
+  return knownKey(tree()) ?? secrets.newKey
 }
 
 /** Decides the key in a transaction. A createSession ends its use without any addition. */

@@ -3,6 +3,7 @@
  * ZooKeeper's formula has no other input, so its passwords are *public*. A *secret* one is a hash
  * with the key in the tree (src/store/tree/session-key.ts).
  */
+import { knownKey } from "../../store/tree/session-key.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import type { ServiceDependencies } from "../dependencies.ts"
 import type { SessionRegistry } from "./session-registry.ts"
@@ -35,8 +36,8 @@ export const passwordOf = (sessionId: bigint): Uint8Array => {
 }
 
 const secretPasswordOf = ({ dependencies }: Passwords, session: bigint): Uint8Array | undefined => {
-  const { sessionKey } = dependencies.tree()
-  return sessionKey && dependencies.secrets?.hash(sessionKey.key, session).subarray(0, bytesInPassword)
+  const key = knownKey(dependencies.tree())
+  return key === undefined ? undefined : dependencies.secrets?.hash(key, session).subarray(0, bytesInPassword)
 }
 
 /** True if this local session of this server may have got a public password. */
@@ -62,7 +63,11 @@ export const issuePassword = (passwords: Passwords, session: bigint): Uint8Array
 const isSame = (right: Uint8Array | undefined, given: Uint8Array): boolean =>
   right?.length === given.length && right.reduce((wrong, byte, at) => wrong | (byte ^ (given[at] as number)), 0) === 0
 
+/** True if the session may have begun with a key that this server has not applied yet. */
+const mayBeNewer = ({ dependencies, registry }: Passwords, session: bigint): boolean =>
+  dependencies.secrets?.isEnabled === true && !dependencies.tree().sessions.has(session) && !registry.isLocal(session)
+
 /** True if this password is valid for the session, according to this server's tree. */
 export const isPassword = (passwords: Passwords, session: bigint, passwd: Uint8Array): boolean =>
   isSame(secretPasswordOf(passwords, session), passwd) ||
-  (acceptsPublic(passwords, session) && isSame(passwordOf(session), passwd))
+  (acceptsPublic(passwords, session) && !mayBeNewer(passwords, session) && isSame(passwordOf(session), passwd))

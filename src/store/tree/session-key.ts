@@ -25,6 +25,16 @@ export const exemptXid = -0x7fff_ffff
 /** True if new sessions get secret passwords. */
 export const isKeyInUse = ({ sessionKey }: Keyed): boolean => sessionKey?.exempt !== undefined
 
+/** Stands for the key in a backup. It matches no password, so the receiver of the file can compute none, and the next leader draws a key. */
+const withheldKey = "withheld"
+
+/** The key from which passwords are computed. */
+export const knownKey = ({ sessionKey }: Keyed): string | undefined => (sessionKey?.key === withheldKey ? undefined : sessionKey?.key)
+
+/** The key for a backup. Without any, a restored server would accept public passwords for the sessions in it. */
+export const keyForBackup = (tree: Keyed): SessionKey | undefined =>
+  isKeyInUse(tree) ? { key: withheldKey, exempt: new Set() } : undefined
+
 /** The letters "zkey", which tell a key from other trailing bytes. */
 const marker = 0x7a6b_6579
 

@@ -9,7 +9,7 @@ import { bytesAt, idAt, indexesOf } from "./acl-cache.ts"
 import { lastZxid } from "./apply.ts"
 import { type Numbering, presentRow } from "./node-table.ts"
 import * as Row from "./row.ts"
-import { keyListId, type SessionKey, writeKeyList } from "./session-key.ts"
+import { keyForBackup, keyListId, type SessionKey, writeKeyList } from "./session-key.ts"
 import { dataView, pathView, type Tree } from "./tree.ts"
 
 /** A snapshot that is being written. */
@@ -171,7 +171,7 @@ export class CopiesOverflow extends Error {}
 
 /**
  * Begins a consistent snapshot, which is written in parts of about `partBytes` bytes while transactions are applied. `ending` follows the
- * tree in the last part. Without `hasKey`, it omits the key of the session passwords.
+ * tree in the last part. Without `hasKey`, it withholds the key of the session passwords.
  *
  * Before a transaction changes or deletes a node, the node's old state is written into the snapshot. So additional memory is needed only
  * for these nodes, not for a copy of the whole tree.
@@ -248,7 +248,7 @@ export const freeze = (tree: Tree, partBytes: number, ending: Uint8Array = new U
     return { done: false, value: takePart() }
   }
 
-  writeHead(writer, tree, hasKey ? tree.sessionKey : undefined)
+  writeHead(writer, tree, hasKey ? tree.sessionKey : keyForBackup(tree))
   tree.frozen.add(hook)
   const snapshot: FrozenSnapshot = { zxid: lastZxid(tree), next, return: end, [Symbol.iterator]: () => snapshot }
   return snapshot

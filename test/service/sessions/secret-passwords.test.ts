@@ -114,6 +114,30 @@ describe("a secret session password", () => {
     expect(begun(talk)).toEqual(session)
   })
 
+  it("is not replaced by the public one at a follower that does not have the key yet", () => {
+    const log: Uint8Array[] = []
+    const session = open(server({ mode: "leader", applied: (bytes) => log.push(bytes) }))
+    const follower = server({ mode: "follower" })
+    const stranger = greet(follower, guessed(session))
+    for (const bytes of log) follower.apply(bytes)
+    follower.service.synced()
+    follower.service.revalidated(session.sessionId, true)
+    expect(stranger.closed()).toBe("wrong_password")
+  })
+
+  it.each([false, true])("gets a new key after a backup, whose sessions nobody resumes (local sessions: %s)", (localSessions) => {
+    const source = server()
+    const session = open(source)
+    const tree = restarted(source.tree)
+    tree.sessionKey = { key: "withheld", exempt: new Set() }
+    const computed = { ...session, passwd: secretsOf(true, nodeRandomness).hash("withheld", session.sessionId).subarray(0, 16) }
+    const restored = server({ tree, others: () => undefined, settings: { localSessions } })
+    const accepted = (): readonly Session[] => [session, guessed(session), computed].filter((one) => resumes(restored, one))
+    expect(accepted()).toEqual([])
+    expect([isSecret(open(restored)), accepted()]).toEqual([true, []])
+    expect(tree.sessionKey.key).not.toBe("withheld")
+  })
+
   it("is not called expired by a read-only server that lacks the key", () => {
     const talk = server({ mode: "read-only" }).connect()
     const { sessionId, passwd } = open(server())
