@@ -94,6 +94,9 @@ if [ ! -f "$config" ]; then
   esac
   # A line with the default would override the property in JVMFLAGS.
   words=$ZOO_4LW_COMMANDS_WHITELIST
+  case "${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${SERVER_JVMFLAGS-} ${JVMFLAGS-} ${_JAVA_OPTIONS-}" in
+    *-Dzookeeper.admin.enableServer=false*) ZOO_ADMINSERVER_ENABLED=false ;;
+  esac
   cat >"$config" <<END || { echo "$ZOO_DATA_DIR: let user $(id -u) write there" >&2 && exit 1; }
 dataDir=$ZOO_DATA_DIR
 dataLogDir=$ZOO_DATA_LOG_DIR

@@ -56,8 +56,8 @@ const combinations = (): readonly Combination[] => {
       .flatMap((row) =>
         forCertificates
           .filter((one) => one.ports.includes(port))
-          // A server does not start if the AdminServer needs certificates, but has no HTTPS.
-          .filter((one) => !one.keys.includes("admin.needClientAuth=true") || row.keys.length > 0)
+          // A server does not start if the AdminServer needs certificates, but accepts HTTP.
+          .filter((one) => !one.keys.includes("admin.needClientAuth=true") || row.keys.includes("admin.forceHttps=true"))
           .map((one) => ({
             port,
             keys: [...row.keys, ...one.keys].toSorted(),

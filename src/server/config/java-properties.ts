@@ -5,12 +5,15 @@
 import { dirname, join, resolve } from "node:path"
 import type { Files } from "../../platform/files.ts"
 import { keyOfProperty } from "./keys.ts"
-import type { Setting } from "./settings-reader.ts"
+import type { Problem, Setting } from "./settings-reader.ts"
 
-/** The variables with Java flags for servers. If both set a property, the value in JVMFLAGS takes effect. */
-const serverVariables: readonly string[] = ["SERVER_JVMFLAGS", "JVMFLAGS"]
+/** Adds the variables that Java reads itself to those of a script. If several set a property, the last one takes effect. */
+const withJava = (own: string): readonly string[] => ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", own, "JVMFLAGS", "_JAVA_OPTIONS"]
+
+/** The variables with Java flags for servers. */
+const serverVariables = withJava("SERVER_JVMFLAGS")
 /** The variables with Java flags for client commands. */
-export const clientVariables: readonly string[] = ["CLIENT_JVMFLAGS", "JVMFLAGS"]
+export const clientVariables = withJava("CLIENT_JVMFLAGS")
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -32,12 +35,32 @@ type JavaProperties = {
   readonly all: ReadonlyMap<string, string>
   /** The properties in the Java flags that set no key, by name. */
   readonly others: ReadonlyMap<string, Setting>
+  /** The settings that a later flag replaces, with their keys. */
+  readonly overridden: readonly (readonly [string, Setting])[]
 }
 
-/**
- * Reads the properties in an environment. Ignores other Java flags, such as memory sizes. Splits the flags at blanks, even inside quotes,
- * because zkServer.sh does the same.
- */
+/** The flags in a variable. zkServer.sh splits its variables at blanks even inside quotes, but Java respects the quotes in its own. */
+const flagsIn = (environment: Environment, name: string): readonly string[] => {
+  const text = environment[name] ?? ""
+  if (name.endsWith("JVMFLAGS")) return text.split(/\s+/)
+  return (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((flag) => flag.replaceAll(/(["'])(.*?)\1/gs, "$2"))
+}
+
+/** Refuses the files from which Java would read more flags, because these can ask for a protection. */
+export const flagFileProblems = (environment: Environment): readonly Problem[] =>
+  serverVariables.flatMap((file) =>
+    flagsIn(environment, file)
+      .filter((flag) => /^(?:@|-XX:VMOptionsFile=)/.test(flag))
+      .map((key) => ({
+        file,
+        line: null,
+        key,
+        wrong: "names a file with Java flags, which zoocheck does not read",
+        right: "put its -D flags into JVMFLAGS instead",
+      })),
+  )
+
+/** Reads the properties in an environment. Ignores other Java flags, such as memory sizes. */
 export const propertiesOf = (environment: Environment, variables: readonly string[] = serverVariables): JavaProperties => {
   const given = new Map<string, Setting>()
   const all = new Map([
@@ -50,17 +73,22 @@ export const propertiesOf = (environment: Environment, variables: readonly strin
     if (text !== "") given.set(key, { file: "environment", line: null, key: file, value: valueOf(text) })
   }
   const others = new Map<string, Setting>()
+  const overridden: (readonly [string, Setting])[] = []
   for (const file of variables)
-    for (const flag of (environment[file] ?? "").split(/\s+/)) {
+    for (const flag of flagsIn(environment, file)) {
       const [, property, value = ""] = /^-D([^=]+)(?:=(.*))?$/s.exec(flag) ?? []
       if (property === undefined) continue
       all.set(property, value)
       const key = keyOfProperty(property)
       const setting = { file, line: null, key: `-D${property}`, value }
       if (key === null) others.set(property, setting)
-      else given.set(key, setting)
+      else {
+        const earlier = given.get(key)
+        if (earlier !== undefined) overridden.push([key, earlier])
+        given.set(key, setting)
+      }
     }
-  return { given, all, others }
+  return { given, all, others, overridden }
 }
 
 const noJmx = "there is no JMX; monitor the server with four-letter words, the AdminServer or metrics"
@@ -87,11 +115,9 @@ export const javaWarnings = (file: string, environment: Environment, { fs }: Fil
   return [
     ...(valueOf("JMXPORT") === "" ? [] : [`JMXPORT: has no effect; ${noJmx}`]),
     ...serverVariables.flatMap((name) =>
-      valueOf(name)
-        .split(/\s+/)
-        .flatMap((flag) =>
-          flags.flatMap(([beginning, because]) => (beginning.test(flag) ? [`${name}: ${flag}: has no effect; ${because}`] : [])),
-        ),
+      flagsIn(environment, name).flatMap((flag) =>
+        flags.flatMap(([beginning, because]) => (beginning.test(flag) ? [`${name}: ${flag}: has no effect; ${because}`] : [])),
+      ),
     ),
     ...files
       .filter((path, at) => files.findIndex((other) => resolve(other) === resolve(path)) === at && fs.existsSync(path))

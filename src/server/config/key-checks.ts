@@ -1,6 +1,6 @@
 /** Reports keys and Java properties that have no effect. If one of them asks for a protection, the server does not start. */
 import { shown } from "../../base/printable.ts"
-import { isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
+import { isOpenByDefault, isOpening, isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
 import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
 
 type Settings = ReadonlyMap<string, Setting>
@@ -24,9 +24,30 @@ export const checkKnownKeys = (settings: Settings, { refuse }: SettingsReader, w
   }
 }
 
-/** True if nothing is lost by ignoring a setting, because it is empty, or the key that was meant has the same value. */
-const isRedundant = (given: Setting, meant: string | null, settings: Settings): boolean =>
-  given.value === "" || (meant !== null && settings.get(meant)?.value === given.value)
+/** Ranks the values of a protection key. A higher rank admits less. */
+const strictness = (key: string, given: Setting): number => (/^want$/i.test(given.value) ? 0.5 : Number(isOn(given) !== isOpening(key)))
+
+/** Refuses the settings, among `all`, whose protection is lost because another setting of their key takes effect. */
+export const checkOverrides = (all: readonly (readonly [string, Setting])[], settings: Settings, { refuse }: SettingsReader): void => {
+  for (const [key, given] of all) {
+    const last = settings.get(key)
+    if (last === undefined || given.value === "" || supportOf(key)?._tag !== "Read" || !isProtection(key)) continue
+    const loss = strictness(key, given) - strictness(key, last)
+    // Images and templates append lines that replace a value, or open a port. The key stores in Java flags can be meant for clients.
+    const isReplaced = isOn(given) && isOn(last) && given.value.toLowerCase() !== last.value.toLowerCase() && !key.includes("Store.")
+    const isLost = given.line === null ? loss > 0 || (loss === 0 && isReplaced) : loss > 0 && !isOpening(key)
+    if (isLost) refuse(given, `is overridden by ${last.file}${last.line === null ? "" : `:${last.line}`}`, "remove one of the two settings")
+  }
+}
+
+/** True if no protection is lost by ignoring a setting: it is empty, it asks for none, or the key that was meant has the same effect. */
+const isRedundant = (given: Setting, meant: string | null, settings: Settings): boolean => {
+  if (given.value === "") return true
+  if (meant === null) return false
+  const actual = settings.get(meant)
+  if (isOn(given)) return actual?.value === given.value
+  return !isOpening(meant) || !(actual === undefined ? isOpenByDefault(meant) : isOn(actual))
+}
 
 /**
  * Reports unknown keys. Most cause only a warning, because ZooKeeper converts them to Java properties, which plugins may read. Returns the

@@ -338,10 +338,22 @@ const protectionWords =
   /\b(?:ssl|m?tls|https|x509|cert(?:ificate)?s?|(?:key|trust) ?store|crl|ocsp|revocation|fips|unification|secur(?:e|ity)|sasl|kerberos|krb5|jaas|login|auth(?:enti\w+|oriz\w+)?|acls?|super ?user|(?:white|allow) ?list)\b/
 const accessKeys = /^(?:(?:admin|4lw|enforce|audit)\.|clientPortAddress$|metricsProvider\.httpHost$)/
 const tuningKeys = /timeout|interval|threads|debug|^admin\.(?:serverPort|commandURL)$/i
+/** Keys of Kafka's brokers, which guides also put into zoo.cfg. They ask nothing of a server. */
+const kafkaKeys = /^(?:set\.acl|ssl\.client\.enable)$/
+
+/** The protection keys that admit more if they are on. Those in the first list are on by default. */
+const openByDefault = /^(?:admin\.(?:enableServer|(?:snapshot|restore)\.enabled)|DigestAuthenticationProvider\.enabled)$/
+const closedByDefault = /^(?:skipACL|allowSaslFailedClients|letAnySaslUserDoX|4lw\..*)$|portUnification$|allowReverseDnsLookup$|super[UDP]/
+
+/** True for a key that protects by being off. */
+export const isOpening = (key: string): boolean => openByDefault.test(key) || closedByDefault.test(key)
+
+/** True for such a key that is on unless it is set. */
+export const isOpenByDefault = (key: string): boolean => openByDefault.test(key)
 
 /** True for a key about TLS, logins, revocation or access that does not only tune. Judges by the words in the key, so it can be unknown. */
 export const isProtection = (key: string): boolean => {
-  if (supportOf(key)?._tag === "Ignored" || tuningKeys.test(key)) return false
+  if (supportOf(key)?._tag === "Ignored" || tuningKeys.test(key) || kafkaKeys.test(key)) return false
   const inWords = key.match(/[A-Z]+\d*(?![a-z])|[A-Z]?[a-z]+\d*/g)?.join(" ") ?? ""
   return accessKeys.test(key) || protectionWords.test(inWords.toLowerCase())
 }

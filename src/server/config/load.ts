@@ -9,7 +9,7 @@ import type { System } from "../system/system.ts"
 import { type FoundFile, initialize, readMyId, roleWarning, withMisnamedFolders } from "./data-folders.ts"
 import { readBytes, textOf, textReaderOf } from "../../platform/small-files.ts"
 import { readSystem, type Services } from "../system/services.ts"
-import { type Environment, heapWarnings, javaWarnings, propertiesOf } from "./java-properties.ts"
+import { type Environment, flagFileProblems, heapWarnings, javaWarnings, propertiesOf } from "./java-properties.ts"
 import type { Address, ServerLine } from "./server-line.ts"
 import type { ServiceSettings } from "./service-settings.ts"
 import { type Problem, problemLine } from "./settings-reader.ts"
@@ -168,8 +168,16 @@ export const loadServerConfig = Effect.fnUntraced(function* (
 ): Effect.fn.Return<ServerConfig | StandaloneConfig, ConfigurationRefused, Services> {
   const system = yield* readSystem
   const { text, byBytes } = yield* readConfiguration(file, system)
-  const { given: properties, all: systemProperties, others: otherProperties } = propertiesOf(environment)
-  const parsed = parseZooCfg(file, text, { properties, otherProperties, readFile: textReaderOf(system), systemProperties })
+  const { given: properties, all: systemProperties, others: otherProperties, overridden: overriddenProperties } = propertiesOf(environment)
+  const unreadFlags = flagFileProblems(environment)
+  if (unreadFlags.length > 0) return yield* refusedFor(unreadFlags)
+  const parsed = parseZooCfg(file, text, {
+    properties,
+    otherProperties,
+    overriddenProperties,
+    readFile: textReaderOf(system),
+    systemProperties,
+  })
   if (parsed.config === undefined) return yield* refusedFor(parsed.problems)
   const { settings, warnings: aboutFolders } = withMisnamedFolders(parsed.config, byBytes, system.files)
   const warnings = [

@@ -249,10 +249,9 @@ export const readAdminTls = (reading: SettingsReader): HttpSettings["secure"] =>
   const isRequired = isEnabled(reading, "admin.forceHttps")
   const isAccepted = isEnabled(reading, "admin.portUnification")
   const needsCertificate = isEnabled(reading, "admin.needClientAuth")
-  if (!isRequired && !isAccepted) {
-    if (needsCertificate) reading.refuse("admin.needClientAuth", "has no effect without HTTPS", "add admin.forceHttps=true")
-    return null
-  }
+  if (needsCertificate && !isRequired)
+    reading.refuse("admin.needClientAuth", "has no effect on callers without HTTPS", "add admin.forceHttps=true")
+  if (!isRequired && !isAccepted) return null
   const tls = readTls(reading, "ssl.quorum.", incomingStores(reading, "ssl.quorum."))
   requireStore(reading, isRequired ? "admin.forceHttps" : "admin.portUnification", "ssl.quorum.keyStore", tls.keys)
   if (needsCertificate) requireStore(reading, "admin.needClientAuth", "ssl.quorum.trustStore", tls.trusted)

@@ -3,7 +3,7 @@ import { shown } from "../../base/printable.ts"
 import type { ReadFile } from "../../platform/small-files.ts"
 import { isMembershipKey, lengthProblem, type Membership, membersIn, readMembership } from "./membership.ts"
 import { checkJavaSecurity, securityPropertiesOf } from "./java-security.ts"
-import { checkKnownKeys, checkOtherProperties, checkUnknownKeys } from "./key-checks.ts"
+import { checkKnownKeys, checkOtherProperties, checkOverrides, checkUnknownKeys } from "./key-checks.ts"
 import { keyOfProperty, type ReadKey } from "./keys.ts"
 import { type LogSettings, readLogSettings } from "./log-keys.ts"
 import type { Properties } from "./login-config.ts"
@@ -117,6 +117,8 @@ export type ParseOptions = {
   readonly properties?: ReadonlyMap<string, Setting>
   /** The Java properties in the environment that set no key, by name. */
   readonly otherProperties?: ReadonlyMap<string, Setting>
+  /** The settings in the environment that a later flag replaces, with their keys. */
+  readonly overriddenProperties?: readonly (readonly [string, Setting])[]
   /** Reads other files whose paths are in the configuration. */
   readonly readFile?: ReadFile
   /** All Java properties in the environment, by name. */
@@ -152,7 +154,13 @@ const lastOf = (file: string, entries: readonly Entry[], warnings: string[]): Ma
 export const parseZooCfg = (
   file: string,
   text: string,
-  { properties = new Map(), otherProperties = new Map(), readFile = noFile, systemProperties }: ParseOptions = {},
+  {
+    properties = new Map(),
+    otherProperties = new Map(),
+    overriddenProperties = [],
+    readFile = noFile,
+    systemProperties,
+  }: ParseOptions = {},
 ): ZooCfgResult => {
   const { entries, bad } = parseProperties(text)
   const problems: Problem[] = bad.map((line) => ({ file, ...line }))
@@ -167,6 +175,8 @@ export const parseZooCfg = (
   if (ocsp !== undefined) settings.set("ocsp.enable", ocsp)
   const reading = settingsReader(file, settings, problems, warnings, readFile)
   checkOtherProperties(otherProperties, settings, reading, warnings)
+  const lines = entries.map((entry) => [entry.key, { file, ...entry }] as const)
+  checkOverrides([...overriddenProperties, ...properties, ...lines], settings, reading)
   checkKnownKeys(settings, reading, warnings)
   const typos = checkUnknownKeys(settings, reading, warnings)
   const requireKey = (key: ReadKey, example: string): void => {

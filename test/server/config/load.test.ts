@@ -186,6 +186,27 @@ describe("the configuration of a standalone server", () => {
     }),
   )
 
+  it.live("includes the variables that Java reads itself, in its order and with its quotes", () =>
+    Effect.gen(function* () {
+      write({ "zoo.cfg": `dataDir=${folder}/data\nclientPort=2181` })
+      const { settings } = yield* alone({
+        JAVA_TOOL_OPTIONS: `"-Dzookeeper.log.file=a b" -Dzookeeper.snapCount='10' -Dzookeeper.preAllocSize=1`,
+        JDK_JAVA_OPTIONS: "-Dzookeeper.preAllocSize=2 -Dzookeeper.db.autocreate=false",
+        JVMFLAGS: "-Dzookeeper.db.autocreate=true -Dzookeeper.autoRepair=true",
+        _JAVA_OPTIONS: "-Dzookeeper.autoRepair=false",
+      })
+      expect(settings).toMatchObject({ snapCount: 10, preallocBytes: 2048, createsDatabase: true, autoRepair: false })
+    }),
+  )
+
+  for (const flag of ["@flags", "-XX:VMOptionsFile=flags"])
+    it.live(`is refused with ${flag}`, () =>
+      Effect.gen(function* () {
+        write({ "zoo.cfg": `dataDir=${folder}/data\nclientPort=2181` })
+        expect(yield* load({ JVMFLAGS: `-Da=b@c ${flag}` })).toEqual([expect.stringContaining(`JVMFLAGS: ${flag}: names a file`)])
+      }),
+    )
+
   it.live("includes Java properties from the environment, which zoo.cfg overrides", () =>
     Effect.gen(function* () {
       write({ "zoo.cfg": `dataDir=${folder}/data\nclientPort=2181\nsnapCount=30` })

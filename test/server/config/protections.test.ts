@@ -28,11 +28,16 @@ const users = "java.security.auth.login.config=/users"
 /** Parses settings that are separated by blanks. Those with `-D` are in JVMFLAGS, and the others are the lines of zoo.cfg. */
 const parse = (settings: string): ZooCfgResult => {
   const all = settings.split(" ").filter((one) => one !== "")
-  const { given: properties, others: otherProperties } = propertiesOf({ JVMFLAGS: all.filter((one) => one.startsWith("-D")).join(" ") })
+  const {
+    given: properties,
+    others: otherProperties,
+    overridden: overriddenProperties,
+  } = propertiesOf({ JVMFLAGS: all.filter((one) => one.startsWith("-D")).join(" ") })
   const text = [...all.filter((one) => !one.startsWith("-D")), "dataDir=/d", "clientPort=2181"].join("\n")
   return parseZooCfg("zoo.cfg", text, {
     properties,
     otherProperties,
+    overriddenProperties,
     readFile: (path) => files[path] ?? { wrong: "there is no such file" },
   })
 }
@@ -94,6 +99,15 @@ describe("a server refuses", () => {
     ["ssl.crl=true", `${clientTls} ssl.clientAuth=none`, "ssl.clientAuth"],
     ["ssl.quorum.context.supplier.class=A", `${ensemble} portUnification=true ${peerStores}`, "Java classes"],
     ["admin.needClientAuth=true", "", "admin.forceHttps=true"],
+    ["admin.needClientAuth=true", `admin.portUnification=true ${peerStores}`, "admin.forceHttps=true"],
+    ["sessionRequireClientSASLAuth=true", `sessionRequireClientSASLAuth=false ${users}`, "overridden by zoo.cfg:2"],
+    ["ssl.clientAuth=need", `ssl.clientAuth=want ${clientTls}`, "overridden by zoo.cfg:2"],
+    ["-Dzookeeper.audit.enable=true", "audit.enable=false", "overridden by zoo.cfg:1"],
+    ["-Dzookeeper.audit.enable=true", "-Dzookeeper.audit.enable=false", "overridden by JVMFLAGS"],
+    ["-Dzookeeper.admin.enableServer=false", "admin.enableServer=true", "overridden by zoo.cfg:1"],
+    ["-Dzookeeper.admin.serverAddress=127.0.0.1", "admin.serverAddress=0.0.0.0", "overridden by zoo.cfg:1"],
+    ["zookeeper.admin.enableServer=false", "", "write admin.enableServer instead"],
+    ["zookeeper.skipACL=no", "skipACL=yes", "write skipACL instead"],
     ["admin.forceHttps=true", "", "needs ssl.quorum.keyStore.location"],
     ["admin.portUnification=true", "", "needs ssl.quorum.keyStore.location"],
     ["admin.needClientAuth=true", "admin.forceHttps=true ssl.quorum.keyStore.location=/k.pem", "needs ssl.quorum.trustStore.location"],
@@ -144,7 +158,11 @@ describe("a server starts with", () => {
     "-Djdk.tls.client.protocols=TLSv1.2 -Dcom.sun.net.ssl.checkRevocation=true -Djava.security.krb5.realm=A",
     "-Dzookeeper.client.secure=true -Dzookeeper.ssl.trustStore.location=/t.pem",
     `sslQuorum=true quorum.auth.enableSasl=true admin.enableServer=false admin.needClientAuth=true`,
-    `admin.portUnification=true admin.needClientAuth=true ${peerStores}`,
+    `admin.portUnification=true admin.forceHttps=true admin.needClientAuth=true ${peerStores}`,
+    "zookeeper.allowSaslFailedClients=false zookeeper.set.acl=true zookeeper.ssl.client.enable=true zookeeper.ssl.crl=false",
+    "admin.enableServer=true admin.enableServer=false skipACL=yes skipACL=no audit.enable=true audit.enable=false audit.enable=TRUE",
+    "admin.enableServer=false admin.enableServer=true 4lw.commands.whitelist=srvr 4lw.commands.whitelist=*",
+    `-Dzookeeper.audit.enable=false audit.enable=true -Dzookeeper.ssl.keyStore.location=/client.pem ${clientTls}`,
     `${users} sessionRequireClientSASLAuth=true enforce.auth.schemes=sasl,x509 fips-mode=false`,
     "java.security.auth.login.config=/kerberos fips-mode=true",
   ])("%s", (settings) => expect(parse(settings).problems.map(problemLine)).toEqual([]))
