@@ -78,6 +78,11 @@ describe("zoo.cfg", () => {
     expect(await containerWith({ JVMFLAGS: flags }).run("printenv", "JVMFLAGS")).toBe(`${flags}\n`)
   })
 
+  it("does not contradict a Java flag that disables the AdminServer", async () => {
+    const container = containerWith({ JVMFLAGS: "-Dzookeeper.admin.enableServer=false" })
+    expect(await configurationOf(container)).toContain("admin.enableServer=false\n")
+  })
+
   it("is not changed if it exists", async () => {
     const container = containerWith({ ZOO_TICK_TIME: "3000" })
     writeFileSync(join(container.folder, "conf/zoo.cfg"), "# mine\n")
