@@ -253,8 +253,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
     config,
     tree,
     log,
-    zab: () => inbox.state().zab,
-    identity: () => inbox.state().identity,
+    state: inbox.state,
     known: () => (inbox.hasStarted() ? inbox.state().members : undefined),
     isOwnHost: (host) => isOwnHost(system, host),
     moved: () => {
@@ -267,7 +266,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   const tracing = trace && tracingOf(trace, own.id, () => reconfiguration.members().ensemble, log)
   const shortage = yield* openShortage({ dataDir: settings.dataDir, database, ensemble: reconfiguration.members().ensemble, inbox, log })
   const commitRecord = yield* openCommitRecord(foldersOf(settings.dataDir, settings.dataDir).data, database.recovered, inbox)
-  if (commitRecord.recorded !== undefined) database.wasCommitted(commitRecord.recorded.zxid)
+  if (commitRecord.recorded.knownCommit !== undefined) database.wasCommitted(commitRecord.recorded.knownCommit.zxid)
   const handOver = yield* openHandOver(settings.dataDir, inbox, log)
   const identity = foundIdentityOf(database, settings.dataDir, system)
 
@@ -341,13 +340,7 @@ export const open = Effect.fnUntraced(function* (options: ServerOptions): Effect
   yield* inbox.run({
     server: createServer(rules, zabTracing?.around(createZab(rules.zab))),
     settings: { ...machineSettings, reader: reconfiguration.reader },
-    recovered: {
-      ...database.recovered,
-      identity,
-      isInitialized: database.isInitialized,
-      knownCommit: commitRecord.recorded,
-      hasCopiedTree: commitRecord.hasCopiedTree,
-    },
+    recovered: { ...database.recovered, ...commitRecord.recorded, identity, isInitialized: database.isInitialized },
     host: () => host,
     onStep: (step) => {
       tracing?.record(step)

@@ -2,6 +2,7 @@
 import { isVoter, quorumsMeet } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
 import type { Identity } from "../../protocol/extensions/identity/state.ts"
+import type { State } from "../../protocol/server/state.ts"
 import { nextMembers, observersAmong, turnOf } from "../../protocol/zookeeper/reconfiguration/plan.ts"
 import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
 import type { ReconfigRequest, Reconfigure } from "../../request/prepare/draft.ts"
@@ -29,15 +30,14 @@ const bypassing = (identity: Identity | undefined, { ensemble }: Membership): re
 
 type ReconfigureOptions = {
   readonly standaloneEnabled: boolean
-  readonly zab: () => ZabState
-  readonly identity: () => Identity | undefined
+  readonly state: () => Pick<State, "zab" | "identity">
   /** The members in the last configuration of the log. */
   readonly members: () => Membership
   readonly log: Log
 }
 
 /** Creates the function that computes the next configuration for a request. */
-export const reconfigureOf = ({ standaloneEnabled, zab, identity, members, log }: ReconfigureOptions): Reconfigure => {
+export const reconfigureOf = ({ standaloneEnabled, state, members, log }: ReconfigureOptions): Reconfigure => {
   /**
    * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts).
    * `from` contains the members before the request. `version` is the version of the last configuration that was proposed.
@@ -45,7 +45,7 @@ export const reconfigureOf = ({ standaloneEnabled, zab, identity, members, log }
   let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined
 
   return (request, zxid, isPermitted) => {
-    const leader = zab()
+    const { zab: leader, identity } = state()
     const before = members()
     const turn = turnOf(request, leader, before.version, unfinished, (txn) => membershipAfter(txn) !== undefined)
     const continues = turn === "next"
@@ -66,7 +66,7 @@ export const reconfigureOf = ({ standaloneEnabled, zab, identity, members, log }
     const from = continues ? (unfinished?.from ?? before) : before
     const after = membersAfter(from, request, versionOf(zxid))
     if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
-    const keeping = bypassing(identity(), after).join(", ")
+    const keeping = bypassing(identity, after).join(", ")
     if (keeping !== "")
       return refuse(
         errorCode.reconfigDisabled,

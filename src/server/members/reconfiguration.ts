@@ -4,7 +4,7 @@
  */
 import type { Zxid } from "../../base/zxid.ts"
 import type { Files } from "../../platform/files.ts"
-import type { Identity } from "../../protocol/extensions/identity/state.ts"
+import type { State } from "../../protocol/server/state.ts"
 import {
   type ConfigurationReader,
   isInitial,
@@ -14,7 +14,6 @@ import {
   type VersionedConfiguration,
 } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
-import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
 import type { Reconfigure } from "../../request/prepare/draft.ts"
 import { isStep } from "../../request/prepare/reconfiguring.ts"
 import { setConfiguration, type Tree } from "../../store/tree/tree.ts"
@@ -47,8 +46,7 @@ export type ReconfigurationOptions = {
   readonly config: ServerConfig
   readonly tree: () => Tree
   readonly log: Log
-  readonly zab: () => ZabState
-  readonly identity: () => Identity | undefined
+  readonly state: () => Pick<State, "zab" | "identity">
   /** The configurations that the state machine knows; undefined before its first step, and if the members never change. */
   readonly known: () => Known | undefined
   /** False if this machine has no address of this host. */
@@ -96,8 +94,7 @@ export const reconfigurationOf = ({
   config,
   tree,
   log,
-  zab,
-  identity,
+  state,
   known: knownNow,
   isOwnHost,
   moved,
@@ -229,9 +226,7 @@ export const reconfigurationOf = ({
       const line = lineIn(members())
       return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
     },
-    reconfigure: reconfigEnabled
-      ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, zab, identity, members, log })
-      : undefined,
+    reconfigure: reconfigEnabled ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, state, members, log }) : undefined,
     begins: (timeMs) => {
       const { inFiles } = known()
       const written = inTree()

@@ -48,8 +48,7 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
   // The record is only a precaution. The log and the snapshots report a failing disk.
   let written = yield* Effect.promise(() => promises.readFile(file, "utf8").catch(() => textOf(undefined)))
   written = written.slice(0, textOf(undefined).length)
-  const recorded = commitIn(written, recovered)
-  const hasCopiedTree = written.includes(copyMark)
+  const recorded = { knownCommit: commitIn(written, recovered), hasCopiedTree: written.includes(copyMark) }
 
   const renew = async (): Promise<void> => {
     const text = inbox.hasStarted() ? textOf(lastCommitOf(inbox.state()), inbox.state().copyAgreesWith !== undefined) : written
@@ -70,5 +69,5 @@ export const openCommitRecord = Effect.fnUntraced(function* (folder: string, rec
     // A running renewal has an earlier commit.
     return Effect.promise(() => renewOnce().then(renewOnce)).pipe(Effect.timeoutOption(closingMs))
   })
-  return { recorded, hasCopiedTree, renew: () => void renewOnce() }
+  return { recorded, renew: () => void renewOnce() }
 })
