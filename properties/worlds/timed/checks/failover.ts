@@ -119,7 +119,9 @@ const leaderStays: Property = {
     RoleEnds: ({ at }, { after }, course) => {
       const { failure, troubled } = course
       const passedMs = surroundingsOf(after).nowMs - (failure?.atMs ?? 0)
-      if (failure !== undefined && (mustHandOver(failure) === false || (isSilence(failure) && passedMs < toleratedMs))) return false
+      // A server that joins after the silence has begun can still miss the heartbeats from before an earlier one.
+      const isEarly = ({ before }: Failure): boolean => passedMs < toleratedMs && serverAt(before, at).peer?.zab.role !== "LOOKING"
+      if (failure !== undefined && (mustHandOver(failure) === false || (isSilence(failure) && isEarly(failure)))) return false
       if (!keepsQuorum(after, course) || !Is.membersOf(after).positions.has(at + 1)) return true
       // A follower that has lost only its own link waits for it until syncLimit.
       const { syncLimitMs, tickMs } = after.stage.role
