@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs"
 import type { Result } from "./results.ts"
 
 /** The matrix of .github/workflows/ci.yml has the same number. */
-export const shardCount = 21
+export const shardCount = 22
 
 const durationsFile = new URL("seconds.json", import.meta.url)
 
