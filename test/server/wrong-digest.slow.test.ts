@@ -81,6 +81,12 @@ it("replaces a tree that a quorum contradicts, also that of the leader, and othe
   await eventually(() => word(3, "okts")).toMatch(/^yes/)
   expect([await reports(), savedTrees()]).toEqual([[false, false, false], [1]])
 
+  // A tree from a snapshot is a witness after a restart only once its record says that a quorum has confirmed it.
+  await eventually(async () => {
+    const record = readFileSync(join(folderOf(1), "last-commit"), "utf8")
+    return !record.includes("copy") && (await word(1, "srvr")).includes(`Zxid: ${record.split(" ")[0]}\n`)
+  }).toBe(true)
+
   // The former leader has the newest history and the highest ID, so it leads again.
   await lead(3)
   for (const id of [1, 2, 3]) await servers.kill(id)

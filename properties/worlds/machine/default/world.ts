@@ -165,7 +165,7 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
   const configurations = new Configurations(ensemble, changes?.spares ?? 0)
   const voters = constants.recordedVoters ?? configurations.first.members.map(({ id }) => id)
   const ids = ensemble.members.map(({ id }) => id)
-  const targets = (changes?.voters ?? []).map((voters) => ensemble.members.filter(({ id }) => voters.includes(id)))
+  const targets = (changes?.voters ?? []).map((after) => ensemble.members.filter(({ id }) => after.includes(id)))
   // The numbers of configurations must not depend on the order of the search.
   for (const members of [...targets, ...(changes === undefined ? [] : subsetsOf(ensemble.members))])
     if (members.some(({ role }) => role === "participant")) configurations.payloadOf(0, ensembleOf(members), false)
