@@ -51,12 +51,11 @@ const knowsItsMembers: Property = {
       })
     }),
   ofOutput: {
-    Connect: ({ step: { state } }, _, course) =>
+    // The role can end in the same step, so only the output names the leader.
+    Connect: ({ output, step: { state } }, _, course) =>
       state.members === undefined ||
       allHold(course, {
-        "a server has the address of its leader": addressBook(state.members).some(({ ensemble }) =>
-          ensemble.positions.has(state.zab.leader),
-        ),
+        "a server has the address of its leader": addressBook(state.members).some(({ ensemble }) => ensemble.positions.has(output.leader)),
       }),
     Established: (
       {
