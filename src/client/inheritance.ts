@@ -84,7 +84,6 @@ export type Inheritance = {
   readonly below: (ask: Ask, parent: string, options: Options) => Promise<Inherited>
   /** A list that admits one identity of the client; undefined for an anonymous client. The client must be allowed to create children of `parent`. */
   readonly own: (ask: Ask, parent: string, options: Options) => Promise<readonly Acl[] | undefined>
-  readonly isAuthenticated: () => boolean
 }
 
 export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
@@ -149,7 +148,7 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
     return { parent, acl: extended, unmet: (await unmetWith(ask, parent, extended, options)) ?? [] }
   }
 
-  return { below, own, isAuthenticated: () => digests.size > 0 || other !== undefined }
+  return { below, own }
 }
 
 /** The property with a client's `Inheritance`. Copies and proxies of the client also have this property. */

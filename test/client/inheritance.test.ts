@@ -206,6 +206,20 @@ it("strangers can neither read nor replace the receipt of a private queue", asyn
   await expect(world.until(stranger.delete(closed, { recursive: true }))).rejects.toThrow(zk.NoAuth)
 })
 
+it("a client without a login gives its receipt the list of the queue", async () => {
+  const { world, clientOf } = await appWith([{ perms: 31, scheme: "ip", id: "0.0.0.0/0" }])
+  const client = await clientOf()
+  const lists = async () => {
+    const { children } = await world.until(client.getChildren("/_receipts"))
+    const found = await world.until(Promise.all(children.map((name) => client.getACL(`/_receipts/${name}`))))
+    return found.map(({ acl }) => acl.map(({ scheme }) => scheme).join())
+  }
+  await world.until(zk.queue(client, "/open").put("x"))
+  expect(await lists()).toEqual(["world"])
+  for (const queue of [path, "/app/other", "/open", path]) await world.until(zk.queue(client, queue).put("x"))
+  expect(await lists()).toEqual(["ip"])
+})
+
 it("a client that may not read the list is refused, unless it names its own", async () => {
   const { world, clientOf, listsBelow } = await appWith([user("app"), everybody(4)])
   const stranger = await clientOf()

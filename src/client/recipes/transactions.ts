@@ -4,12 +4,13 @@
  * transaction was executed.
  */
 import { randomUUID } from "node:crypto"
+import type { Acl } from "../../store/tree/acl.ts"
 import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
 import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded, Unimplemented } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { everything, inheritanceIn, worldPermsOf } from "../inheritance.ts"
+import { aclBelowOf, everything, inheritanceIn, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -29,41 +30,54 @@ export type TransactionClient = Pick<Client, "create" | "multi" | "sync"> & Pick
 type Receipt = {
   path: string | undefined
   number: number
-  isPrivate?: boolean
-  /** The last recipe whose list was read for this receipt. */
-  checkedFor?: string | undefined
+  /** The users of a private receipt: this client alone, or those of a recipe, whose list is given as JSON. */
+  users?: string | undefined
 }
+
+/** A recipe whose list withholds a permission from strangers. `acl` is the list of its nodes, if this client could use a receipt with it. */
+type Privacy = { readonly acl: readonly Acl[] | undefined }
+
+const onlyThisClient = "this client"
 
 type Receipts = {
   /** Receipts that no transaction is using. */
   readonly free: Receipt[]
   /** The parent of this client's receipts. */
   folder: string | undefined
+  /** The privacy of each recipe at its first use, by its path. */
+  readonly privacies: Map<string, Privacy | undefined>
 }
 
-const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined }))
+const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined, privacies: new Map() }))
+
+const privaciesMax = 1000
 
 const folderName = "_receipts"
 
-/** True if the list of a node, or of its nearest existing ancestor, withholds a permission from strangers. */
-const isClosed = async (ask: Ask, path: string): Promise<boolean> => {
+/** The nearest existing node at or above `path`, if its list withholds a permission from strangers. */
+const closedNodeAt = async (ask: Ask, path: string): Promise<string | undefined> => {
   try {
-    return worldPermsOf((await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl) !== everything
+    return worldPermsOf((await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl) === everything ? undefined : path
   } catch (error) {
-    if (error instanceof NoNode) return path !== "/" && isClosed(ask, parentOf(path))
-    if (error instanceof NoAuth) return true
+    if (error instanceof NoNode) return path === "/" ? undefined : closedNodeAt(ask, parentOf(path))
+    if (error instanceof NoAuth) return path
     throw error
   }
 }
 
-/**
- * Creates a receipt that only this client can use, or returns undefined if the client is anonymous. A list on the receipt is not enough, because the
- * folder's list decides who may replace it. So the receipt has its own container, which strangers cannot empty.
- */
-const createPrivate = async (client: TransactionClient, container: string): Promise<string | undefined> => {
+const privacyOf = async (client: TransactionClient, path: string): Promise<Privacy | undefined> => {
   const inheritance = inheritanceIn(client)
-  const acl = await retryOnLoss(async () => inheritance?.own(inheritance.ask, parentOf(container), {}))
-  if (acl === undefined) return undefined
+  const closed = inheritance && (await closedNodeAt(inheritance.ask, path))
+  if (closed === undefined) return undefined
+  const acl = retryOnLoss(() => aclBelowOf(client, closed, { needs: "change" }))
+  return { acl: await unless(NoNode, unless(NoAuth, acl)) }
+}
+
+/**
+ * Creates a receipt with this list. A list on the receipt is not enough, because the folder's list decides who may replace it. So the receipt has its
+ * own container, which strangers cannot empty.
+ */
+const createPrivate = async (client: TransactionClient, container: string, acl: readonly Acl[]): Promise<string> => {
   const path = childOf(container, randomUUID())
   const parts = [
     { _tag: "create", path: container, container: true, acl },
@@ -80,19 +94,24 @@ const createPrivate = async (client: TransactionClient, container: string): Prom
   }
 }
 
+type Created = { readonly path: string; readonly users: string | undefined }
+
 /**
  * Creates the node of a receipt. Its folder `_receipts` is created as close to the root as the client's permissions allow, away
  * from the application's nodes.
  */
-const createReceipt = async (client: TransactionClient, receipts: Receipts, path: string, isPrivate: boolean): Promise<string> => {
+const createReceipt = async (client: TransactionClient, receipts: Receipts, path: string, privacy?: Privacy): Promise<Created> => {
   const name = randomUUID()
-  const createIn = async (folder: string): Promise<string> => {
+  const inheritance = inheritanceIn(client)
+  const createIn = async (folder: string): Promise<Created> => {
     const node = childOf(folder, name)
     const changeable: AskOptions = { needs: "change" }
-    const create = async (): Promise<string> => {
-      const own = isPrivate ? await createPrivate(client, node) : undefined
-      if (own === undefined) await provideNode(client, node, "0", { ephemeral: true, inheritAcl: true, ...changeable })
-      return own ?? node
+    const create = async (): Promise<Created> => {
+      const own = privacy && (await retryOnLoss(async () => inheritance?.own(inheritance.ask, folder, {})))
+      const acl = own ?? privacy?.acl
+      if (acl !== undefined) return { path: await createPrivate(client, node, acl), users: own ? onlyThisClient : JSON.stringify(acl) }
+      await provideNode(client, node, "0", { ephemeral: true, inheritAcl: true, ...changeable })
+      return { path: node, users: privacy && "" }
     }
     const receipt = await below(client, folder, create, provideContainer)
     receipts.folder = folder
@@ -216,32 +235,31 @@ export const transactOnce = async (
   const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
-  const inheritance = inheritanceIn(client)
-  // The folder is shared, so it can be more open than the recipe. An anonymous client has no identity for a private receipt.
-  const needsPrivacy = inheritance?.isAuthenticated() === true ? () => unlessAborted(signal, isClosed(inheritance.ask, path)) : undefined
-  const create = async (): Promise<string> => {
-    const isPrivate = needsPrivacy !== undefined && (await needsPrivacy())
-    const created = createReceipt(client, receipts, path, isPrivate)
+  const { privacies } = receipts
+  const create = async (privacy: Privacy | undefined): Promise<string> => {
+    const creation = createReceipt(client, receipts, path, privacy)
     try {
-      const own = await unlessAborted(signal, created)
-      Object.assign(receipt, { path: own, number: 0, isPrivate, checkedFor: needsPrivacy && path })
-      return own
+      const created = await unlessAborted(signal, creation)
+      Object.assign(receipt, created, { number: 0 })
+      return created.path
     } catch (error) {
-      void created.then((unused) => discard(client, unused)).catch(() => undefined)
+      void creation.then((unused) => discard(client, unused.path)).catch(() => undefined)
       throw isClientError(error) ? withDetails(error, { path }) : error
     }
   }
   try {
-    if (needsPrivacy !== undefined && receipt.path !== undefined && receipt.isPrivate !== true && receipt.checkedFor !== path) {
-      if (await needsPrivacy()) {
-        discard(client, receipt.path)
-        receipt.path = undefined
-      }
-      receipt.checkedFor = path
+    // The folder of the receipts is shared, so it can be more open than the recipe.
+    const privacy = privacies.has(path) ? privacies.get(path) : await unlessAborted(signal, privacyOf(client, path))
+    if (privacies.size >= privaciesMax) privacies.clear()
+    privacies.set(path, privacy)
+    const isTooOpen = privacy !== undefined && receipt.users !== onlyThisClient && receipt.users !== (JSON.stringify(privacy.acl) ?? "")
+    if (isTooOpen && receipt.path !== undefined) {
+      discard(client, receipt.path)
+      receipt.path = undefined
     }
     while (true) {
       signal?.throwIfAborted()
-      if (await attempt(client, receipt, receipt.path ?? (await create()), partsOf, options)) return
+      if (await attempt(client, receipt, receipt.path ?? (await create(privacy)), partsOf, options)) return
     }
   } catch (error) {
     if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
