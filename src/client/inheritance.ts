@@ -60,6 +60,10 @@ const userIn = (credentials: string): string => credentials.replace(/:.*/s, "")
 /** Without ADMIN permission, a client sees `x` for each password hash. */
 const isMasked = ({ scheme, id }: Acl): boolean => scheme === "digest" && id.endsWith(":x")
 
+/** True for a hidden entry that a new node can lack: everybody may use that node as much, or the user is the superuser, who needs no entry. */
+const isDispensable = (entry: Acl, worldPerms: number): boolean =>
+  isMasked(entry) && ((entry.perms & usage & ~worldPerms) === 0 || userIn(entry.id) === "super")
+
 /** Tests the client's permissions for a new child with a list, in a transaction that changes nothing. Undefined if a quota or the parent prevents that. */
 const unmetWith = async (ask: Ask, parent: string, acl: readonly Acl[], options: Options): Promise<readonly Need[] | undefined> => {
   const node = childOf(parent, "zoocheck-permission-trial")
@@ -134,7 +138,7 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
     })
     const worldPerms = worldPermsOf(found.acl)
     if (found.acl.length === 0 || worldPerms === everything) return { parent, acl: openAcl, unmet: [] }
-    const granting = found.acl.filter((entry) => (entry.perms & ~(isMasked(entry) ? worldPerms : 0)) !== 0)
+    const granting = found.acl.filter((entry) => entry.perms !== 0 && !isDispensable(entry, worldPerms))
     // Recipes write to their nodes. Clients that may replace a child gain nothing if they may also write it.
     const acl = (await unmasked(ask, parent, granting, options)).map((entry) =>
       (entry.perms & ownChildren) === ownChildren ? { ...entry, perms: entry.perms | permission.write } : entry,

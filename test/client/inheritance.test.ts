@@ -206,6 +206,26 @@ it("strangers can neither read nor replace the receipt of a private queue", asyn
   await expect(world.until(stranger.delete(closed, { recursive: true }))).rejects.toThrow(zk.NoAuth)
 })
 
+it.each([
+  ["takes its name", (stranger: zk.Client) => stranger.create("/_receipts", "", { ephemeral: true })],
+  ["restricts it", (stranger: zk.Client) => stranger.create("/_receipts", "", { acl: zk.readOnlyAcl })],
+])("a private queue leaves the folder of receipts if a stranger %s", async (_, disturb) => {
+  const { world, owner, clientOf } = await appWith([user("app")])
+  await world.until(disturb(await clientOf()))
+  await world.until(zk.queue(owner, path).put("x"))
+  expect(String(await world.until(zk.queue(owner, path).take()))).toBe("x")
+})
+
+it.each([
+  ["everybody may use the nodes", [user("app"), everybody(15)]],
+  ["the other user is the superuser", [user("super"), user("worker", 15)]],
+])("a hidden password hash does not stop a recipe if %s", async (_, acl) => {
+  const { world, clientOf } = await appWith(acl)
+  const worker = await clientOf("worker")
+  await world.until(zk.queue(worker, path).put("x"))
+  expect((await world.until(worker.getACL(path))).acl.map(({ perms }) => perms)).toEqual([15])
+})
+
 it("a client without a login gives its receipt the list of the queue", async () => {
   const { world, clientOf } = await appWith([{ perms: 31, scheme: "ip", id: "0.0.0.0/0" }])
   const client = await clientOf()

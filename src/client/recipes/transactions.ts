@@ -8,7 +8,17 @@ import type { Acl } from "../../store/tree/acl.ts"
 import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
-import { BadArguments, BadVersion, ConnectionLoss, MarshallingError, NoAuth, NoNode, QuotaExceeded, Unimplemented } from "../error.ts"
+import {
+  BadArguments,
+  BadVersion,
+  ConnectionLoss,
+  MarshallingError,
+  NoAuth,
+  NoChildrenForEphemerals,
+  NoNode,
+  QuotaExceeded,
+  Unimplemented,
+} from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
 import { aclBelowOf, everything, inheritanceIn, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
@@ -117,9 +127,10 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
     receipts.folder = folder
     return receipt
   }
-  if (receipts.folder !== undefined) return createIn(receipts.folder)
-  for (const above of upwards(parentOf(path)).toReversed()) {
-    const created = await unless(NoAuth, createIn(childOf(above, folderName)))
+  const folders = upwards(parentOf(path)).map((above) => childOf(above, folderName))
+  for (const folder of new Set([...folders, ...(receipts.folder === undefined ? [] : [receipts.folder])].toReversed())) {
+    // Below an open node, a stranger can restrict the folder, or take its name.
+    const created = await unless(NoChildrenForEphemerals, unless(NoAuth, createIn(folder)))
     if (created !== undefined) return created
   }
   return createIn(childOf(path, folderName))
