@@ -8,6 +8,7 @@ import { type ConnectRequest, readConnectRequest, writeConnectResponse } from ".
 import { lastZxid } from "../../store/tree/apply.ts"
 import { heapExceeds } from "../../store/tree/limits.ts"
 import { clientRefusal } from "../../store/tree/pool.ts"
+import { isKeyInUse } from "../../store/tree/session-key.ts"
 import * as Jute from "../../wire/jute.ts"
 import type { SessionTimeout } from "../../wire/quorum-packet-data.ts"
 import { awaitsCommit, type Connection } from "../connection.ts"
@@ -79,11 +80,25 @@ const refuseAhead = (sessions: Sessions, connection: Connection, { lastZxidSeen 
   )
 }
 
+/** True if a local session would get a public password, although a new leader may just have proposed the key. */
+const mayGetKey = ({ settings, role, dependencies, keyAwaitedIn }: Sessions): boolean =>
+  settings.localSessions &&
+  role.mode !== "read-only" &&
+  keyAwaitedIn !== role.epoch &&
+  dependencies.secrets?.isEnabled === true &&
+  !isKeyInUse(dependencies.tree())
+
 const startSession = (sessions: Sessions, connection: Connection): void => {
   const { registry, dependencies, settings } = sessions
   const { limits, pool } = settings.prepare
   const why = heapExceeds(dependencies.tree(), limits, registry.localTracker().size) ?? clientRefusal(pool, "session")
   if (why !== undefined) return closeConnection(sessions.connections, connection, "no_memory_for_session", why)
+  if (mayGetKey(sessions))
+    return sessions.sync((isDone) => {
+      if (!isDone) return
+      sessions.keyAwaitedIn = sessions.role.epoch
+      if (connection.phase === "connecting") startSession(sessions, connection)
+    })
   connection.session = registry.next()
   connection.stats.session = connection.session
   sessions.connections.bySession.set(connection.session, connection)

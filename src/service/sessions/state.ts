@@ -24,6 +24,8 @@ export type Sessions = {
   /** On a learner: the time of the leader's last PING, or of the role's beginning. */
   pingedAtMs: number
   readonly passwords: Passwords
+  /** The last epoch in which this server has waited for its leader's decision about the session key. */
+  keyAwaitedIn?: number
   /** Calls `done` when the tree has all earlier commits, or with false when the role ends. */
   readonly sync: (done: (isSynced: boolean) => void) => void
 
