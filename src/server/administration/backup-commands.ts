@@ -13,6 +13,7 @@ export type BackupCommandsOptions = {
   readonly isServing: () => boolean
   readonly isReadOnly: () => boolean
   readonly elapsedMs: () => number
+  readonly note: (text: string) => void
 }
 
 export type BackupCommands = {
@@ -48,6 +49,7 @@ export const backupCommandsOf = ({
   isServing,
   isReadOnly,
   elapsedMs,
+  note,
 }: BackupCommandsOptions): BackupCommands => {
   const lastMs = { snapshot: Number.NEGATIVE_INFINITY, restore: Number.NEGATIVE_INFINITY }
 
@@ -76,9 +78,9 @@ export const backupCommandsOf = ({
     return { status: 200, body: "", bytes: file, headers: { "Content-Type": "application/octet-stream", last_zxid: format(zxid) } }
   }
 
-  const restore = async (body: readonly Uint8Array[]): Promise<HttpAnswer> => {
+  const restore = async (request: HttpRequest): Promise<HttpAnswer> => {
     try {
-      const zxid = await backups.restore(body)
+      const zxid = await backups.restore(request.body, callers.isOperator(request))
       lastMs.restore = elapsedMs()
       return answer("restore", 200, null, { last_zxid: zxidNumber(zxid) })
     } catch (error) {
@@ -98,7 +100,8 @@ export const backupCommandsOf = ({
       const refused = refusal(command, request)
       if (refused !== undefined) return refused
       if (command === "restore" && request.method !== "POST") return answer(command, 405, "send the snapshot in a POST request")
-      return command === "snapshot" ? snapshot(parameters) : restore(request.body)
+      note(`${command} requested from ${request.address}`)
+      return command === "snapshot" ? snapshot(parameters) : restore(request)
     },
   }
 }

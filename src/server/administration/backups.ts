@@ -10,6 +10,8 @@ import type { Service } from "../../service/service.ts"
 import { treeReplica } from "../../store/storage/replica.ts"
 import { backupParts, readSnapshotFrom, SummedInput } from "../../store/storage/snapshot-frame.ts"
 import { digestOf, lastZxid } from "../../store/tree/apply.ts"
+import { findText, nextBelow } from "../../store/tree/reading.ts"
+import * as Row from "../../store/tree/row.ts"
 import type { Tree } from "../../store/tree/tree.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import { plain } from "../../wire/quorum-packet-reading.ts"
@@ -27,7 +29,7 @@ export type Backups = {
   /** Begins a snapshot in the server's own folder. Returns the zxid of the tree. */
   readonly write: () => Zxid.Zxid
   /** Gives the tree the nodes of the snapshot with these parts. Returns the last zxid. @throws BackupRefused */
-  readonly restore: (file: readonly Uint8Array[]) => Promise<Zxid.Zxid>
+  readonly restore: (file: readonly Uint8Array[], isOperator?: boolean) => Promise<Zxid.Zxid>
 }
 
 /** A snapshot cannot be restored. The message is one line. */
@@ -86,6 +88,12 @@ const refusals = {
     "the leader cannot restore backups for this server; if it runs zoocheck, send the backup to it, and otherwise stop it until a " +
     "zoocheck server leads, because Apache ZooKeeper would restore only its own tree",
 } as const
+
+/** Only the superuser can create these nodes as a client. */
+const hasNodesBelowMembers = (tree: Tree): boolean => {
+  const members = findText(tree, "/zookeeper/config")
+  return members !== Row.none && nextBelow(tree.table.rows, members, members) !== Row.none
+}
 
 /** Creates the functions for backups of a server. */
 export const backupsOf = (
@@ -157,11 +165,13 @@ export const backupsOf = (
       database.takeSnapshot()
       return lastZxid(tree())
     },
-    restore: async (file) => {
+    restore: async (file, isOperator = false) => {
       if (isRestoring) throw new BackupRefused("another backup is being restored")
       isRestoring = true
       try {
         const [backup, restored] = [await treeIn(file, system), new Set<string>()]
+        if (!isOperator && hasNodesBelowMembers(backup))
+          throw new BackupRefused("only an operator may restore nodes below /zookeeper/config")
         for (let round = 1; ; round += 1) {
           const first = await restoreRound(backup, restored, round)
           if (first === undefined) return lastZxid(tree())

@@ -7,6 +7,7 @@ import { type ParsedAcl, parsedAt, usedIndexes, usersAt } from "../../store/tree
 import { findText, parsedAclAt } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
 import { accessSettingsOf, authenticationOf, identitiesOf } from "../client-port/authentication.ts"
+import type { Address } from "../config/server-line.ts"
 import type { HttpRequest } from "./http-port.ts"
 import type { ServerStatus } from "./server-status.ts"
 
@@ -17,12 +18,15 @@ export type Callers = {
   readonly isAuthenticated: (request: HttpRequest) => boolean
   /** The reason why the caller may not run a command that needs this four-letter word; undefined if it may. */
   readonly wordRefusal: (word: string, request: HttpRequest) => string | undefined
+  readonly isOperator: (request: HttpRequest) => boolean
   /** The reason why the caller may not read or replace the whole tree; undefined if it may. */
   readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
 }
 
 /** Other loopback addresses do not count, because the proxy of a service mesh forwards remote callers from one of them. */
 const localAddresses: ReadonlySet<string> = new Set(["127.0.0.1", "0:0:0:0:0:0:0:1"])
+
+const isLoopback = (host: string): boolean => /^(?:localhost|[0:]+:1|127(?:\.\d+){3})$/i.test(host)
 
 const allPermissions = Object.values(permission)
 
@@ -60,12 +64,18 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
   const gives = (acl: ParsedAcl, needed: readonly number[], identities: readonly Identity[]): boolean =>
     needed.every((one) => hasPermission(acl, one, identities, access))
 
+  /** False if the client port is closed, or on a loopback address while the caller is on another machine. */
+  const reaches = (identities: readonly Identity[], port: Address | null): boolean =>
+    port !== null && (!isLoopback(port.host) || identities.some(({ scheme, id }) => scheme === "ip" && localAddresses.has(id)))
+
   /** The demand of the client port that these identities do not meet. */
   const unmetDemand = (identities: readonly Identity[]): string | undefined => {
     const { requiredSchemes } = settings.authentication
     const hasOneOf = (schemes: readonly string[]): boolean => identities.some(({ scheme }) => schemes.includes(scheme))
     if (requiredSchemes.length > 0 && !hasOneOf(requiredSchemes)) return "clients must log in"
-    const needsCertificate = settings.clientPort.plain === null && settings.tls.clientCertificate === "need"
+    const { plain, secure } = settings.clientPort
+    if (reaches(identities, plain)) return undefined
+    const needsCertificate = secure !== null && settings.tls.clientCertificate === "need"
     return needsCertificate && !hasOneOf(["x509"]) ? "clients need a certificate" : undefined
   }
 
@@ -93,11 +103,15 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
   }
 
   /** The rule of the client port that would stop these identities. */
-  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined =>
-    unmetDemand(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
+  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined => {
+    const { plain, secure } = settings.clientPort
+    if (![plain, secure].some((port) => reaches(identities, port))) return "clients must be on the server's machine"
+    return unmetDemand(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
+  }
 
   return {
     isAuthenticated: (request) => ofHeader(request).length > 0,
+    isOperator: (request) => isOperator(identitiesIn(request)),
     wordRefusal: (word, request) => {
       const words = settings.administration.fourLetterWords
       if (localAddresses.has(request.address) || words === "all" || words.has(word) || isOperator(identitiesIn(request))) return undefined

@@ -114,6 +114,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     isServing: () => isServing(status),
     isReadOnly: () => service.status.mode() === "read-only",
     elapsedMs: given.stats.clocks.elapsedMs,
+    note: (text) => log("INFO", text),
   })
   yield* openAdministration(status, log, backups, clientCertificateCheck(security, system.clock))
   yield* openAutopurge(settings.purge, database, log)

@@ -29,6 +29,7 @@ const commandsWith = (intervalMs: number, perms = 31, isReadOnly = false) => {
     isServing: () => true,
     isReadOnly: () => isReadOnly,
     elapsedMs: () => nowMs,
+    note: () => undefined,
   })
   return async (atMs: number, name: string, body = Uint8Array.of(1)) => {
     nowMs = atMs

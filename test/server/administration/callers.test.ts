@@ -80,3 +80,9 @@ it.each<[string, string, HttpRequest, boolean]>([
 ])("a guarded command for %s", (_, word, request, isAllowed) => {
   expect(callersWith({ root: [user("ops"), ...readOnlyAcl] }).wordRefusal(word, request) === undefined).toBe(isAllowed)
 })
+
+it("a client port on a loopback address admits no remote caller but an operator", () => {
+  const { backupRefusal } = callersWith({ lines: ["clientPortAddress=127.0.0.1"] })
+  const refusals = [from("bob"), from("bob", "127.0.0.1"), from("super")].map((request) => backupRefusal("snapshot", request))
+  expect(refusals).toEqual([expect.stringContaining("clients must be on the server's machine"), undefined, undefined])
+})
