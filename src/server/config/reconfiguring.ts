@@ -56,8 +56,11 @@ const changed = (before: Membership, { joiningServers, leavingServers }: Reconfi
   return [...currentEntries(before).filter(({ key }) => !replaced.has(key)), ...joining]
 }
 
-/** Computes the members after a request. `version` is the version of the new configuration. */
-export const membersAfter = (before: Membership, request: ReconfigRequest, version: bigint): Reconfigured => {
+/**
+ * Computes the members after a request. `version` is the version of the new configuration. `isTlsOnly` is true if the leader serves clients only
+ * with TLS; a client port in a new line would then open the ensemble.
+ */
+export const membersAfter = (before: Membership, request: ReconfigRequest, version: bigint, isTlsOnly = false): Reconfigured => {
   const { newMembers } = request
   const entries = newMembers === null ? changed(before, request) : entriesIn(newMembers.replaceAll(",", "\n"))
   if ("wrong" in entries) return entries
@@ -66,6 +69,7 @@ export const membersAfter = (before: Membership, request: ReconfigRequest, versi
   // Doubtful entries are only warnings in an existing file. In a request they are errors, because the client can correct them.
   const wrong = [...problems.map(problemLine), ...warnings]
   if (membership === undefined || wrong.length > 0) return { wrong: wrong.join("; ") }
+  if (isTlsOnly) return membership
   // If a server's line has no client port, the server may serve no clients after its next restart. If this happens to all servers, clients
   // cannot send the request that corrects the lines. An existing line may stay without a client port. It is found by comparing both
   // configurations in the same format.

@@ -30,6 +30,8 @@ const bypassing = (identity: Identity | undefined, { ensemble }: Membership): re
 
 type ReconfigureOptions = {
   readonly standaloneEnabled: boolean
+  /** True if this server has a client port with TLS, and none without. */
+  readonly isTlsOnly: boolean
   readonly state: () => Pick<State, "zab" | "identity">
   /** The members in the last configuration of the log. */
   readonly members: () => Membership
@@ -37,7 +39,7 @@ type ReconfigureOptions = {
 }
 
 /** Creates the function that computes the next configuration for a request. */
-export const reconfigureOf = ({ standaloneEnabled, state, members, log }: ReconfigureOptions): Reconfigure => {
+export const reconfigureOf = ({ standaloneEnabled, isTlsOnly, state, members, log }: ReconfigureOptions): Reconfigure => {
   /**
    * An unfinished request that needs several successive configurations (see src/protocol/zookeeper/reconfiguration/plan.ts).
    * `from` contains the members before the request. `version` is the version of the last configuration that was proposed.
@@ -64,7 +66,7 @@ export const reconfigureOf = ({ standaloneEnabled, state, members, log }: Reconf
       )
     }
     const from = continues ? (unfinished?.from ?? before) : before
-    const after = membersAfter(from, request, versionOf(zxid))
+    const after = membersAfter(from, request, versionOf(zxid), isTlsOnly)
     if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
     const keeping = bypassing(identity, after).join(", ")
     if (keeping !== "")

@@ -226,7 +226,15 @@ export const reconfigurationOf = ({
       const line = lineIn(members())
       return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
     },
-    reconfigure: reconfigEnabled ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, state, members, log }) : undefined,
+    reconfigure: reconfigEnabled
+      ? reconfigureOf({
+          standaloneEnabled: settings.standaloneEnabled,
+          isTlsOnly: clientAddress === null && settings.service.clientPort.secure !== null,
+          state,
+          members,
+          log,
+        })
+      : undefined,
     begins: (timeMs) => {
       const { inFiles } = known()
       const written = inTree()

@@ -9,9 +9,9 @@ const line = (id: number, role = "participant"): string => `server.${id}=zoo${id
 const textOf = (lines: readonly string[], version = "0"): string => [...lines, `version=${version}`].join("\n")
 const three = membershipIn(textOf([1, 2, 3].map((id) => line(id)))) ?? expect.fail("the text names members")
 
-const after = (change: Partial<ReconfigRequest>, before: Membership = three): string => {
+const after = (change: Partial<ReconfigRequest>, before: Membership = three, isTlsOnly = false): string => {
   const request = { _tag: "reconfig", joiningServers: null, leavingServers: null, newMembers: null, curConfigId: -1n, ...change } as const
-  const result = membersAfter(before, request, 0x1_0000_0007n)
+  const result = membersAfter(before, request, 0x1_0000_0007n, isTlsOnly)
   return "wrong" in result ? `refused: ${result.wrong}` : configurationText(result)
 }
 
@@ -53,6 +53,10 @@ describe("a reconfig request", () => {
     ["another key", { newMembers: `${line(1)},tickTime=1` }, /tickTime is not allowed/],
   ] as const)("is rejected with %s", (_, change, why) => {
     expect(after(change)).toMatch(why)
+  })
+
+  it("needs no plain port for clients in an ensemble that has only TLS", () => {
+    expect(after({ joiningServers: "server.4=a:1:2" }, three, true)).toContain("server.4=a:1:2:participant\n")
   })
 
   it("can repeat the line of a server without a port for clients in another form", () => {
