@@ -26,6 +26,8 @@ export type LogOutputs = {
   readonly audit: Output | undefined
   /** One line for each file that cannot be written. */
   readonly warnings: readonly string[]
+  /** The reasons why the server must not start. */
+  readonly refusals: readonly string[]
   /** Waits until the lines are written, but not for an output that hangs. */
   readonly flush: () => Promise<void>
   /** The same, and closes the files. */
@@ -53,16 +55,18 @@ export const openLogOutputs = async (
 ): Promise<LogOutputs> => {
   const files: Awaited<ReturnType<typeof openLogFile>>[] = []
   const warnings: string[] = []
+  const auditProblems: string[] = []
   const fileAt = async (
     path: string,
     limits: { readonly bytesMax: number; readonly keptFiles: number } = log,
+    problems = warnings,
   ): Promise<LogWriter | undefined> => {
     try {
       const file = await openLogFile(path, limits, system)
       files.push(file)
       return file
     } catch (error) {
-      warnings.push(`cannot write the log ${path}: ${error instanceof Error ? error.message : String(error)}`)
+      problems.push(`cannot write the log ${path}: ${error instanceof Error ? error.message : String(error)}`)
       return undefined
     }
   }
@@ -72,7 +76,7 @@ export const openLogOutputs = async (
   const inFolder = (file: string): string =>
     isAbsolute(file) ? file : join(log.folder ?? logFolderOf(dataDir, environment, system.files), file)
   const rollingFile = log.file === "OFF" ? undefined : await fileAt(inFolder(name()))
-  const auditFile = log.audit === null ? undefined : await fileAt(inFolder(log.audit.name), auditLimits)
+  const auditFile = log.audit === null ? undefined : await fileAt(inFolder(log.audit.name), auditLimits, auditProblems)
   return {
     audit: log.audit === null || auditFile === undefined ? undefined : { threshold: log.audit.threshold, write: auditFile.write },
     outputs: [
@@ -80,6 +84,7 @@ export const openLogOutputs = async (
       ...(rollingFile === undefined ? [] : [{ threshold: log.file, write: rollingFile.write }]),
     ],
     warnings,
+    refusals: auditProblems.map((problem) => `audit.enable: ${problem}; let this user write there, or set log.dir`),
     flush: () =>
       briefly(
         [out, ...files].map(({ flush }) => flush()),

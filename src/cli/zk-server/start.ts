@@ -110,7 +110,8 @@ export const startServer = Effect.fnUntraced(function* (
       Effect.flatMap((config) =>
         Effect.acquireUseRelease(
           Effect.flatMap(readSystem, (limited) => Effect.promise(() => openLogOutputs(config.settings, console, environment, limited))),
-          ({ outputs, audit, warnings, flush }) => {
+          ({ outputs, audit, warnings, refusals, flush }) => {
+            if (refusals.length > 0) return fail(refusedCode, refusals)
             const log = logTo(outputs, config.own?.id ?? null, audit, system.clock, onEvent)
             if (banner !== undefined) log("INFO", banner, "Process")
             for (const warning of [...config.warnings, ...warnings]) log("WARN", warning, "Configuration")

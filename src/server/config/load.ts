@@ -48,7 +48,7 @@ const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host ==
 
 /**
  * Returns a problem if the server's line and clientPort contain different client addresses. If only the hosts differ, the problem is only a
- * warning (`isWarning` is true), because both hosts may mean the same interface. (Apache: QuorumPeerConfig.setupClientPort.)
+ * warning (`isWarning` is true), because both hosts may mean the same interface. A line with the wildcard address would open the others. (Apache: QuorumPeerConfig.setupClientPort.)
  */
 const clientProblem = (
   { file, service }: Pick<ZooCfg, "file" | "service">,
@@ -57,7 +57,7 @@ const clientProblem = (
   const client = service.clientPort.plain
   if (client === null || own.client === null || (client.port === own.client.port && isWildcard(client))) return null
   if (addressText(client) === addressText(own.client)) return null
-  const isWarning = client.port === own.client.port
+  const isWarning = client.port === own.client.port && !isWildcard(own.client)
   return {
     file,
     line: own.line,

@@ -114,8 +114,9 @@ const modulesOf = (text: string, section: string, properties: Properties): reado
   const take = (what: string, sign?: string): Token => {
     const found = tokens[at]
     if (found === undefined || found.kind !== (sign === undefined ? "text" : "sign") || (sign !== undefined && found.text !== sign)) {
-      const last = found ?? { text: "the end of the file", line: 0 }
-      throw new Unreadable(`line ${last.line} has ${shown(last.text)} instead of ${what}`)
+      // A text can be a password.
+      const other = found?.kind === "text" ? "a word" : shown(found?.text ?? "the end of the file")
+      throw new Unreadable(`line ${found?.line ?? 0} has ${other} instead of ${what}`)
     }
     at += 1
     return found

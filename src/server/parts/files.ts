@@ -76,17 +76,11 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
  * Deletes the file `initialize`, which permits a single start without data. The new database must already be on the disk: if a crash left
  * neither the file nor the database, the server could not start again. Returns true if the file has existed. (Apache: FileTxnSnapLog.restore.)
  */
-const removeInitialize = (dataDir: string, log: Log, files: Files): boolean => {
-  if (!files.fs.existsSync(join(dataDir, initialize))) return false
-  try {
-    files.fs.rmSync(join(dataDir, initialize))
-  } catch (error) {
-    log(
-      "WARN",
-      `${(error as Error).message}; delete this file, because the server would hide a loss of its data while it exists`,
-      "Database",
-    )
-  }
+const removeInitialize = (dataDir: string, { fs }: Files): boolean => {
+  const file = join(dataDir, initialize)
+  if (!fs.existsSync(file)) return false
+  // A failure ends the start, because the file would hide each later loss of the data.
+  fs.rmSync(file)
   return true
 }
 
@@ -141,7 +135,7 @@ const openLocked = (
           failed: (why) => failed(new DiskError({ message: `disk operation failed: ${why}` })),
         })
         opened(clocks.elapsedMs() - beganMs)
-        const isInitialized = removeInitialize(dataDir, log, system.files)
+        const isInitialized = removeInitialize(dataDir, system.files)
         for (const note of database.notes) log("WARN", note, "Database", note === database.refusal ? { _tag: "FilesRefused" } : undefined)
         return Object.assign(database, { isInitialized })
       },

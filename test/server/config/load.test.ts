@@ -127,6 +127,8 @@ describe("the configuration of an ensemble", () => {
       expect(yield* errors()).toEqual([
         "zoo.cfg:5: server.1: serves clients at 0.0.0.0:2182, but clientPort is 0.0.0.0:2181; use the same address in both, or remove clientPort",
       ])
+      write({ "zoo.cfg": `${two.replace("2182", "2181")}\nclientPortAddress=127.0.0.1` })
+      expect((yield* errors()).join()).toContain("serves clients at 0.0.0.0:2181, but clientPort is 127.0.0.1:2181; use the same address")
       write({ "zoo.cfg": two.replace("2182", "2181") })
       expect((yield* loaded()).settings.service.clientPort.plain?.port).toBe(2181)
     }),

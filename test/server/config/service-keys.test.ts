@@ -343,7 +343,7 @@ describe("a JAAS login configuration", () => {
     expect(readLogins("Client { x required; };", "Server")).toEqual({ _tag: "Value", value: null })
     expect(users('Server { "')).toBe("line 1 has a quote that is not closed")
     expect(users(`Server {\n${digest} required user_a="b"`)).toBe('line 2 has "the end of the file" instead of an option or a semicolon')
-    expect(users(`Server { ${digest} required user_a b; };`)).toBe('line 1 has "b" instead of =')
+    expect(users(`Server { ${digest} required user_a b; };`)).toBe("line 1 has a word instead of =")
     expect(users("Server {")).toBe('line 1 has "the end of the file" instead of a module')
   })
 
