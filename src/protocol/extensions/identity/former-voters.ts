@@ -3,7 +3,9 @@
  * leader with the new one, and can lead afterwards, with the former quorums. So each server records
  * the former voters until that is impossible, and no filler bypasses their quorums meanwhile.
  */
-import { type ServerId, votersOf } from "../../../base/ensemble.ts"
+import { type Ensemble, type ServerId, votersOf } from "../../../base/ensemble.ts"
+import { isInitial, newest } from "../../zookeeper/reconfiguration/membership.ts"
+import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { peerOf } from "../peers.ts"
 import { filesOf } from "./origins.ts"
 import type { Identity, State, View } from "./state.ts"
@@ -18,6 +20,21 @@ const listedBy = ({ identity, election, reader }: State, id: ServerId): Voters =
   const text = identity?.configurations[id]
   const configuration = text === undefined ? undefined : reader?.inText(text)
   return configuration === undefined ? [] : votersOf(configuration.ensemble)
+}
+
+/**
+ * The voters of a leader, and those that an uncommitted reconfiguration removes. The others can
+ * discard that change and go on with them, so a server under repair must still miss them.
+ */
+export const votersToRecord = (
+  { members, zab }: State,
+  identity: Identity,
+  { ensemble, version }: { readonly ensemble: Ensemble; readonly version?: bigint },
+): Voters => {
+  const voters = votersOf(ensemble)
+  if (members === undefined || isInitial({ version: version ?? members.last.version })) return voters
+  const committed = isEstablished(zab) ? votersOf(newest(members.inFiles, members.inTree).ensemble) : identity.voters
+  return [...new Set([...voters, ...committed])].toSorted((one, other) => one - other)
 }
 
 /**
