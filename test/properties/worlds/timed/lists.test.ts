@@ -1,0 +1,112 @@
+/** Servers with different `server.N` lines elect no second leader, and found no second ensemble. */
+import { expect, it } from "vitest"
+import { emptied, Ensemble, intact, txn } from "./scripted-ensemble.ts"
+
+const three = [1, 2, 3]
+
+it("an emptied server with a shorter list does not speak for the voter that has the data", () => {
+  const ensemble = Ensemble.founded(3)
+  const written = ensemble.write(3)
+  ensemble.kill(3)
+  ensemble.give(emptied, 1, 2)
+  ensemble.list([1, 2], [2])
+  ensemble.start(1, 2)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([])
+
+  ensemble.kill(2)
+  ensemble.list(three, [2])
+  ensemble.start(2, 3)
+  ensemble.run(6000)
+  expect(ensemble.serving(written)).toEqual(three)
+})
+
+it("a `continue` before the wait for the last voters does not allow a second leader", () => {
+  const ensemble = Ensemble.founded(5)
+  ensemble.kill(2, 3)
+  ensemble.list(three, [2, 3])
+  ensemble.cut([2, 3], [1, 4, 5])
+  ensemble.start(3)
+  ensemble.run(500)
+  ensemble.continue(3)
+  ensemble.start(2)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([5])
+})
+
+it("a `continue` without the last voters does not allow a second leader after their return", () => {
+  const ensemble = Ensemble.founded(5)
+  ensemble.kill(1, 2, 3, 4, 5)
+  ensemble.list(three, [2, 3])
+  ensemble.start(2, 3)
+  ensemble.run()
+  ensemble.continue(3)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([3])
+
+  ensemble.start(1)
+  ensemble.run()
+  ensemble.handOver(3, 1)
+  ensemble.start(4, 5)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([1])
+
+  ensemble.cut([2, 3], [1, 4, 5])
+  ensemble.run(15_000)
+  expect(ensemble.leaders()).toEqual([1])
+})
+
+it("with `reconfigEnabled`, a follower with the former lines leads no quorum that the new list has left out", () => {
+  const ensemble = Ensemble.founded(5, { byRestarts: false })
+  ensemble.kill(1, 2, 3, 4, 5)
+  ensemble.list(three, [2, 3])
+  ensemble.start(1, 2, 3)
+  ensemble.run()
+
+  ensemble.kill(1)
+  ensemble.cut([2, 3], [1, 4, 5])
+  ensemble.start(1, 4, 5)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([3])
+})
+
+it("an emptied observer that gets a vote does not break the promise of its former files", () => {
+  const ensemble = new Ensemble({ voters: 5 })
+  const [former, all] = [
+    [2, 3, 4, 5],
+    [1, 2, 3, 4, 5],
+  ]
+  ensemble.list(former, [2, 3, 4], [1])
+  ensemble.startWith(intact([txn(1, 1)], former), 2, 3, 4)
+  ensemble.run()
+
+  // While server 4 hangs, server 5 is elected with the new lines. Only server 1 promises its epoch.
+  const { disk, identity } = ensemble.volume(2)
+  ensemble.cut([3, 4], [1, 2, 5])
+  ensemble.delay(["Alarm"], 4)
+  ensemble.delay(["Deliver"], 2)
+  ensemble.list(all, [1, 2, 5])
+  ensemble.startWith({ disk, identity }, 1, 2)
+  ensemble.startWith({ disk: { ...disk, accepted: 3 }, identity }, 5)
+  ensemble.until(() => ensemble.server(1).disk.accepted === 4)
+  ensemble.run(0)
+
+  // Now server 5 hangs, and still counts that promise.
+  ensemble.heal()
+  ensemble.cut([5], [1, 2, 3, 4])
+  ensemble.delay(["Alarm"], 5)
+  ensemble.kill(2)
+  ensemble.list(former, [1], [1])
+  ensemble.startWith(emptied, 1)
+  ensemble.start(2)
+  ensemble.until(() => ensemble.server(1).serving === "observer")
+  ensemble.answerSync(4, 1)
+  ensemble.run(0)
+
+  // A write in epoch 3 would be lost as soon as server 2 completes the quorum of server 5.
+  ensemble.kill(1, 2, 3, 4)
+  ensemble.list(all, all)
+  ensemble.start(1, 3, 4)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([])
+})
