@@ -6,3 +6,9 @@ import { weakenings } from "./conditions.ts"
 it("properties/corpus/mutants/guards.json has an entry for each condition of repair, identity and bootstrap", () => {
   expect(Object.keys(readResults("guards.json"))).toEqual(weakenings().map(({ name }) => name))
 })
+
+it("each entry names a check, or says why the condition guards no data", () => {
+  const kinds = ["explore", "campaign", "test", "same", "progress"]
+  const entries = Object.entries(readResults<object>("guards.json"))
+  expect(entries.filter(([, entry = {}]) => !kinds.some((kind) => kind in entry))).toEqual([])
+})
