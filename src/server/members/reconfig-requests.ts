@@ -1,7 +1,7 @@
 /** Lets a leader convert `reconfig` requests to configurations. (Apache: PrepRequestProcessor, case reconfig.) */
 import { isVoter, quorumsMeet } from "../../base/ensemble.ts"
 import type { Zxid } from "../../base/zxid.ts"
-import type { Identity } from "../../protocol/extensions/identity/state.ts"
+import { peerOf } from "../../protocol/extensions/peers.ts"
 import type { State } from "../../protocol/server/state.ts"
 import { nextMembers, observersAmong, turnOf } from "../../protocol/zookeeper/reconfiguration/plan.ts"
 import type { State as ZabState } from "../../protocol/zookeeper/zab/state.ts"
@@ -21,9 +21,14 @@ const quorumRemedy = (leader: ZabState, { ensemble }: Membership): string => {
   return `observers cannot acknowledge this change: remove server ${observers.join(", ")}, and then repeat the request`
 }
 
-/** The voters without `reconfigEnabled` whose own lists could elect a leader beside these members. */
-const bypassing = (identity: Identity | undefined, { ensemble }: Membership): readonly string[] =>
+/** The voters without `reconfigEnabled` whose own lists could elect a leader beside these members. A removed one counts only while it runs. */
+const bypassing = (
+  { identity, peers }: Pick<State, "identity" | "peers">,
+  before: Membership,
+  { ensemble }: Membership,
+): readonly string[] =>
   Object.entries(identity?.origins ?? {}).flatMap(([id, origin]) => {
+    if (!before.ensemble.positions.has(Number(id)) && peerOf(peers, Number(id)).connection !== "open") return []
     const own = origin?.keepsMembers === true ? membershipIn(identity?.configurations[Number(id)] ?? "")?.ensemble : undefined
     return own !== undefined && isVoter(own, Number(id)) && !quorumsMeet(own, ensemble) ? id : []
   })
@@ -32,7 +37,7 @@ type ReconfigureOptions = {
   readonly standaloneEnabled: boolean
   /** True if this server has a client port with TLS, and none without. */
   readonly isTlsOnly: boolean
-  readonly state: () => Pick<State, "zab" | "identity">
+  readonly state: () => Pick<State, "zab" | "identity" | "peers">
   /** The members in the last configuration of the log. */
   readonly members: () => Membership
   readonly log: Log
@@ -47,7 +52,7 @@ export const reconfigureOf = ({ standaloneEnabled, isTlsOnly, state, members, lo
   let unfinished: { readonly request: ReconfigRequest; readonly from: Membership; readonly version: bigint } | undefined
 
   return (request, zxid, isPermitted) => {
-    const { zab: leader, identity } = state()
+    const { zab: leader } = state()
     const before = members()
     const turn = turnOf(request, leader, before.version, unfinished, (txn) => membershipAfter(txn) !== undefined)
     const continues = turn === "next"
@@ -68,7 +73,7 @@ export const reconfigureOf = ({ standaloneEnabled, isTlsOnly, state, members, lo
     const from = continues ? (unfinished?.from ?? before) : before
     const after = membersAfter(from, request, versionOf(zxid), isTlsOnly)
     if ("wrong" in after) return refuse(errorCode.badArguments, after.wrong)
-    const keeping = bypassing(identity, after).join(", ")
+    const keeping = bypassing(state(), before, after).join(", ")
     if (keeping !== "")
       return refuse(
         errorCode.reconfigDisabled,

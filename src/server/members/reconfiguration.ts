@@ -46,7 +46,7 @@ export type ReconfigurationOptions = {
   readonly config: ServerConfig
   readonly tree: () => Tree
   readonly log: Log
-  readonly state: () => Pick<State, "zab" | "identity">
+  readonly state: () => Pick<State, "zab" | "identity" | "peers">
   /** The configurations that the state machine knows; undefined before its first step, and if the members never change. */
   readonly known: () => Known | undefined
   /** False if this machine has no address of this host. */
