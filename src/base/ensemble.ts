@@ -209,3 +209,22 @@ export const quorumsMeet = (one: Ensemble, other: Ensemble): boolean => {
 /** The participants whose votes have a weight. */
 export const votersOf = ({ groups, members }: Ensemble): readonly ServerId[] =>
   members.flatMap(({ id, weight }, position) => (weight > 0 && groups.some(({ positions }) => positions.includes(position)) ? id : []))
+
+/** The weight and the group of each voter, as in `1x3x0-2x1x0`; undefined if the quorums are majorities of the voters. */
+export const weightsOf = ({ groups, members }: Ensemble): string | undefined => {
+  if (groups.length === 1 && members.every(({ weight }) => weight <= 1)) return undefined
+  const entries = members.flatMap(({ id, weight }, position) => {
+    const group = groups.findIndex(({ positions }) => positions.includes(position))
+    return weight > 0 && group >= 0 ? `${id}x${weight}x${group}` : []
+  })
+  return entries.join("-")
+}
+
+/** The ensemble of these voters. `weights` is a result of `weightsOf`, and counts only if it describes the same voters. */
+export const weighted = (voters: readonly ServerId[], weights: string | undefined): Ensemble => {
+  const members = (weights?.split("-") ?? []).map((entry): Member => {
+    const [id = nobody, weight = 0, group = 0] = entry.split("x").map(Number)
+    return { id, role: "participant", weight, group }
+  })
+  return members.map(({ id }) => id).join() === voters.join() ? ensembleOf(members) : majority(voters)
+}

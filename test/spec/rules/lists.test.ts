@@ -34,5 +34,8 @@ it("a server records the old list by JointBeside", () =>
   expectEqual(
     lists,
     "JointBeside(records, list)",
-    situations.map(({ state, data, list }) => ({ ...data, answer: setOf([...(jointBeside(state, state.identity!, list) ?? [])]) })),
+    situations.map(({ state, data, list }) => ({
+      ...data,
+      answer: setOf([...(jointBeside(state, state.identity!, { voters: list })[0] ?? [])]),
+    })),
   ))

@@ -29,3 +29,9 @@ it.each([
   expect(steps[0]).toMatchObject({ file: { name } })
   expect(identityIn(["ensemble-00c0ffee", "voters-0-2-4-30", name, "currentEpoch"])).toEqual(identity)
 })
+
+it("the weights of both lists are read as they were written", () => {
+  const identity = { id: 0xc0ffee, voters: [1, 2], joint: [1, 2], weights: "1x3x0-2x1x1", jointWeights: "1x1x0-2x2x0" }
+  const names = recordIdentity([], identity).flatMap((step) => (step._tag === "Create" ? step.file.name : []))
+  expect(identityIn([...names, "currentEpoch"])).toEqual(identity)
+})

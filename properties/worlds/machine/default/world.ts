@@ -3,7 +3,7 @@
  * commits, confirmations, and the checks before the first role. It has no clock. In place of the other timing extensions,
  * events give their commands at any moment.
  */
-import { ensembleOf, type Member, type ServerId } from "../../../../src/base/ensemble.ts"
+import { ensembleOf, type Member, type ServerId, weightsOf } from "../../../../src/base/ensemble.ts"
 import type { Commands } from "../../../../src/protocol/extensions/border.ts"
 import { noId } from "../../../../src/protocol/extensions/messages.ts"
 import { createZab, machineOf } from "../../../../src/protocol/server/server.ts"
@@ -189,6 +189,7 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
     judge,
   }
   const parts = [...Machine.first(stage).parts]
+  const weights = weightsOf(configurations.inFilesWith(voters).ensemble)
   for (const [at, id] of ids.entries()) {
     const hasRecords = isNew !== true && id !== constants.late && withId?.length !== 0 && (relisted !== undefined || voters.includes(id))
     const usualServer = parts[layout.server(at)] as Server
@@ -196,7 +197,9 @@ export const first = (constants: Constants, rules: Machine.Rules, judge: Judge):
     const server: Server = {
       ...(id === constants.standalone ? { ...Machine.down(alone), isStandalone: true } : usualServer),
       ...(constants.snapshots?.includes(id) === true && { disk: { ...disk, snap: disk.log, log: [], flushed: 0 } }),
-      ...(hasRecords && { identity: { id: (withId?.includes(id) ?? true) ? ensembleId : noId, voters } }),
+      ...(hasRecords && {
+        identity: { id: (withId?.includes(id) ?? true) ? ensembleId : noId, voters, ...(weights !== undefined && { weights }) },
+      }),
       inFiles: relisted?.includes(id) === false ? configurations.inFilesWith(voters) : configurations.inFirstFiles(id),
     }
     parts[layout.server(at)] = server

@@ -7,8 +7,9 @@ import { type Ensemble, type ServerId, votersOf } from "../../../base/ensemble.t
 import { isInitial, newest } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { peerOf } from "../peers.ts"
+import { listOf } from "./last-voters.ts"
 import { filesOf } from "./origins.ts"
-import type { Identity, State, View } from "./state.ts"
+import type { Identity, List, State, View } from "./state.ts"
 
 type Voters = readonly ServerId[]
 
@@ -26,15 +27,15 @@ const listedBy = ({ identity, election, reader }: State, id: ServerId): Voters =
  * The voters of a leader, and those that an uncommitted reconfiguration removes. The others can
  * discard that change and go on with them, so a server under repair must still miss them.
  */
-export const votersToRecord = (
+export const listToRecord = (
   { members, zab }: State,
   identity: Identity,
   { ensemble, version }: { readonly ensemble: Ensemble; readonly version?: bigint },
-): Voters => {
-  const voters = votersOf(ensemble)
-  if (members === undefined || isInitial({ version: version ?? members.last.version })) return voters
+): List => {
+  const list = listOf(ensemble)
+  if (members === undefined || isInitial({ version: version ?? members.last.version })) return list
   const committed = isEstablished(zab) ? votersOf(newest(members.inFiles, members.inTree).ensemble) : identity.voters
-  return [...new Set([...voters, ...committed])].toSorted((one, other) => one - other)
+  return { ...list, voters: [...new Set([...list.voters, ...committed])].toSorted((one, other) => one - other) }
 }
 
 /**

@@ -8,12 +8,13 @@
 import {
   type Ensemble,
   isQuorumOf,
-  majority,
   meetsEveryQuorum,
   positionOf,
   quorumsMeet,
   type ServerId,
   votersOf,
+  weighted,
+  weightsOf,
 } from "../../../base/ensemble.ts"
 import { compareHistories } from "../../../base/history.ts"
 import type { Notification, Vote } from "../../zookeeper/election/notification.ts"
@@ -23,33 +24,43 @@ import { isEstablished, type LearnerProgress, type State as Zab } from "../../zo
 import { isWithoutVote } from "../messages.ts"
 import { peerOf } from "../peers.ts"
 import { originOfPeer } from "./origins.ts"
-import type { Identity, State, Step, View } from "./state.ts"
+import type { Identity, List, State, Step, View } from "./state.ts"
 
 type Voters = readonly ServerId[]
 
-/** True if a majority of one list and a majority of the other need no common server. */
-const canSplit = (one: Voters, other: Voters): boolean =>
-  one.length > 0 && one.join() !== other.join() && !quorumsMeet(majority(one), majority(other))
+/** True if a quorum of one list and a quorum of the other need no common server. */
+const canSplit = (one: List, other: List): boolean =>
+  one.voters.length > 0 &&
+  (one.voters.join() !== other.voters.join() || one.weights !== other.weights) &&
+  !quorumsMeet(weighted(one.voters, one.weights), weighted(other.voters, other.weights))
 
-/** A reconfiguration keeps the quorums together by itself, and the list of a server that joins by one is only a guess. */
-const changesByRestarts = ({ members, zab }: State, { voters }: Identity): boolean =>
-  members === undefined || (isInitial(members.borrowed ?? members.last) && voters.includes(zab.settings.self))
+/** A reconfiguration keeps the quorums together by itself. */
+const changesByRestarts = ({ members }: State): boolean =>
+  members === undefined || isInitial(members.borrowed ?? members.last)
+
+export const listOf = (ensemble: Ensemble): List => ({ voters: votersOf(ensemble), weights: weightsOf(ensemble) })
 
 /** The lists that this server needs beside its own one. (Spec: Needed.) */
 export const lastListsOf = (state: State): readonly Ensemble[] => {
   const { identity, election } = state
-  if (identity === undefined || identity.givenUpEpoch !== undefined || !changesByRestarts(state, identity)) return []
-  const own = votersOf(election.settings.ensemble)
-  return [identity.voters, identity.joint ?? []].filter((list) => canSplit(list, own)).map((list) => majority(list))
+  if (identity === undefined || identity.givenUpEpoch !== undefined || !changesByRestarts(state)) return []
+  const own = listOf(election.settings.ensemble)
+  return [identity, { voters: identity.joint ?? [], weights: identity.jointWeights }]
+    .filter((list) => canSplit(list, own))
+    .map(({ voters, weights }) => weighted(voters, weights))
 }
 
 /**
- * The list that a server records beside the voters of its leader. Until that leader's epoch is
+ * The list that a server records beside that of its leader. Until that leader's epoch is
  * established, the list before can still have a quorum without it. (Spec: Record.)
  */
-export const jointBeside = (state: State, identity: Identity, voters: Voters): Voters | undefined => {
-  if (isEstablished(state.zab) || !changesByRestarts(state, identity)) return undefined
-  return canSplit(identity.voters, voters) ? identity.voters : identity.joint
+export const jointBeside = (
+  state: State,
+  identity: Identity,
+  list: List,
+): readonly [joint?: Voters | undefined, weights?: string | undefined] => {
+  if (isEstablished(state.zab) || !changesByRestarts(state)) return []
+  return canSplit(identity, list) ? [identity.voters, identity.weights] : [identity.joint, identity.jointWeights]
 }
 
 /** True for this server, and for one that it reaches and that is not under repair. */

@@ -16,7 +16,14 @@ export type StoredIdentity = {
   readonly former?: readonly ServerId[] | undefined
   /** The voters before a change of several ones, until an epoch with `voters` is established; see last-voters.ts. */
   readonly joint?: readonly ServerId[] | undefined
+  /** The weights and groups of `voters`, if they have any; see `weightsOf`. */
+  readonly weights?: string | undefined
+  /** The same for `joint`. */
+  readonly jointWeights?: string | undefined
 }
+
+/** The voters of a configuration, with their weights and groups. */
+export type List = Pick<StoredIdentity, "voters" | "weights">
 
 /** The identity at a start. */
 export type FoundIdentity = StoredIdentity & {

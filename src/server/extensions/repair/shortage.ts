@@ -4,7 +4,7 @@
  */
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
-import { type Ensemble, votersOf } from "../../../base/ensemble.ts"
+import { type Ensemble, votersOf, weightsOf } from "../../../base/ensemble.ts"
 import { shortageText } from "../../../protocol/extensions/repair/texts.ts"
 import { viewOf } from "../../../protocol/server/facts.ts"
 import type { Step } from "../../../protocol/server/state.ts"
@@ -34,9 +34,10 @@ export const openShortage = Effect.fnUntraced(function* ({ dataDir, database, en
   const files = yield* Files
   const clock = yield* SystemClock
   const file = join(dataDir, continueFile)
-  const { voters, joint = voters } = database.identity
+  const { voters, joint = voters, weights, jointWeights = weights } = database.identity
   const hasNewList = [voters, joint].some((list) => list.length > 0 && list.join() !== votersOf(ensemble).join())
-  const mayWait = database.recovered.loss !== undefined || hasNewList
+  const hasNewWeights = weights !== weightsOf(ensemble) || jointWeights !== weights
+  const mayWait = database.recovered.loss !== undefined || hasNewList || hasNewWeights
   // A command that was killed leaves its file, which is no decision about the next shortage.
   if (mayWait) yield* Effect.promise(() => files.promises.rm(file, { force: true }).catch(() => undefined))
   let warned: { readonly text: string; readonly atMs: number } | undefined

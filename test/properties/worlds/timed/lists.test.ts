@@ -110,3 +110,54 @@ it("an emptied observer that gets a vote does not break the promise of its forme
   ensemble.run()
   expect(ensemble.leaders()).toEqual([])
 })
+
+it("a server that restarts with the most weight does not lead beside the former majority", () => {
+  const ensemble = Ensemble.founded(3)
+  ensemble.kill(1)
+  ensemble.list(three, [1], [], { 1: 3 })
+  ensemble.cut([1], [2, 3])
+  ensemble.start(1)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([3])
+})
+
+it("the former weights count until a leader with the new ones has had their quorum", () => {
+  const ensemble = Ensemble.founded(3)
+  ensemble.kill(1, 2, 3)
+  ensemble.list(three, three, [], { 1: 3 })
+  ensemble.start(1, 2, 3)
+  ensemble.run()
+  ensemble.kill(1, 2, 3)
+  ensemble.list(three, [2, 3])
+  ensemble.cut([1], [2, 3])
+  ensemble.start(1, 2, 3)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([1])
+})
+
+it("new servers with `reconfigEnabled` do not lead beside the list of their last leader", () => {
+  const ensemble = Ensemble.founded(5, { byRestarts: false })
+  const history = [txn(1, 1)]
+  ensemble.give(intact(history, three), 1, 2, 3, 4, 5)
+  ensemble.list(three, [1, 2])
+  ensemble.list([3, 4, 5], [3, 4, 5])
+  ensemble.cut([1, 2, 3], [4, 5])
+  ensemble.start(1, 2, 4, 5)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([2])
+})
+
+it("a small change of the weights counts for the next one", () => {
+  const ensemble = Ensemble.founded(4)
+  const four = [1, 2, 3, 4]
+  ensemble.kill(...four)
+  ensemble.list(four, four, [], { 1: 2 })
+  ensemble.start(...four)
+  ensemble.run()
+  ensemble.kill(...four)
+  ensemble.list(four, [3, 4], [], { 3: 2 })
+  ensemble.cut([1, 2], [3, 4])
+  ensemble.start(...four)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([2])
+})

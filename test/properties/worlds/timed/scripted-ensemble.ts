@@ -180,11 +180,11 @@ export class Ensemble {
   }
 
   /** Changes the `server.N` lines for the next start of each server. */
-  list(voters: readonly number[], ids: readonly number[], observers: readonly number[] = []): void {
+  list(voters: readonly number[], ids: readonly number[], observers: readonly number[] = [], weights: Record<number, number> = {}): void {
     const { stage } = this.#world
     const members = stage.ensemble.members.flatMap((member) => {
       if (observers.includes(member.id)) return [{ ...member, role: "observer", weight: 0 } as const]
-      return voters.includes(member.id) ? [member] : []
+      return voters.includes(member.id) ? [{ ...member, weight: weights[member.id] ?? member.weight }] : []
     })
     const inFiles = stage.configurations.inTxn({ zxid: zero, payload: stage.configurations.payloadOf(0, ensembleOf(members), false) })
     for (const id of ids) this.#put(processPlace(stage, id - 1), { ...processAt(this.#world, id - 1), inFiles })
