@@ -15,7 +15,7 @@ import { anyVersion, failedPart, plainNode, trialAt } from "./transaction-parts.
 /** The permissions to create and delete children. */
 export const ownChildren = permission.create | permission.delete
 export const everything = permission.read | permission.write | permission.admin | ownChildren
-const usage = everything & ~permission.admin
+export const usage = everything & ~permission.admin
 
 /** The permissions that a list gives to everybody. */
 export const worldPermsOf = (acl: readonly Acl[]): number =>
@@ -60,9 +60,8 @@ const userIn = (credentials: string): string => credentials.replace(/:.*/s, "")
 /** Without ADMIN permission, a client sees `x` for each password hash. */
 const isMasked = ({ scheme, id }: Acl): boolean => scheme === "digest" && id.endsWith(":x")
 
-/** True for a hidden entry that a new node can lack: everybody may use that node as much, or the user is the superuser, who needs no entry. */
-const isDispensable = (entry: Acl, worldPerms: number): boolean =>
-  isMasked(entry) && ((entry.perms & usage & ~worldPerms) === 0 || userIn(entry.id) === "super")
+/** True for a hidden entry that a new node can lack, because everybody may use that node as much. */
+const isDispensable = (entry: Acl, worldPerms: number): boolean => isMasked(entry) && (entry.perms & usage & ~worldPerms) === 0
 
 /** Tests the client's permissions for a new child with a list, in a transaction that changes nothing. Undefined if a quota or the parent prevents that. */
 const unmetWith = async (ask: Ask, parent: string, acl: readonly Acl[], options: Options): Promise<readonly Need[] | undefined> => {

@@ -216,11 +216,15 @@ it.each([
   expect(String(await world.until(zk.queue(owner, path).take()))).toBe("x")
 })
 
-it.each([
-  ["everybody may use the nodes", [user("app"), everybody(15)]],
-  ["the other user is the superuser", [user("super"), user("worker", 15)]],
-])("a hidden password hash does not stop a recipe if %s", async (_, acl) => {
-  const { world, clientOf } = await appWith(acl)
+it("an anonymous client can add to a counter that it may only read and write", async () => {
+  const { world, owner, clientOf } = await appWith(zk.openAcl)
+  await world.until(zk.counter(owner, "/app/n").add(1))
+  await world.until(owner.setACL("/app/n", [user("app"), everybody(3)]))
+  expect(Number(await world.until(zk.counter(await clientOf(), "/app/n").add(1)))).toBe(2)
+})
+
+it("a hidden password hash does not stop a recipe if everybody may use the nodes", async () => {
+  const { world, clientOf } = await appWith([user("app"), everybody(15)])
   const worker = await clientOf("worker")
   await world.until(zk.queue(worker, path).put("x"))
   expect((await world.until(worker.getACL(path))).acl.map(({ perms }) => perms)).toEqual([15])

@@ -4,6 +4,7 @@
  * transaction was executed.
  */
 import { randomUUID } from "node:crypto"
+import { permission } from "../../request/prepare/access.ts"
 import type { Acl } from "../../store/tree/acl.ts"
 import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
@@ -20,7 +21,7 @@ import {
   Unimplemented,
 } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { aclBelowOf, everything, inheritanceIn, worldPermsOf } from "../inheritance.ts"
+import { aclBelowOf, everything, inheritanceIn, usage, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -44,7 +45,7 @@ type Receipt = {
   users?: string | undefined
 }
 
-/** A recipe whose list withholds a permission from strangers. `acl` is the list of its nodes, if this client could use a receipt with it. */
+/** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, if they are known. */
 type Privacy = { readonly acl: readonly Acl[] | undefined }
 
 const onlyThisClient = "this client"
@@ -79,8 +80,10 @@ const privacyOf = async (client: TransactionClient, path: string): Promise<Priva
   const inheritance = inheritanceIn(client)
   const closed = inheritance && (await closedNodeAt(inheritance.ask, path))
   if (closed === undefined) return undefined
-  const acl = retryOnLoss(() => aclBelowOf(client, closed, { needs: "change" }))
-  return { acl: await unless(NoNode, unless(NoAuth, acl)) }
+  const inherited = retryOnLoss(() => aclBelowOf(client, closed))
+  const acl = (await unless(NoNode, unless(NoAuth, inherited))) ?? []
+  const writers = acl.flatMap((entry) => ((entry.perms & usage & ~permission.read) === 0 ? [] : { ...entry, perms: usage }))
+  return { acl: writers.length > 0 ? writers : undefined }
 }
 
 /**
@@ -254,6 +257,7 @@ export const transactOnce = async (
       Object.assign(receipt, created, { number: 0 })
       return created.path
     } catch (error) {
+      privacies.delete(path)
       void creation.then((unused) => discard(client, unused.path)).catch(() => undefined)
       throw isClientError(error) ? withDetails(error, { path }) : error
     }
