@@ -111,9 +111,11 @@ export const reconfigurationOf = ({
     JSON.stringify([listensEverywhere ? null : host, quorumPort, electionPort, client?.host, client?.port]).toLowerCase()
 
   const clientAddress = settings.service.clientPort.plain
+  /** The plain client port beside a line without one. With TLS, a port that only the former line has opened must close. */
+  const unlistedAddress = own.client !== null && settings.service.clientPort.secure !== null ? null : clientAddress
   /** True if this line contains an address on which this server does not listen yet. The server must then restart. */
   const hasNewAddresses = (line: ServerLine | undefined): boolean =>
-    line !== undefined && addressesText(line, line.client ?? clientAddress) !== addressesText(own, clientAddress)
+    line !== undefined && addressesText(line, line.client ?? unlistedAddress) !== addressesText(own, clientAddress)
 
   const read = (membership: Membership | undefined): VersionedConfiguration | undefined =>
     membership === undefined ? undefined : configurationOf(membership, hasNewAddresses(lineIn(membership)))
