@@ -22,3 +22,6 @@ export const parseAddress = (text: string): Address | undefined => {
 
 /** True for the wildcard address of IPv4 or IPv6, to which no server can connect. */
 export const isWildcard = (host: string): boolean => /^0+(\.0+){3}$/.test(host) || (/^[0:]+$/.test(host) && host.includes(":"))
+
+/** True for `localhost` and the loopback addresses. Other names are not resolved. */
+export const isLoopback = (host: string): boolean => /^(?:localhost|[0:]+:1|127(?:\.\d+){3})$/i.test(host)

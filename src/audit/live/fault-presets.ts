@@ -1,5 +1,6 @@
 /** The commands of faults for common ways to run servers. */
 import { spawnSync } from "node:child_process"
+import { isLoopback } from "../../wire/address.ts"
 import type { FaultCommands } from "./fault-commands.ts"
 
 type Preset = {
@@ -67,8 +68,6 @@ export const presets = {
 
 export type PresetName = keyof typeof presets
 export const presetNames = Object.keys(presets) as readonly PresetName[]
-
-const isLoopback = (host: string): boolean => /^(?:localhost|::1|127(?:\.\d+){3})$/.test(host)
 
 /** The namespace in the DNS name of a pod. */
 const namespaceIn = (host: string): string | undefined => /^[a-z0-9-]+\.[a-z0-9-]+\.([a-z0-9-]+)\.svc(?:\.|$)/.exec(host)?.[1]

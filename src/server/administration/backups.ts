@@ -170,8 +170,8 @@ export const backupsOf = (
       isRestoring = true
       try {
         const [backup, restored] = [await treeIn(file, system), new Set<string>()]
-        if (!isOperator && hasNodesBelowMembers(backup))
-          throw new BackupRefused("only an operator may restore nodes below /zookeeper/config")
+        if (!isOperator && [backup, tree()].some(hasNodesBelowMembers))
+          throw new BackupRefused("only an operator may change the nodes below /zookeeper/config")
         for (let round = 1; ; round += 1) {
           const first = await restoreRound(backup, restored, round)
           if (first === undefined) return lastZxid(tree())

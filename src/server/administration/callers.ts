@@ -6,8 +6,8 @@ import { hasPermission, type Identity, permission } from "../../request/prepare/
 import { type ParsedAcl, parsedAt, usedIndexes, usersAt } from "../../store/tree/acl-cache.ts"
 import { findText, parsedAclAt } from "../../store/tree/reading.ts"
 import * as Row from "../../store/tree/row.ts"
+import { type Address, isLoopback } from "../../wire/address.ts"
 import { accessSettingsOf, authenticationOf, identitiesOf } from "../client-port/authentication.ts"
-import type { Address } from "../config/server-line.ts"
 import type { HttpRequest } from "./http-port.ts"
 import type { ServerStatus } from "./server-status.ts"
 
@@ -26,8 +26,6 @@ export type Callers = {
 /** Other loopback addresses do not count, because the proxy of a service mesh forwards remote callers from one of them. */
 const localAddresses: ReadonlySet<string> = new Set(["127.0.0.1", "0:0:0:0:0:0:0:1"])
 
-const isLoopback = (host: string): boolean => /^(?:localhost|[0:]+:1|127(?:\.\d+){3})$/i.test(host)
-
 const allPermissions = Object.values(permission)
 
 /** The permissions with which a client gets the same as a snapshot shows of a node. Only ADMIN reveals password hashes. */
@@ -37,8 +35,13 @@ const toSee = ({ list }: ParsedAcl): readonly number[] =>
 const asOperator =
   "authenticate as the superuser, or as a client that the ACL of / names with all permissions, while world:anyone lacks the permission a"
 
-export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "config" | "replica" | "system">): Callers => {
+/** `ports` has the bound addresses of the client ports, because a host name can stand for a loopback address. */
+export const callersOf = (
+  { config, replica, system }: Pick<ServerStatus, "config" | "replica" | "system">,
+  ports: { readonly plain: Address | null; readonly secure: Address | null } = config.settings.service.clientPort,
+): Callers => {
   const settings = config.settings.service
+  const { plain, secure } = ports
   const access = accessSettingsOf(settings)
   const { authenticate } = authenticationOf(settings.authentication, system)
 
@@ -73,7 +76,6 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
     const { requiredSchemes } = settings.authentication
     const hasOneOf = (schemes: readonly string[]): boolean => identities.some(({ scheme }) => schemes.includes(scheme))
     if (requiredSchemes.length > 0 && !hasOneOf(requiredSchemes)) return "clients must log in"
-    const { plain, secure } = settings.clientPort
     if (reaches(identities, plain)) return undefined
     const needsCertificate = secure !== null && settings.tls.clientCertificate === "need"
     return needsCertificate && !hasOneOf(["x509"]) ? "clients need a certificate" : undefined
@@ -104,7 +106,6 @@ export const callersOf = ({ config, replica, system }: Pick<ServerStatus, "confi
 
   /** The rule of the client port that would stop these identities. */
   const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined => {
-    const { plain, secure } = settings.clientPort
     if (![plain, secure].some((port) => reaches(identities, port))) return "clients must be on the server's machine"
     return unmetDemand(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
   }

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type { Files } from "../../platform/files.ts"
+import { isLoopback } from "../../wire/address.ts"
 import type { Folders } from "../disk/file-steps.ts"
 import { foldersOf } from "../disk/folders.ts"
 import type { System } from "../system/system.ts"
@@ -46,9 +47,15 @@ const addressText = ({ host, port }: Address): string => `${host}:${port}`
 
 const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host === "::"
 
+const isNumeric = ({ host }: Address): boolean => /^[\d.]+$|:/.test(host)
+
+/** False if the second address would certainly open another interface than the first one. */
+const mayBeSame = (one: Address, other: Address): boolean =>
+  isLoopback(one.host) ? isLoopback(other.host) : !isWildcard(other) && !(isNumeric(one) && isNumeric(other))
+
 /**
  * Returns a problem if the server's line and clientPort contain different client addresses. If only the hosts differ, the problem is only a
- * warning (`isWarning` is true), because both hosts may mean the same interface. A line with the wildcard address would open the others. (Apache: QuorumPeerConfig.setupClientPort.)
+ * warning (`isWarning` is true), because both hosts may mean the same interface. (Apache: QuorumPeerConfig.setupClientPort.)
  */
 const clientProblem = (
   { file, service }: Pick<ZooCfg, "file" | "service">,
@@ -57,7 +64,7 @@ const clientProblem = (
   const client = service.clientPort.plain
   if (client === null || own.client === null || (client.port === own.client.port && isWildcard(client))) return null
   if (addressText(client) === addressText(own.client)) return null
-  const isWarning = client.port === own.client.port && !isWildcard(own.client)
+  const isWarning = client.port === own.client.port && mayBeSame(client, own.client)
   return {
     file,
     line: own.line,

@@ -106,10 +106,12 @@ const readKerberosConfig = ({ get, family, refuse, readFile }: SettingsReader): 
 }
 
 /** Reads the logins of clients by SASL; null if SASL is not configured. */
-const readClientLogins = ({ get, isGiven, refuse, warn, readFile }: SettingsReader, properties: Properties): Logins | null => {
+const readClientLogins = ({ get, refuse, warn, readFile }: SettingsReader, properties: Properties): Logins | null => {
   const section = get("sasl.serverconfig", nonEmpty, "Server")
   const superPassword = get<string | null>("SASLAuthenticationProvider.superPassword", nonEmpty, null)
   const file = loginFile(get("java.security.auth.login.config", nonEmpty, ""), properties)
+  if (file === "" && section !== "Server")
+    refuse("sasl.serverconfig", "has no effect without a JAAS file", "add java.security.auth.login.config, or remove this key")
   if (file === "") return null
   const found = readFile(file)
   const read =
@@ -118,7 +120,7 @@ const readClientLogins = ({ get, isGiven, refuse, warn, readFile }: SettingsRead
     refuse("java.security.auth.login.config", `${file}: ${read.wrong}`, read.right)
     return null
   }
-  if (read.value === null && isGiven("sasl.serverconfig"))
+  if (read.value === null && section !== "Server")
     refuse("sasl.serverconfig", `${file} has no section ${section}`, "add that section, or name another one")
   if (read.warning !== undefined) warn("java.security.auth.login.config", `${file}: ${read.warning}`)
   // The configured password replaces the super user's password in the file. If the file has no super user, the configured password has no

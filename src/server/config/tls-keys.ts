@@ -192,7 +192,8 @@ export const readClientPortTls = (reading: SettingsReader, { secure, tlsOnPlainP
   if (secure === null && !tlsOnPlainPort) {
     // JVMFLAGS also applies to clients, whose keys have the same names.
     const areForClients = reading.family("client.secure").some(([, given]) => given.line === null && isOn(given))
-    if (!areForClients)
+    // From ZooKeeper 3.10 on, a `reconfig` can add a TLS port, so all members may have the stores in advance.
+    if (!areForClients && !isEnabled(reading.unused(), "reconfigEnabled"))
       requireSwitch(reading, "ssl.", ["secureClientPort", "client.portUnification"], "add this key, with 0 if clients use no TLS")
     return defaults
   }

@@ -110,7 +110,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
   const backups = backupCommandsOf({
     backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, system, (text) => log("WARN", text)),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
-    callers: callersOf(status),
+    callers: callersOf(status, port),
     isServing: () => isServing(status),
     isReadOnly: () => service.status.mode() === "read-only",
     elapsedMs: given.stats.clocks.elapsedMs,

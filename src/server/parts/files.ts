@@ -79,8 +79,8 @@ const watchDisk = Effect.fnUntraced(function* (log: Log): Effect.fn.Return<FileW
 const removeInitialize = (dataDir: string, { fs }: Files): boolean => {
   const file = join(dataDir, initialize)
   if (!fs.existsSync(file)) return false
-  // A failure ends the start, because the file would hide each later loss of the data.
-  fs.rmSync(file)
+  // A failure ends the start, because the file would hide each later loss of the data. Docker creates a folder for a missing file.
+  fs.rmSync(file, { recursive: fs.statSync(file).isDirectory() && fs.readdirSync(file).length === 0 })
   return true
 }
 

@@ -129,6 +129,8 @@ describe("the configuration of an ensemble", () => {
       ])
       write({ "zoo.cfg": `${two.replace("2182", "2181")}\nclientPortAddress=127.0.0.1` })
       expect((yield* errors()).join()).toContain("serves clients at 0.0.0.0:2181, but clientPort is 127.0.0.1:2181; use the same address")
+      write({ "zoo.cfg": `${two.replace("2182", "192.0.2.1:2181")}\nclientPortAddress=127.0.0.1` })
+      expect((yield* errors()).join()).toContain("serves clients at 192.0.2.1:2181, but clientPort is 127.0.0.1:2181; use the same")
       write({ "zoo.cfg": two.replace("2182", "2181") })
       expect((yield* loaded()).settings.service.clientPort.plain?.port).toBe(2181)
     }),
