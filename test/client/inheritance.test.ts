@@ -220,7 +220,8 @@ it("an anonymous client can add to a counter that it may only read and write", a
   const { world, owner, clientOf } = await appWith(zk.openAcl)
   await world.until(zk.counter(owner, "/app/n").add(1))
   await world.until(owner.setACL("/app/n", [user("app"), everybody(3)]))
-  expect(Number(await world.until(zk.counter(await clientOf(), "/app/n").add(1)))).toBe(2)
+  await world.until(zk.counter(await clientOf(), "/app/n").add(1))
+  expect(await world.until(zk.counter(owner, "/app/n").value())).toBe(2n)
 })
 
 it("a hidden password hash does not stop a recipe if everybody may use the nodes", async () => {

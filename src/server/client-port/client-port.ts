@@ -11,7 +11,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Network } from "../../platform/network.ts"
 import type { Identity } from "../../request/prepare/access.ts"
-import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
+import { type Address, formatAddress, isLoopback, isWildcard } from "../../wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
 import type { ClientPortSettings, TlsSettings } from "../config/service-settings.ts"
 import { remoteOf } from "../../platform/host-addresses.ts"
@@ -93,7 +93,9 @@ const listen = ({
       server.off("error", failed)
       // Ignores errors when the system cannot accept a connection, for example because too many files are open. The client connects again.
       server.on("error", () => undefined)
-      resume(Effect.succeed({ address: { host, port: (server.address() as AddressInfo).port }, close }))
+      const bound = server.address() as AddressInfo
+      // A name can stand for a loopback address, which limits who can connect.
+      resume(Effect.succeed({ address: { host: isLoopback(bound.address) ? bound.address : host, port: bound.port }, close }))
     })
     return Effect.callback<void>((closed) => close(() => closed(Effect.void)))
   })
