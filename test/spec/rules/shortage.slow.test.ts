@@ -145,7 +145,7 @@ it("a server records former voters by FormerBeside", () => {
   const cases = combinations({ own: records, listed: [three, four], leaders: records, ofLeader: [three, four] }).map(
     ({ own, listed, leaders, ofLeader }) => {
       const state = informedBy(listed, own, [{ ...leaders, listed: ofLeader, state: "intact", isAhead: false }])
-      const former = formerBeside(state, state.identity!, ofLeader) ?? []
+      const former = formerBeside(state, state.identity!, { voters: ofLeader }) ?? []
       const lists = setOf([setOf(listed), setOf(ofLeader), ...Object.values(recordsOf(leaders))])
       return { own: recordsOf(own), members: setOf(ofLeader), lists, result: setOf(former), answer: former.length > 0 }
     },

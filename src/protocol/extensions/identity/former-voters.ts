@@ -6,6 +6,7 @@
 import { type Ensemble, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { isInitial, newest } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
+import { changesWeights } from "../messages.ts"
 import { peerOf } from "../peers.ts"
 import { listOf } from "./last-voters.ts"
 import { filesOf } from "./origins.ts"
@@ -15,12 +16,15 @@ type Voters = readonly ServerId[]
 
 const areSame = (one: Voters, other: Voters): boolean => one.join() === other.join()
 
-/** The voters in the configuration of a server; empty if they are unknown. */
-const listedBy = ({ identity, election, reader }: State, id: ServerId): Voters => {
-  if (id === election.settings.self) return votersOf(election.settings.ensemble)
+const areSameLists = (one: List, other: List): boolean =>
+  areSame(one.voters, other.voters) && one.weights === other.weights
+
+/** The list in the configuration of a server; empty if it is unknown. */
+const listedBy = ({ identity, election, reader }: State, id: ServerId): List => {
+  if (id === election.settings.self) return listOf(election.settings.ensemble)
   const text = identity?.configurations[id]
   const configuration = text === undefined ? undefined : reader?.inText(text)
-  return configuration === undefined ? [] : votersOf(configuration.ensemble)
+  return configuration === undefined ? { voters: [] } : listOf(configuration.ensemble)
 }
 
 /**
@@ -42,13 +46,18 @@ export const listToRecord = (
  * The former voters that a server records beside those of its leader. A server without records
  * takes them from the notifications of the others. (Spec: FormerBeside in module Shortage.)
  */
-export const formerBeside = (state: State, identity: Identity, voters: Voters): Voters | undefined => {
+export const formerBeside = (state: State, identity: Identity, list: List): Voters | undefined => {
   // A reconfiguration ends the former quorums by itself.
   if (state.members !== undefined) return undefined
-  if (areSame(voters, identity.voters)) return identity.former
-  const seen = [state.election.settings.self, ...voters].flatMap((id) => {
+  if (areSameLists(list, identity)) return identity.former
+  const { voters, weights } = list
+  const servers = [state.election.settings.self, ...voters]
+  const lists = [identity, ...servers.map((id) => listedBy(state, id))].filter((one) => one.voters.length > 0)
+  const records = [identity, ...servers.map((id) => identity.origins[id])]
+  if (lists.some((one) => one.weights !== weights) || records.some(changesWeights)) return voters
+  const seen = servers.flatMap((id) => {
     const origin = identity.origins[id]
-    return [origin?.former ?? [], origin?.voters ?? [], listedBy(state, id)]
+    return [origin?.former ?? [], origin?.voters ?? [], listedBy(state, id).voters]
   })
   return [identity.former ?? [], identity.voters, ...seen].find((one) => one.length > 0 && !areSame(one, voters))
 }
@@ -57,10 +66,10 @@ export const formerBeside = (state: State, identity: Identity, voters: Voters): 
  * The remaining former voters that are not known to have restarted with the new list, or that have
  * been in a later epoch. The server must be in an established epoch.
  */
-export const unchangedVoters = (view: View, { voters, former = [], origins }: Identity): Voters => {
+export const unchangedVoters = (view: View, { voters, weights, former = [], origins }: Identity): Voters => {
   const { state } = view
   const hasChanged = (id: ServerId): boolean => {
-    if (!areSame(listedBy(state, id), voters)) return false
+    if (!areSameLists(listedBy(state, id), { voters, weights })) return false
     if (id === state.election.settings.self) return filesOf(view) === "intact"
     const { last } = peerOf(state.peers, id)
     return (

@@ -121,13 +121,24 @@ export const learnerRefused = (step: Step): void => {
     step.endRole("Leaderless", "resigned: a learner has a newer history")
 }
 
+/** True for a server with a newer history than this one, which it cannot pass on, because the new list does not let it lead. */
+const isStranded = (view: View, id: ServerId): boolean => {
+  const report = view.reportOf(id)
+  return (
+    report?.state === "LOOKING" &&
+    !mayLead(view.state.election.settings.ensemble, id) &&
+    compareHistories(report, view.history()) > 0
+  )
+}
+
 /** The voters of the last lists for which this server waits, although it has a quorum of its own list. */
 export const missingLastVoters = (view: View): Voters => {
   const { state } = view
   if (view.files() !== "intact" || isEstablished(state.zab)) return []
-  const unmet = lastListsOf(state).filter((list) => !meetsEveryQuorum(list, (id) => isPresent(view, id)))
+  const canHelp = (id: ServerId): boolean => isPresent(view, id) && !isStranded(view, id)
+  const unmet = lastListsOf(state).filter((list) => !meetsEveryQuorum(list, canHelp))
   if (!isQuorumOf(state.election.settings.ensemble, (id) => isPresent(view, id))) return []
-  return [...new Set(unmet.flatMap(votersOf))].filter((id) => !isPresent(view, id))
+  return [...new Set(unmet.flatMap(votersOf))].filter((id) => !canHelp(id))
 }
 
 /** Gives up the missing voters. They cannot have used an epoch after `usedEpoch`. */

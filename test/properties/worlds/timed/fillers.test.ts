@@ -138,3 +138,54 @@ it("a server under repair does not count for a new leader whose earlier vote had
   ensemble.run()
   expect(ensemble.leaders()).toEqual([])
 })
+
+it.each([
+  ["before", []],
+  ["after", [1, 2, 3]],
+])("an emptied server does not bypass a quorum of the former weights, %s an epoch with the new ones", (_, firstServers) => {
+  const four = [1, 2, 3, 4]
+  const ensemble = Ensemble.founded(4)
+  ensemble.kill(...four)
+  ensemble.list(four, four, [], { 1: 2 })
+  ensemble.start(...four)
+  ensemble.run()
+  ensemble.kill(...four)
+  ensemble.list(four, [3])
+  ensemble.start(...firstServers)
+  ensemble.run()
+  ensemble.kill(...firstServers)
+  ensemble.list(four, [2])
+  ensemble.start(1, 4)
+  ensemble.run()
+  const written = ensemble.write(ensemble.leaders()[0]!)
+  ensemble.kill(1)
+  ensemble.give(emptied, 4)
+  ensemble.list(four, [4])
+  ensemble.start(2, 3, 4)
+  ensemble.run(6000)
+  expect(ensemble.leaders()).toEqual([])
+  ensemble.start(1)
+  ensemble.run(12_000)
+  expect(ensemble.serving(written)).toEqual(four)
+})
+
+it("an ensemble passes a change of the weights on to a repaired server", () => {
+  const four = [1, 2, 3, 4]
+  const ensemble = Ensemble.founded(4)
+  ensemble.write(4)
+  ensemble.kill(...four)
+  for (const id of four) ensemble.give({ ...ensemble.volume(id), identity: { ...ensemble.server(id).identity!, former: four } }, id)
+  ensemble.give(emptied, 2)
+  ensemble.start(...four)
+  ensemble.until(() => ensemble.server(2).identity !== undefined)
+  expect(ensemble.server(2).identity?.former).toEqual(four)
+})
+
+it("the first leader with other weights records the change", () => {
+  const ensemble = Ensemble.founded(3)
+  ensemble.kill(1, 2, 3)
+  ensemble.list([1, 2, 3], [3], [], { 3: 2 })
+  ensemble.start(1, 2, 3)
+  ensemble.run()
+  expect([ensemble.leaders(), ensemble.server(3).identity?.former]).toEqual([[3], [1, 2, 3]])
+})

@@ -148,7 +148,7 @@ it("new servers with `reconfigEnabled` do not lead beside the list of their last
 })
 
 it("a small change of the weights counts for the next one", () => {
-  const ensemble = Ensemble.founded(4)
+  const ensemble = Ensemble.founded(4, { byRestarts: false })
   const four = [1, 2, 3, 4]
   ensemble.kill(...four)
   ensemble.list(four, four, [], { 1: 2 })
@@ -160,4 +160,18 @@ it("a small change of the weights counts for the next one", () => {
   ensemble.start(...four)
   ensemble.run()
   expect(ensemble.leaders()).toEqual([2])
+})
+
+it("an operator can give up the later writes of a server that has lost its weight", () => {
+  const ensemble = Ensemble.founded(3)
+  ensemble.kill(1)
+  ensemble.write(3)
+  ensemble.kill(2, 3)
+  ensemble.list(three, three, [], { 2: 0, 3: 0 })
+  ensemble.start(1, 2, 3)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([])
+  ensemble.continue(1)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([1])
 })
