@@ -57,7 +57,7 @@ it("a backup is restored through each server, or refused if others interfere", a
     /** Restores a backup on a server while the others work. Returns the message if it is refused. */
     const restore = async (server: number, file = 0): Promise<string> => {
       try {
-        await backupsWith(servers.tree(server), servers.service(server)).restore([files[file]!])
+        await backupsWith(servers.tree(server), servers.service(server)).restore([files[file]!], true)
         return "restored"
       } catch (error) {
         return error instanceof BackupRefused ? error.message : expect.fail(String(error))

@@ -123,6 +123,7 @@ export const sharedValues: Readonly<Record<string, string>> = {
 
 /** The large amounts of the server and the client that runs do not lower, by the reason. */
 export const notLowered: Readonly<Record<string, RegExp>> = {
+  "a client that forgets these only reads them again": /^client\/privaciesMax$/,
   "a helper of many parts has it, and a test of this helper reaches the real value":
     /^(?:client\/emptyMin|storage\/(?:initialCapacity|partMax|stepBytes)|tree\/nativeFrom|zab\/(?:copied|filtered)Max)$/,
   "it belongs to the flush thread of Node.js, whose test has flushes of both sizes": /^server\/(?:thread|polled)BytesMax$/,

@@ -143,7 +143,6 @@ it.each([
   ["before", []],
   ["after", [1, 2, 3]],
 ])("an emptied server does not bypass a quorum of the former weights, %s an epoch with the new ones", (_, firstServers) => {
-  const four = [1, 2, 3, 4]
   const ensemble = Ensemble.founded(4)
   ensemble.kill(...four)
   ensemble.list(four, four, [], { 1: 2 })
@@ -170,7 +169,6 @@ it.each([
 })
 
 it("an ensemble passes a change of the weights on to a repaired server", () => {
-  const four = [1, 2, 3, 4]
   const ensemble = Ensemble.founded(4)
   ensemble.write(4)
   ensemble.kill(...four)
