@@ -85,8 +85,8 @@ MayFill(v, voters) ==
 \* A script that knows only ZooKeeper's files leaves the records of later logs behind, so each loss looks certain.
 LooksRestored(v) == \A s, t \in DOMAIN v : v[s].isBackup /\ v[s].history = v[t].history
 
-\* The own list can be outdated, so the records of the others count, too.
-NobodyIsMissing(v, voters) == (voters \cup UNION {v[t].voters : t \in InState(v, {"intact", "unproven"})}) \subseteq DOMAIN v
+\* The own list can be outdated, and the former voters can have gone on, so the records of the others count, too.
+NobodyIsMissing(v, voters) == (voters \cup UNION {v[t].voters \cup v[t].former : t \in InState(v, {"intact", "unproven"})}) \subseteq DOMAIN v
 
 NothingIsHidden(v) == LooksRestored(v) \/ \A t \in DOMAIN v : ~v[t].isCertain
 

@@ -18,7 +18,7 @@ export const requestContinue = async (file: string, answer: string, { out, err }
     return 1
   }
   if (answer === "") return fail(`no server answers; start it with \`zkServer.sh start ${file}\``)
-  const [, shortage] = /^Waiting: (?!for server )(.*?)(?:; start .*)?$/m.exec(answer) ?? []
+  const [, shortage] = /^Waiting: (?!for server )(.*?)(?:; (?:start|restart|return) .*)?$/m.exec(answer) ?? []
   if (shortage === undefined) {
     const remedy = /^Repair: /m.test(answer) ? "; if other servers do, restart this one with the server lines of all members" : ""
     return fail(`nothing was changed: this server does not wait for missing servers${remedy}`)

@@ -135,7 +135,8 @@ const isStranded = (view: View, id: ServerId): boolean => {
 export const missingLastVoters = (view: View): Voters => {
   const { state } = view
   if (view.files() !== "intact" || isEstablished(state.zab)) return []
-  const canHelp = (id: ServerId): boolean => isPresent(view, id) && !isStranded(view, id)
+  const canHelp = (id: ServerId): boolean =>
+    isPresent(view, id) && !isStranded(view, id) && view.reportOf(id)?.omitsReceiver !== true
   const unmet = lastListsOf(state).filter((list) => !meetsEveryQuorum(list, canHelp))
   if (!isQuorumOf(state.election.settings.ensemble, (id) => isPresent(view, id))) return []
   return [...new Set(unmet.flatMap(votersOf))].filter((id) => !canHelp(id))

@@ -231,3 +231,24 @@ it("emptied servers wait for a voter whose removal only a failed leader has pass
   ensemble.run()
   expect(ensemble.leaders()).toEqual([])
 })
+
+it.each([
+  ["", {}],
+  [" with other weights", { 2: 2, 3: 2 }],
+])("an emptied server with the new lines%s waits for the voter that is being removed", (_, weights) => {
+  const ensemble = Ensemble.founded(3)
+  ensemble.kill(1, 2, 3)
+  ensemble.list([2, 3], [3], [], weights)
+  ensemble.start(2, 3)
+  ensemble.run()
+  ensemble.kill(3)
+  ensemble.start(1)
+  ensemble.run(6000)
+  ensemble.write(ensemble.leaders()[0]!)
+  ensemble.kill(1)
+  ensemble.list([2, 3], [2], [], weights)
+  ensemble.startWith(emptied, 2)
+  ensemble.start(3)
+  ensemble.run(6000)
+  expect(ensemble.leaders()).toEqual([])
+})
