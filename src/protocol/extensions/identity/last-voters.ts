@@ -36,7 +36,7 @@ const canSplit = (one: List, other: List): boolean =>
 
 /** A reconfiguration keeps the quorums together by itself. */
 const changesByRestarts = ({ members }: State): boolean =>
-  members === undefined || isInitial(members.borrowed ?? members.last)
+  members === undefined || [members.last, members.borrowed ?? members.last].every(isInitial)
 
 export const listOf = (ensemble: Ensemble): List => ({ voters: votersOf(ensemble), weights: weightsOf(ensemble) })
 
