@@ -44,7 +44,11 @@ const knownId = (server: Server): number => server.peer?.identity?.id ?? storedI
 const isStandalone = (server: Server): boolean => server.isStandalone === true
 const lostFilesOf = ({ loss, disk, identity }: Server): PlainData => {
   const history = historyOf(disk).length
-  const records = { state: loss === undefined ? "intact" : "lost", voters: setOf(identity?.voters ?? []) }
+  const records = {
+    state: loss === undefined ? "intact" : "lost",
+    voters: setOf(identity?.voters ?? []),
+    former: setOf(identity?.former ?? []),
+  }
   return { ...records, history, isCertain: loss?.verdict === "certain", isBackup: loss !== undefined && history > 0 }
 }
 const lastEpochOf = ({ initial }: Ghosts): number => Math.max(0, ...initial.map(({ epoch }) => epoch))
