@@ -49,7 +49,7 @@ const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host ==
 
 const isNumeric = ({ host }: Address): boolean => /^[\d.]+$|:/.test(host)
 
-/** False if the second address would certainly open another interface than the first one. */
+/** Names are not resolved, so a loopback address matches only another one or `localhost`: any other name could open the port to the network. */
 const mayBeSame = (one: Address, other: Address): boolean =>
   isLoopback(one.host) ? isLoopback(other.host) : !isWildcard(other) && !(isNumeric(one) && isNumeric(other))
 

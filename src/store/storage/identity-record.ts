@@ -1,7 +1,8 @@
 /**
  * The records of a member's ensemble: empty files in dataDir. The name `ensemble-ID` contains the id of the ensemble, `voters-1-2-3` the voters
  * of the server's last leader, and `voters-before-1-2` and `voters-joint-1-2` the former voters during a membership change by restarts.
- * `voters-weights-…` and `voters-joint-weights-…` add the weights and groups of a hierarchical ensemble. Apache ZooKeeper and earlier versions ignore these files, and backups do not contain them.
+ * `voters-weights-…` and `voters-joint-weights-…` add the weights and groups of a hierarchical ensemble. Apache ZooKeeper and earlier versions
+ * ignore these files, and backups do not contain them.
  */
 import type { ServerId } from "../../base/ensemble.ts"
 import { durably, type FileStep, renewRecord } from "./file-step.ts"
