@@ -5,7 +5,7 @@
  */
 import { randomUUID } from "node:crypto"
 import { permission } from "../../request/prepare/access.ts"
-import type { Acl } from "../../store/tree/acl.ts"
+import { type Acl, openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
 import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
 import { type Client, isRecoverable } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
@@ -21,7 +21,7 @@ import {
   Unimplemented,
 } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { aclBelowOf, everything, inheritanceIn, usage, worldPermsOf } from "../inheritance.ts"
+import { aclBelowOf, everything, inheritanceIn, isMasked, restoredAclOf, usage, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -45,8 +45,8 @@ type Receipt = {
   users?: string | undefined
 }
 
-/** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, if they are known. */
-type Privacy = { readonly acl: readonly Acl[] | undefined }
+/** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, except users whose password hash is hidden. */
+type Privacy = { readonly acl: readonly Acl[] }
 
 const onlyThisClient = "this client"
 
@@ -65,25 +65,33 @@ const privaciesMax = 1000
 
 const folderName = "_receipts"
 
-/** The nearest existing node at or above `path`, if its list withholds a permission from strangers. */
-const closedNodeAt = async (ask: Ask, path: string): Promise<string | undefined> => {
+/** The list of a recipe's node as far as the client sees it, or the list that the missing node will get. */
+const aclAt = async (client: TransactionClient, ask: Ask, path: string): Promise<readonly Acl[]> => {
   try {
-    return worldPermsOf((await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl) === everything ? undefined : path
+    const { acl } = await retryOnLoss(() => ask({ _tag: "getACL", path }))
+    // The client remembers a list that it could inherit. A counter has no other occasion for that.
+    if (worldPermsOf(acl) !== everything)
+      await unless(
+        NoAuth,
+        retryOnLoss(() => aclBelowOf(client, path)),
+      )
+    return acl
   } catch (error) {
-    if (error instanceof NoNode) return path === "/" ? undefined : closedNodeAt(ask, parentOf(path))
-    if (error instanceof NoAuth) return path
+    if (error instanceof NoNode) return restoredAclOf(client, path, path === "/" ? openAcl : await aclAt(client, ask, parentOf(path)))
+    if (error instanceof NoAuth) return []
     throw error
   }
 }
 
 const privacyOf = async (client: TransactionClient, path: string): Promise<Privacy | undefined> => {
   const inheritance = inheritanceIn(client)
-  const closed = inheritance && (await closedNodeAt(inheritance.ask, path))
-  if (closed === undefined) return undefined
-  const inherited = retryOnLoss(() => aclBelowOf(client, closed))
-  const acl = (await unless(NoNode, unless(NoAuth, inherited))) ?? []
-  const writers = acl.flatMap((entry) => ((entry.perms & usage & ~permission.read) === 0 ? [] : { ...entry, perms: usage }))
-  return { acl: writers.length > 0 ? writers : undefined }
+  const acl = inheritance === undefined ? openAcl : await aclAt(client, inheritance.ask, path)
+  if (worldPermsOf(acl) === everything) return undefined
+  const writers = acl.flatMap((entry) =>
+    isMasked(entry) || (entry.perms & usage & ~permission.read) === 0 ? [] : { ...entry, perms: usage },
+  )
+  // Without a known writer, only a client that bypasses lists gets a receipt.
+  return { acl: writers.length > 0 ? writers : readOnlyAcl }
 }
 
 /**
@@ -124,7 +132,7 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
       const acl = own ?? privacy?.acl
       if (acl !== undefined) return { path: await createPrivate(client, node, acl), users: own ? onlyThisClient : JSON.stringify(acl) }
       await provideNode(client, node, "0", { ephemeral: true, inheritAcl: true, ...changeable })
-      return { path: node, users: privacy && "" }
+      return { path: node, users: undefined }
     }
     const receipt = await below(client, folder, create, provideContainer)
     receipts.folder = folder
@@ -267,7 +275,7 @@ export const transactOnce = async (
     const privacy = privacies.has(path) ? privacies.get(path) : await unlessAborted(signal, privacyOf(client, path))
     if (privacies.size >= privaciesMax) privacies.clear()
     privacies.set(path, privacy)
-    const isTooOpen = privacy !== undefined && receipt.users !== onlyThisClient && receipt.users !== (JSON.stringify(privacy.acl) ?? "")
+    const isTooOpen = privacy !== undefined && receipt.users !== onlyThisClient && receipt.users !== JSON.stringify(privacy.acl)
     if (isTooOpen && receipt.path !== undefined) {
       discard(client, receipt.path)
       receipt.path = undefined
