@@ -9,7 +9,7 @@ import type { Duplex } from "node:stream"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { type Address, formatAddress, isWildcard } from "../../wire/address.ts"
+import { type Address, formatAddress, isWildcard, isLoopback } from "../../wire/address.ts"
 import { bindFailure } from "../../platform/bind-failure.ts"
 import { deadlinesOf } from "../client-port/limits.ts"
 import type { SecureArrivals } from "../client-port/secure-arrivals.ts"
@@ -139,13 +139,19 @@ export type HttpRequest = {
   readonly method: "GET" | "POST"
   /** The header Authorization. */
   readonly authorization: string | undefined
-  /** The client's IP address. */
+  /** The client's IP address; 0.0.0.0 if a proxy on this machine has forwarded the request. */
   readonly address: string
   /** The caller's certificate, if the client port would accept it too. */
   readonly certificate: X509Certificate | undefined
   /** The body in the parts in which it has arrived. Joining a gigabyte would block the server. */
   readonly body: readonly Uint8Array[]
 }
+
+/** The headers that reverse proxies add. Their values prove nothing, because the caller can send them too. */
+const proxyHeaders = ["forwarded", "x-forwarded-for", "x-real-ip"]
+
+const callerAddress = (peer: string, headers: object): string =>
+  isLoopback(peer) && proxyHeaders.some((name) => name in headers) ? "0.0.0.0" : peer
 
 type PostOptions = {
   /** The longest body, in bytes. */
@@ -268,7 +274,12 @@ const httpConnections = (
     const url = parsed(request, post !== undefined)
     if (!(url instanceof URL)) return send(url)
     const { authorization } = request.headers
-    const given = { authorization, address: formatIp(socket.remoteAddress ?? ""), certificate, body: [] } as const
+    const given = {
+      authorization,
+      address: callerAddress(formatIp(socket.remoteAddress ?? ""), request.headers),
+      certificate,
+      body: [],
+    } as const
     if (request.method !== "POST" || post === undefined) return send(attempt(() => answer(url, { ...given, method: "GET" })))
     const refusal = attempt(() => post.refusal(url, { ...given, method: "POST" }) ?? accepted)
     if (refusal !== accepted) return send(refusal)

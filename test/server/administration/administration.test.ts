@@ -96,6 +96,14 @@ describe("the AdminServer", () => {
     expect([remote.includes("node_count"), remote.includes("54321"), local.includes("54321")]).toEqual([true, false, true])
   })
 
+  it.each(["X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1", "X-Real-IP: 192.0.2.1"])(
+    "does not take a caller behind a local proxy for a local one: %s",
+    async (header) => {
+      const { admin } = await open({ http, fourLetterWords: new Set() })
+      expect(await exchange(admin?.port ?? 0, `GET /commands/dump HTTP/1.0\r\n${header}\r\n\r\n`)).toMatch(/^HTTP\/1.1 403/)
+    },
+  )
+
   it.each([
     [[], loopback],
     [["admin.enableServer=true"], "127.0.0.2"],
