@@ -13,7 +13,7 @@ import { formatIp } from "../../platform/host-addresses.ts"
 import { type Log, logRejections } from "../log/log.ts"
 import { readSystem, type Services } from "../system/services.ts"
 import type { BackupCommands } from "./backup-commands.ts"
-import { callersOf } from "./callers.ts"
+import { type Callers, callersOf } from "./callers.ts"
 import type { IsClientCertificate } from "./client-certificates.ts"
 import {
   awaitedCommandNames,
@@ -113,11 +113,11 @@ const decoded = (part: string): string | undefined => {
 const adminAnswers = (
   status: ServerStatus,
   commandUrl: string,
-  backups: BackupCommands | null = null,
+  backups: BackupCommands | null,
+  { wordRefusal, listsRoot }: Callers,
 ): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
   const path = commandUrl.replace(/\/+$/, "")
   const names = [...commandNames, ...awaitedCommandNames, ...(backups === null ? [] : ["restore", "snapshot"])].toSorted()
-  const { wordRefusal } = callersOf(status)
   const headers = { "Content-Type": "application/json" }
   return ({ pathname, searchParams }, request) => {
     if (pathname === path || pathname === `${path}/`)
@@ -133,7 +133,8 @@ const adminAnswers = (
     const awaited = runAwaitedCommand(name, status)
     if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers }))
     const code = name === "ruok" && diskFailure(status) !== undefined ? 503 : 200
-    const answer = { status: code, body: runCommand(name, searchParams, status, refusal !== undefined), headers }
+    const isPublic = word === undefined ? !listsRoot(request) : refusal !== undefined
+    const answer = { status: code, body: runCommand(name, searchParams, status, isPublic), headers }
     // The command runs when its body is read.
     return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
   }
@@ -166,6 +167,7 @@ const openAdminServer = Effect.fnUntraced(function* (
   log: Log,
   backups: BackupCommands | null,
   isClient: IsClientCertificate | undefined,
+  callers: Callers,
 ): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { administration, clientPort } = status.config.settings.service
   const { http } = administration
@@ -179,7 +181,7 @@ const openAdminServer = Effect.fnUntraced(function* (
     address: { host, port },
     otherwise: "admin.enableServer=false",
     idleTimeoutMs,
-    answer: adminAnswers(status, path, backups),
+    answer: adminAnswers(status, path, backups, callers),
     ...(secure === undefined ? {} : { secure }),
     ...(backups === null ? {} : { post: { bytesMax: backupBytesMax, refusal: (url, request) => backups.refusal(nameIn(url), request) } }),
   }).pipe(
@@ -201,21 +203,23 @@ const openAdminServer = Effect.fnUntraced(function* (
 const openMetrics = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
+  isClient: IsClientCertificate | undefined,
+  { listsRoot }: Callers,
 ): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { prometheus } = status.config.settings.service.administration
   if (prometheus === null) return null
   const { host, port: plainPort, secure: https, processInfo } = prometheus
   if (processInfo) observeCollections()
   const open = Effect.fnUntraced(function* (key: HttpPortError["key"], port: number, security: HttpSettings["secure"]) {
-    const secure = yield* httpSecurityOf({ secure: security, idleTimeoutMs: metricsIdleTimeoutMs }, "metricsProvider.ssl.", log)
+    const secure = yield* httpSecurityOf({ secure: security, idleTimeoutMs: metricsIdleTimeoutMs }, "metricsProvider.ssl.", log, isClient)
     const address = yield* openHttpPort({
       key,
       address: { host, port },
       otherwise: "remove metricsProvider.className",
       idleTimeoutMs: metricsIdleTimeoutMs,
-      answer: ({ pathname }) =>
+      answer: ({ pathname }, request) =>
         pathname === "/metrics"
-          ? { status: 200, body: prometheusText(status, processInfo), headers: { "Content-Type": prometheusType } }
+          ? { status: 200, body: prometheusText(status, processInfo, listsRoot(request)), headers: { "Content-Type": prometheusType } }
           : notFound,
       ...(secure === undefined ? {} : { secure }),
     })
@@ -236,8 +240,9 @@ export const openAdministration = Effect.fnUntraced(function* (
   log: Log,
   backups: BackupCommands | null = null,
   isClient?: IsClientCertificate,
+  callers: Callers = callersOf(status),
 ): Effect.fn.Return<Administration, HttpPortError | TlsError, Services | Scope.Scope> {
-  const admin = yield* openAdminServer(status, log, backups, isClient)
-  const metrics = yield* openMetrics(status, log)
+  const admin = yield* openAdminServer(status, log, backups, isClient, callers)
+  const metrics = yield* openMetrics(status, log, isClient, callers)
   return { admin, metrics }
 })

@@ -19,6 +19,10 @@ export type Callers = {
   /** The reason why the caller may not run a command that needs this four-letter word; undefined if it may. */
   readonly wordRefusal: (word: string, request: HttpRequest) => string | undefined
   readonly isOperator: (request: HttpRequest) => boolean
+  /** True if the caller may learn the names of the top-level nodes. */
+  readonly listsRoot: (request: HttpRequest) => boolean
+  /** The same for a connection that a client port has accepted. */
+  readonly clientListsRoot: (identities: readonly Identity[]) => boolean
   /** The reason why the caller may not read or replace the whole tree; undefined if it may. */
   readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
 }
@@ -71,14 +75,17 @@ export const callersOf = (
   const reaches = (identities: readonly Identity[], port: Address | null): boolean =>
     port !== null && (!isLoopback(port.host) || identities.some(({ scheme, id }) => scheme === "ip" && localAddresses.has(id)))
 
+  const lacksLogin = (identities: readonly Identity[]): boolean => {
+    const { requiredSchemes } = settings.authentication
+    return requiredSchemes.length > 0 && !identities.some(({ scheme }) => requiredSchemes.includes(scheme))
+  }
+
   /** The demand of the client port that these identities do not meet. */
   const unmetDemand = (identities: readonly Identity[]): string | undefined => {
-    const { requiredSchemes } = settings.authentication
-    const hasOneOf = (schemes: readonly string[]): boolean => identities.some(({ scheme }) => schemes.includes(scheme))
-    if (requiredSchemes.length > 0 && !hasOneOf(requiredSchemes)) return "clients must log in"
+    if (lacksLogin(identities)) return "clients must log in"
     if (reaches(identities, plain)) return undefined
     const needsCertificate = secure !== null && settings.tls.clientCertificate === "need"
-    return needsCertificate && !hasOneOf(["x509"]) ? "clients need a certificate" : undefined
+    return needsCertificate && !identities.some(({ scheme }) => scheme === "x509") ? "clients need a certificate" : undefined
   }
 
   const isOperator = (identities: readonly Identity[]): boolean => {
@@ -105,14 +112,25 @@ export const callersOf = (
   }
 
   /** The rule of the client port that would stop these identities. */
-  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined => {
-    if (![plain, secure].some((port) => reaches(identities, port))) return "clients must be on the server's machine"
-    return unmetDemand(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
+  const portObstacle = (identities: readonly Identity[]): string | undefined =>
+    [plain, secure].some((port) => reaches(identities, port)) ? unmetDemand(identities) : "clients must be on the server's machine"
+
+  const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined =>
+    portObstacle(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
+
+  const clientListsRoot: Callers["clientListsRoot"] = (identities) => {
+    const { tree } = replica()
+    return !lacksLogin(identities) && gives(parsedAclAt(tree, tree.root), [permission.read], identities)
   }
 
   return {
     isAuthenticated: (request) => ofHeader(request).length > 0,
     isOperator: (request) => isOperator(identitiesIn(request)),
+    clientListsRoot,
+    listsRoot: (request) => {
+      const identities = identitiesIn(request)
+      return isOperator(identities) || (portObstacle(identities) === undefined && clientListsRoot(identities))
+    },
     wordRefusal: (word, request) => {
       const words = settings.administration.fourLetterWords
       if (localAddresses.has(request.address) || words === "all" || words.has(word) || isOperator(identitiesIn(request))) return undefined

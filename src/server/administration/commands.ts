@@ -137,7 +137,7 @@ type Command = {
   readonly always?: true
   /** The four-letter word that opens the command to remote callers who are no operators. Without it, everybody may run the command. */
   readonly word?: string
-  /** The part of the answer that everybody gets. */
+  /** The part of the answer that everybody gets. Without a `word`, the rest is for callers who may list the root. */
   readonly runForAll?: (status: ServerStatus) => Answer
   /** True if the answer needs current sizes of the data folders. */
   readonly measures?: true
@@ -280,7 +280,11 @@ const commands: readonly Command[] = [
   { names: ["is_read_only", "isro"], run: ({ service }) => ({ read_only: service.mode() === "read-only" }) },
   { names: ["last_snapshot", "lsnp"], run: lastSnapshot, measures: true },
   { names: ["leader", "lead"], run: leaderOf },
-  { names: ["monitor", "mntr"], run: (status) => new Map(monitorEntries(status)) },
+  {
+    names: ["monitor", "mntr"],
+    run: (status) => new Map(monitorEntries(status, true)),
+    runForAll: (status) => new Map(monitorEntries(status, false)),
+  },
   { names: ["observer_connection_stat_reset", "orst"], run: () => none },
   { names: ["observers", "obsr"], run: observersOf },
   {

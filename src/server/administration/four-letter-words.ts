@@ -11,10 +11,12 @@ import { repairText, shortageText } from "../../protocol/extensions/repair/texts
 import { viewOf } from "../../protocol/server/facts.ts"
 import { missingVotersText } from "../../protocol/server/waits.ts"
 import type { State } from "../../protocol/server/state.ts"
+import type { Identity } from "../../request/prepare/access.ts"
 import { countsOf } from "../../store/tree/reading.ts"
 import type { AdministrationSettings } from "../config/service-settings.ts"
 import { stallText } from "../disk/file-waits.ts"
 import { mean } from "../log/metrics.ts"
+import { callersOf } from "./callers.ts"
 import { environment } from "./environment.ts"
 import { decimalText } from "./json.ts"
 import { loadReport } from "./load-report.ts"
@@ -28,8 +30,8 @@ import { memoryWarning } from "./memory-warning.ts"
 type WordAnswer = string | Iterable<string>
 
 type Word = {
-  /** Returns the answer. A long answer is created in small pieces. `rest` has the bytes after the word. */
-  readonly answer: (status: ServerStatus, rest: Uint8Array) => WordAnswer | Promise<WordAnswer>
+  /** Returns the answer. A long answer is created in small pieces. `rest` has the bytes after the word, and `identities` those of the connection. */
+  readonly answer: (status: ServerStatus, rest: Uint8Array, identities: readonly Identity[]) => WordAnswer | Promise<WordAnswer>
   /** True if the word also works while the server serves no clients. */
   readonly always?: true
   /** True if the answer needs current sizes of the data folders. */
@@ -185,9 +187,9 @@ const words: Readonly<Record<string, Word>> = {
   wchc: { answer: ({ service }) => grouped(service.watchesBySession(), sessionText, printable) },
   wchp: { answer: ({ service }) => grouped(service.watchesByPath(), printable, sessionText) },
   mntr: {
-    answer: (status) =>
+    answer: (status, _, identities) =>
       lines(
-        monitorEntries(status).map(
+        monitorEntries(status, callersOf(status).clientListsRoot(identities)).map(
           ([name, value]) => [`zk_${name}`, typeof value === "object" ? decimalText(value.value) : value] as const,
         ),
         "\t",
@@ -230,13 +232,14 @@ export const fourLetterWord = (
   word: string,
   status: ServerStatus,
   rest: Uint8Array = new Uint8Array(0),
+  identities: readonly Identity[] = [],
 ): WordAnswer | Promise<WordAnswer> | undefined => {
   const known = Object.hasOwn(words, word) ? words[word] : undefined
   if (known === undefined) return undefined
   if (!isAllowed(word, status)) return `${word} is not executed because it is not in the whitelist.\n`
   const answer = (): WordAnswer | Promise<WordAnswer> =>
     known.always === true || isServing(status)
-      ? known.answer(status, rest)
+      ? known.answer(status, rest, identities)
       : `${notServing}\n${refusalLines(status)}${reasonLines(status)}${word === "srvr" ? obstacleLines(status) : ""}${digestLine(status)}${diskLine(status)}`
   return (known.measures === true && isServing(status) ? status.disk.measure()?.then(answer) : undefined) ?? answer()
 }

@@ -160,8 +160,11 @@ const counterValues = (
 
 const gaugeNames = Object.keys(gauges) as readonly GaugeName[]
 
-/** Reads all metrics. As in ZooKeeper, only gauges depend on the role: monitors ask every server for the same counters and summaries. */
-export const measurementsOf = (status: ServerStatus): Measurements => {
+/**
+ * Reads all metrics. As in ZooKeeper, only gauges depend on the role: monitors ask every server for the same counters and summaries. Without
+ * `namesNodes`, the metrics by child of the root have no values.
+ */
+export const measurementsOf = (status: ServerStatus, namesNodes: boolean): Measurements => {
   const { service, clientPort, stats } = status
   const { closed, handshakes } = clientPort() ?? newCounters()
   const early = earlyCommitValues(status)
@@ -173,16 +176,17 @@ export const measurementsOf = (status: ServerStatus): Measurements => {
     ["readlatency", readLatency],
     ["updatelatency", updateLatency],
   ])
+  const shown = <A>(byNode: ReadonlyMap<string, A>): ReadonlyMap<string, A> => (namesNodes ? byNode : new Map())
   return {
     gauges: gaugeNames.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]] as const])),
-    keyedGauges: [...quotaValues(status), ["early_commit_blocked", early.reasons]],
-    quotaErrors: service.counters.quotaErrors,
+    keyedGauges: [...quotaValues(status).map(([name, byNode]) => [name, shown(byNode)] as const), ["early_commit_blocked", early.reasons]],
+    quotaErrors: shown(service.counters.quotaErrors),
     counters: counterNames.map((name) => [name, counted[name] ?? stats.metrics.counters.get(name)?.value ?? 0]),
     closed: new Map([...service.counters.closed, ...Object.entries(closed).filter(([, count]) => count > 0)]),
     summaries: summaryNames.map((name) => [name, measured.get(name) ?? noLatency()]),
     traffic: [
-      ["read_per_namespace", readTraffic.byName],
-      ["write_per_namespace", writeTraffic.byName],
+      ["read_per_namespace", shown(readTraffic.byName)],
+      ["write_per_namespace", shown(writeTraffic.byName)],
     ],
   }
 }
@@ -224,11 +228,11 @@ const summaryEntries = ([name, summary]: readonly [SummaryName, Latency]): reado
  * All metrics in ZooKeeper's order, for the four-letter word `mntr` and the command `monitor`. Each value of a summary has a name of its own,
  * such as `p99_readlatency`. (Apache: DefaultMetricsProvider, MonitorCommand.)
  */
-export const monitorEntries = (status: ServerStatus): readonly Entry[] => {
+export const monitorEntries = (status: ServerStatus, namesNodes: boolean): readonly Entry[] => {
   const { ensemble, service } = status
   const mode = service.mode() ?? "none"
   const isMember = ensemble !== null && mode !== "read-only"
-  const { gauges: current, keyedGauges, counters, closed, quotaErrors, summaries, traffic } = measurementsOf(status)
+  const { gauges: current, keyedGauges, counters, closed, quotaErrors, summaries, traffic } = measurementsOf(status, namesNodes)
   const entriesOf = (name: string, values: ReadonlyMap<string, number>): readonly Entry[] =>
     Array.from(values, ([key, value]): Entry => [keyed(key, name), value])
   return [

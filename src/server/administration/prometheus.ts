@@ -48,9 +48,9 @@ const processText = (system: System): string => {
   ].join("")
 }
 
-/** Formats all metrics. Includes the metrics of the process if `withProcess` is true. */
-export const prometheusText = (status: ServerStatus, withProcess: boolean): string => {
-  const measured = measurementsOf(status)
+/** Formats all metrics. Includes the metrics of the process if `withProcess` is true, and those by top-level node if `namesNodes` is true. */
+export const prometheusText = (status: ServerStatus, withProcess: boolean, namesNodes = true): string => {
+  const measured = measurementsOf(status, namesNodes)
   return [
     ...measured.gauges.map(([name, value]) => metric("gauge", name, [["", typeof value === "object" ? value.value : value]])),
     ...measured.keyedGauges.map(([name, values]) => metric("gauge", name, labelled(values))),

@@ -95,7 +95,7 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     outstandingMax: settings.requests.outstandingMax,
     security,
     refused: clientLogOf(log, system.clock).closed,
-    serving: { accept: service.accept, fourLetterWord: (word, _, rest) => fourLetterWord(word, status, rest) },
+    serving: { accept: service.accept, fourLetterWord: (word, { identities }, rest) => fourLetterWord(word, status, rest, identities) },
   })
   counters = port.counters
   // Tests with Testcontainers wait for ZooKeeper's words.
@@ -107,16 +107,17 @@ export const openEndpoints = Effect.fnUntraced(function* ({
     log("INFO", `clients are served${unified} at ${formatAddress(port.plain)}`, "Clients", { _tag: "ClientPortOpened" })
   if (port.secure !== null)
     log("INFO", `clients are served with TLS at ${formatAddress(port.secure)}`, "Clients", { _tag: "SecurePortOpened" })
+  const callers = callersOf(status, port)
   const backups = backupCommandsOf({
     backups: backupsOf(database, service, 2 * settings.clientPort.frameBytesMax, system, (text) => log("WARN", text)),
     settings: settings.administration.http?.backups ?? { snapshot: false, restore: false, intervalMs: 0 },
-    callers: callersOf(status, port),
+    callers,
     isServing: () => isServing(status),
     isReadOnly: () => service.status.mode() === "read-only",
     elapsedMs: given.stats.clocks.elapsedMs,
     note: (text) => log("INFO", text),
   })
-  yield* openAdministration(status, log, backups, clientCertificateCheck(security, system.clock))
+  yield* openAdministration(status, log, backups, clientCertificateCheck(security, system.clock), callers)
   yield* openAutopurge(settings.purge, database, log)
   yield* openScrubbing({
     files: database.scrubbed,

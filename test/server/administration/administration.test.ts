@@ -10,8 +10,12 @@ import fc from "fast-check"
 import { afterEach, describe, expect, it } from "vitest"
 import { type Administration, openAdministration } from "../../../src/server/administration/administration.ts"
 import { awaitedCommandNames, commandNames } from "../../../src/server/administration/commands.ts"
+import { fourLetterWord } from "../../../src/server/administration/four-letter-words.ts"
 import { type AdministrationSettings, defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
+import { noCounters, noLatency } from "../../../src/service/statistics/counters.ts"
+import { applyBytes } from "../../../src/store/tree/apply.ts"
+import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { configOf, connection, type Given, type StandIn, standIn } from "./stand-in.ts"
 
 const closers: (() => unknown)[] = []
@@ -36,11 +40,11 @@ const withSettings = (status: StandIn, given: Partial<AdministrationSettings>): 
 type Opened = Administration & { readonly log: readonly string[] }
 
 /** Opens the configured ports, and closes them after the test. */
-const open = async (settings: Partial<AdministrationSettings>, given: Given = {}): Promise<Opened> => {
+const open = async (settings: Partial<AdministrationSettings>, given: Given = {}, status = standIn(given)): Promise<Opened> => {
   const log: string[] = []
   const scope = Scope.makeUnsafe()
   closers.push(() => Effect.runPromise(Scope.close(scope, Exit.void)))
-  const opened = openAdministration(withSettings(standIn(given), settings), (level, text) => void log.push(`${level} ${text}`)).pipe(
+  const opened = openAdministration(withSettings(status, settings), (level, text) => void log.push(`${level} ${text}`)).pipe(
     Effect.provide(nodeLayer),
   )
   return { ...(await Effect.runPromise(Scope.provide(opened, scope))), log }
@@ -225,4 +229,29 @@ describe("an occupied port", () => {
     const port = await occupiedPort()
     await expect(open({ prometheus: { ...prometheus, port } }, { id: 1, mode: "follower" })).rejects.toThrow("metricsProvider.httpPort: ")
   })
+})
+
+it.each([
+  ["an open tree", "anyone", [], [true, true]],
+  ["a root that only one address may list", "127.0.0.3", [], [false, true]],
+  ["required logins", "anyone", ["enforce.auth.enabled=true", "enforce.auth.schemes=x509"], [false, false]],
+])("metrics name top-level nodes only for callers who may list them: %s", async (_, id, lines, expected) => {
+  const counters = noCounters()
+  counters.quotaErrors.set("hidden", 1)
+  for (const { byName } of [counters.readTraffic, counters.writeTraffic]) byName.set("hidden", { sizes: noLatency() } as never)
+  const status = standIn({ lines: ["clientPortAddress=0.0.0.0", ...lines], service: { counters } })
+  const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
+  const txn = { _tag: "setACL", path: "/", acl: [{ perms: 1, scheme: id === "anyone" ? "world" : "ip", id }], version: 1 } as const
+  applyBytes(status.replica().tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
+  const { admin, metrics } = await open({ http, prometheus }, {}, status)
+  for (const [index, from] of ["127.0.0.2", "127.0.0.3"].entries()) {
+    const answers = [
+      await exchange(admin?.port ?? 0, "GET /commands/mntr HTTP/1.0\r\n\r\n", from),
+      await exchange(metrics?.port ?? 0, "GET /metrics HTTP/1.0\r\n\r\n", from),
+      fourLetterWord("mntr", status, undefined, [{ scheme: "ip", id: from }]) as string,
+    ]
+    expect(answers.map((text) => [text.includes("znode_count"), text.includes("hidden")])).toEqual(
+      answers.map(() => [true, expected[index]]),
+    )
+  }
 })
