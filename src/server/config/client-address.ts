@@ -64,7 +64,7 @@ export const findClientAddress = async (
   const address =
     (await addressInLines(own === undefined ? servers : [own], own === undefined ? plain?.port : undefined, system.network)) ?? plain
   const members = config && own && { ensemble: config.ensemble, servers, self: own.id }
-  if (address !== null) return { address, tls: null, members }
+  if (address !== null && !found.keepsTlsOnly) return { address, tls: null, members }
   if (secure !== null) return { address: secure, tls: service.tls, members }
   const unknown = "wrong" in myid && servers.some(({ client }) => client !== null)
   return [

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type { Files } from "../../platform/files.ts"
+import type { NameService } from "../../platform/network.ts"
 import { isLoopback } from "../../wire/address.ts"
 import type { Folders } from "../disk/file-steps.ts"
 import { foldersOf } from "../disk/folders.ts"
@@ -38,10 +39,14 @@ export class ConfigurationRefused extends Data.TaggedError("ConfigurationRefused
 const refusedFor = (problems: readonly Problem[]): ConfigurationRefused => new ConfigurationRefused({ lines: problems.map(problemLine) })
 
 /** The settings for clients, with the client address from the server's own line, or else from clientPort. */
-export const withClientAddress = ({ service }: ServerSettings, own: ServerLine | undefined): ServiceSettings => ({
+export const withClientAddress = ({ service, keepsTlsOnly }: ServerSettings, own: ServerLine | undefined): ServiceSettings => ({
   ...service,
-  clientPort: { ...service.clientPort, plain: own?.client ?? service.clientPort.plain },
+  clientPort: { ...service.clientPort, plain: keepsTlsOnly ? null : (own?.client ?? service.clientPort.plain) },
 })
+
+/** The warning about a client port in the server's line that stays closed. */
+export const closedPortWarning = (file: string, { port }: Address): string =>
+  `the members list the client port ${port} for this server, but it stays closed, because the server requires TLS; to admit clients without TLS, set clientPort=${port} in ${file} and restart the server`
 
 const addressText = ({ host, port }: Address): string => `${host}:${port}`
 
@@ -49,22 +54,31 @@ const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host ==
 
 const isNumeric = ({ host }: Address): boolean => /^[\d.]+$|:/.test(host)
 
-/** Names are not resolved, so a loopback address matches only another one or `localhost`: any other name could open the port to the network. */
-const mayBeSame = (one: Address, other: Address): boolean =>
-  isLoopback(one.host) ? isLoopback(other.host) : !isWildcard(other) && !(isNumeric(one) && isNumeric(other))
+/** True for a loopback address, and for a name that has no other addresses. */
+const isLocal = async (address: Address, network: NameService): Promise<boolean> => {
+  if (isLoopback(address.host) || isNumeric(address)) return isLoopback(address.host)
+  const found = await network.addressesOf(address.host).catch(() => [])
+  return found.length > 0 && found.every(isLoopback)
+}
+
+/** False if the second address would open another interface than the first one. */
+const mayBeSame = async (one: Address, other: Address, network: NameService): Promise<boolean> =>
+  (await isLocal(one, network)) ? isLocal(other, network) : !isWildcard(other) && !(isNumeric(one) && isNumeric(other))
 
 /**
  * Returns a problem if the server's line and clientPort contain different client addresses. If only the hosts differ, the problem is only a
  * warning (`isWarning` is true), because both hosts may mean the same interface. (Apache: QuorumPeerConfig.setupClientPort.)
  */
-const clientProblem = (
+const clientProblem = Effect.fnUntraced(function* (
   { file, service }: Pick<ZooCfg, "file" | "service">,
   own: ServerLine,
-): (Problem & { readonly isWarning: boolean }) | null => {
+  { network }: System,
+): Effect.fn.Return<(Problem & { readonly isWarning: boolean }) | null> {
   const client = service.clientPort.plain
   if (client === null || own.client === null || (client.port === own.client.port && isWildcard(client))) return null
   if (addressText(client) === addressText(own.client)) return null
-  const isWarning = client.port === own.client.port && mayBeSame(client, own.client)
+  const listed = own.client
+  const isWarning = client.port === listed.port && (yield* Effect.promise(() => mayBeSame(client, listed, network)))
   return {
     file,
     line: own.line,
@@ -73,7 +87,7 @@ const clientProblem = (
     right: isWarning ? "using this line" : "use the same address in both, or remove clientPort",
     isWarning,
   }
-}
+})
 
 /** The problem if a standalone server has no client port: no client could connect to such a server. */
 const missingClientPort = (file: string): Problem => ({
@@ -207,7 +221,7 @@ export const loadServerConfig = Effect.fnUntraced(function* (
     // not set.
     const myid = readBytes(path, system)
     const isOwn = only !== undefined && !("wrong" in myid) && readMyId({ path, text: textOf(myid) }, settings).value === only
-    const clients = only === undefined ? null : clientProblem(settings, only)
+    const clients = only === undefined ? null : yield* clientProblem(settings, only, system)
     if (clients !== null && isOwn && !clients.isWarning) return yield* refusedFor([clients])
     const service = withClientAddress(settings, isOwn || settings.service.clientPort.plain === null ? only : undefined)
     if (service.clientPort.plain === null && service.clientPort.secure === null) return yield* refusedFor([missingClientPort(file)])
@@ -224,9 +238,10 @@ export const loadServerConfig = Effect.fnUntraced(function* (
   const myid: FoundFile = { path, text: "wrong" in found ? null : textOf(found) }
   const { value: own, problems: aboutId } = readMyId(myid, settings)
   if (own === undefined) return yield* refusedFor(aboutId)
-  const clients = clientProblem(settings, own)
+  const clients = yield* clientProblem(settings, own, system)
   if (clients !== null && !clients.isWarning) return yield* refusedFor([clients])
   const role = roleWarning(own, settings)
+  if (settings.keepsTlsOnly && own.client !== null) warnings.push(closedPortWarning(file, own.client))
   return {
     file,
     settings: { ...settings, service: withClientAddress(settings, own) },

@@ -64,13 +64,20 @@ const replace = async (files: Files, path: string, content: Buffer, mode: number
  *
  * - The name of the new file is the name of the configuration file, with `.dynamic.` and the version appended. Older dynamic files stay.
  * - `peerType` is removed from the configuration, and so is `clientPort` if the line of this server (`own`) contains the client port.
+ * - If `keepsTlsOnly`, `clientPort=0` takes the place of `clientPort`, so that the port in that line stays closed after a restart.
  * - If the configuration listed the members itself, it is first copied to a file that ends in `.bak`.
  * - If the configuration file is a link in a read-only folder, as in a container, the new files are beside its target.
  *
  * If a file cannot be read or written, rejects with the system's error. Even then, the configuration file has either its old or its new
  * content. Calls must not overlap.
  */
-export const writeMembers = async (file: string, membership: Membership, own: ServerLine | undefined, files: Files): Promise<void> => {
+export const writeMembers = async (
+  file: string,
+  membership: Membership,
+  own: ServerLine | undefined,
+  files: Files,
+  keepsTlsOnly = false,
+): Promise<void> => {
   const target = await files.promises.realpath(file)
   const { text: configuration, encoding } = await readText(target, files)
   const mode = (await files.promises.stat(target)).mode & 0o777
@@ -83,8 +90,9 @@ export const writeMembers = async (file: string, membership: Membership, own: Se
   const dynamicFile = `${stem}.dynamic.${membership.version.toString(16)}`
   await replace(files, dynamicFile, Buffer.from(lines.join("\n")), mode)
 
-  const obsolete = new Set(["peerType", ...(own === undefined || own.client === null ? [] : ["clientPort", "clientPortAddress"])])
-  const line = `dynamicConfigFile=${escaped(await files.promises.realpath(dynamicFile))}`
+  const listsClientPort = own !== undefined && own.client !== null
+  const obsolete = new Set(["peerType", ...(listsClientPort ? ["clientPort", "clientPortAddress"] : [])])
+  const line = `${listsClientPort && keepsTlsOnly ? "clientPort=0\n" : ""}dynamicConfigFile=${escaped(await files.promises.realpath(dynamicFile))}`
   await replace(
     files,
     target,

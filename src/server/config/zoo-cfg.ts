@@ -48,6 +48,8 @@ export type ServerSettings = {
   readonly preallocBytes: number
   /** The memory of the whole process; null for all memory of the machine or container. */
   readonly memoryLimitBytes: number | null
+  /** True if a client port in the dynamic file stays closed, because the server has a TLS port and `clientPort=0`. */
+  readonly keepsTlsOnly: boolean
   /** True if missing data folders are created. */
   readonly createsFolders: boolean
   /** True if a server without a database starts with an empty one. */
@@ -150,6 +152,9 @@ const lastOf = (file: string, entries: readonly Entry[], warnings: string[]): Ma
   return found
 }
 
+/** True if the server has a client port with TLS, and none without. */
+export const isTlsOnly = ({ clientPort }: ServiceSettings): boolean => clientPort.plain === null && clientPort.secure !== null
+
 /** Parses the text of a configuration. `file` is the path for messages. */
 export const parseZooCfg = (
   file: string,
@@ -187,7 +192,9 @@ export const parseZooCfg = (
   }
 
   const propertyOf: Properties = (name) => settings.get(keyOfProperty(name) ?? "")?.value ?? systemProperties?.get(name)
-  const common = readServerSettings(reading, requireKey, propertyOf)
+  const read = readServerSettings(reading, requireKey, propertyOf)
+  const keepsTlsOnly = isTlsOnly(read.service) && reading.isGiven("clientPort") && reading.isGiven("dynamicConfigFile")
+  const common = { ...read, keepsTlsOnly }
   const standaloneEnabled = reading.get("standaloneEnabled", boolean, true)
   const dynamicFile = reading.get(
     "dynamicConfigFile",
@@ -252,7 +259,7 @@ const readServerSettings = (
   { get, isGiven, warn, ...reading }: SettingsReader,
   requireKey: (key: ReadKey, example: string) => void,
   systemProperties: Properties,
-): ServerSettings => {
+): Omit<ServerSettings, "keepsTlsOnly"> => {
   requireKey("dataDir", "/var/lib/zookeeper")
   const tickTimeMs = get("tickTime", int(milliseconds), 3000)
   const dataDir = get("dataDir", path, "")

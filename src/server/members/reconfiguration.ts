@@ -19,10 +19,11 @@ import { isStep } from "../../request/prepare/reconfiguring.ts"
 import { setConfiguration, type Tree } from "../../store/tree/tree.ts"
 import { isWildcard } from "../../wire/address.ts"
 import type { WirePacket } from "../../wire/quorum-packet-contents.ts"
-import type { ServerConfig } from "../config/load.ts"
+import { closedPortWarning, type ServerConfig } from "../config/load.ts"
 import { writeMembers } from "../config/member-files.ts"
 import type { Membership } from "../config/membership.ts"
 import type { Address, ServerLine } from "../config/server-line.ts"
+import { isTlsOnly } from "../config/zoo-cfg.ts"
 import type { Log } from "../log/log.ts"
 import {
   committedMembers,
@@ -111,11 +112,13 @@ export const reconfigurationOf = ({
     JSON.stringify([listensEverywhere ? null : host, quorumPort, electionPort, client?.host, client?.port]).toLowerCase()
 
   const clientAddress = settings.service.clientPort.plain
+  /** A reconfiguration opens no plain port on such a server. Only its operator can, in its own files. */
+  const keepsTlsOnly = isTlsOnly(settings.service)
   /** The plain client port beside a line without one. With TLS, a port that only the former line has opened must close. */
   const unlistedAddress = own.client !== null && settings.service.clientPort.secure !== null ? null : clientAddress
   /** True if this line contains an address on which this server does not listen yet. The server must then restart. */
   const hasNewAddresses = (line: ServerLine | undefined): boolean =>
-    line !== undefined && addressesText(line, line.client ?? unlistedAddress) !== addressesText(own, clientAddress)
+    line !== undefined && addressesText(line, keepsTlsOnly ? null : (line.client ?? unlistedAddress)) !== addressesText(own, clientAddress)
 
   const read = (membership: Membership | undefined): VersionedConfiguration | undefined =>
     membership === undefined ? undefined : configurationOf(membership, hasNewAddresses(lineIn(membership)))
@@ -161,8 +164,9 @@ export const reconfigurationOf = ({
       const remedy = `if it replaces that machine, send reconfig -add with the line of server ${self} in ${settings.file}`
       return log("WARN", `the members list this server at ${line.host}, where it cannot listen, so it keeps its addresses; ${remedy}`)
     }
+    if (keepsTlsOnly && line.client !== null) log("WARN", closedPortWarning(file, line.client))
     try {
-      await writeMembers(file, membership, line, files)
+      await writeMembers(file, membership, line, files, keepsTlsOnly)
       if (hasNewAddresses(line)) moved()
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)
@@ -229,13 +233,7 @@ export const reconfigurationOf = ({
       return `${(line ?? own).role}, ${line === undefined ? "not " : ""}one of the ${servers.length} servers in ${source}`
     },
     reconfigure: reconfigEnabled
-      ? reconfigureOf({
-          standaloneEnabled: settings.standaloneEnabled,
-          isTlsOnly: clientAddress === null && settings.service.clientPort.secure !== null,
-          state,
-          members,
-          log,
-        })
+      ? reconfigureOf({ standaloneEnabled: settings.standaloneEnabled, isTlsOnly: keepsTlsOnly, state, members, log })
       : undefined,
     begins: (timeMs) => {
       const { inFiles } = known()

@@ -19,11 +19,16 @@ import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { nodeFiles } from "../../../src/platform/files.ts"
+import { findClientAddress } from "../../../src/server/config/client-address.ts"
 import { configurationText, isMembershipKey, type Membership, readMembership } from "../../../src/server/config/membership.ts"
 import { loadServerConfig, type ServerConfig } from "../../../src/server/config/load.ts"
 import { parseProperties } from "../../../src/server/config/properties.ts"
 import { writeMembers } from "../../../src/server/config/member-files.ts"
+import { reconfigurationOf } from "../../../src/server/members/reconfiguration.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
+import { nodeSystem } from "../../../src/server/system/system.ts"
+import { emptyTree } from "../../../src/store/tree/tree.ts"
+import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 
 let folder = ""
 let file = ""
@@ -250,4 +255,48 @@ describe("writing changed members", () => {
       await write(three)
       expect((await loaded()).settings.version).toBe(three.version)
     })
+})
+
+describe("a server with a TLS port", () => {
+  /** Commits a new line for server 1. Returns true if the server restarts, and its log. */
+  const reconfigure = async (before: string, after: string) => {
+    const tls = "secureClientPort=2281\nssl.keyStore.location=/k.pem\nssl.trustStore.location=/t.pem\nreconfigEnabled=true\n"
+    writeFileSync(file, common() + tls + static3.replace("a:1:2", before))
+    let restarts = false
+    const logged: string[] = []
+    const { delivered, written } = reconfigurationOf({
+      files: nodeFiles,
+      config: await loaded(),
+      tree: () => emptyTree(),
+      log: (_level, text) => void logged.push(text),
+      state: () => expect.fail("the server does not lead"),
+      known: () => undefined,
+      isOwnHost: async () => true,
+      moved: () => void (restarts = true),
+    })
+    const data = Buffer.from(configurationText(membersOf(0x100000001n, static3.replace("a:1:2", after))))
+    const header = { clientId: 7n, cxid: 1, zxid: { epoch: 1, counter: 1 }, time: 0n }
+    const txn = { _tag: "reconfig", path: "/zookeeper/config", data, version: -1 } as const
+    delivered({ zxid: header.zxid, payload: encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }) }, true)
+    await written()
+    return { restarts, logged }
+  }
+  const plainPort = async (): Promise<number | undefined> => (await loaded()).settings.service.clientPort.plain?.port
+
+  it("closes a plain port that reconfig removes", async () => {
+    expect([(await reconfigure("a:1:2;2181", "a:1:2")).restarts, await plainPort()]).toEqual([true, undefined])
+  })
+
+  it("moves a plain port that it has", async () => {
+    expect([(await reconfigure("a:1:2;2181", "a:1:2;2182")).restarts, await plainPort()]).toEqual([true, 2182])
+  })
+
+  it("opens a plain port that reconfig adds only after clientPort is set", async () => {
+    const { restarts, logged } = await reconfigure("a:1:2", "a:1:2;2181")
+    expect([restarts, await plainPort()]).toEqual([false, undefined])
+    for (const lines of [logged, (await loaded()).warnings]) expect(lines.join()).toContain("set clientPort=2181")
+    expect(await findClientAddress(file, {}, nodeSystem)).toMatchObject({ address: { port: 2281 } })
+    writeFileSync(file, textOf("zoo.cfg").replace("clientPort=0", "clientPort=2181"))
+    expect(await plainPort()).toBe(2181)
+  })
 })

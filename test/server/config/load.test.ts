@@ -5,9 +5,10 @@ import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, describe, expect, it } from "@effect/vitest"
 import { nodeMachine } from "../../../src/platform/machine.ts"
+import { nodeNetwork } from "../../../src/platform/network.ts"
 import { type ConfigurationRefused, loadServerConfig } from "../../../src/server/config/load.ts"
 import { configurationText } from "../../../src/server/config/membership.ts"
-import { Machine, nodeLayer } from "../../../src/server/system/services.ts"
+import { Machine, Network, nodeLayer } from "../../../src/server/system/services.ts"
 
 let folder = ""
 beforeEach(() => {
@@ -133,6 +134,24 @@ describe("the configuration of an ensemble", () => {
       expect((yield* errors()).join()).toContain("serves clients at 192.0.2.1:2181, but clientPort is 127.0.0.1:2181; use the same")
       write({ "zoo.cfg": two.replace("2182", "2181") })
       expect((yield* loaded()).settings.service.clientPort.plain?.port).toBe(2181)
+    }),
+  )
+
+  it.live.each([
+    ["127.0.0.1", "local", true],
+    ["local", "127.0.0.1", true],
+    ["127.0.0.1", "remote", false],
+    ["127.0.0.1", "both", false],
+    ["127.0.0.1", "unknown", false],
+    ["local", "remote", false],
+  ] as const)("with clientPortAddress=%s and clients at %s in the server's line is accepted: %s", ([host, listed, isAccepted]) =>
+    Effect.gen(function* () {
+      const names: Record<string, string[]> = { local: ["127.0.1.1", "::1"], remote: ["192.0.2.1"], both: ["127.0.0.1", "192.0.2.1"] }
+      const addressesOf = async (name: string) => names[name] ?? Promise.reject(new Error("ENOTFOUND"))
+      const text = configuration("clientPort=2181", `clientPortAddress=${host}`).replace("a:1:2", `a:1:2;${listed}:2181`)
+      write({ "zoo.cfg": text, "data/myid": "1" })
+      const loading = loadServerConfig(join(folder, "zoo.cfg")).pipe(Effect.provideService(Network, { ...nodeNetwork, addressesOf }))
+      expect(yield* Effect.isSuccess(Effect.provide(loading, nodeLayer))).toBe(isAccepted)
     }),
   )
 })

@@ -81,6 +81,7 @@ describe("parseZooCfg", () => {
       version: 0n,
       hierarchical: false,
       standalone: false,
+      keepsTlsOnly: false,
       createsFolders: true,
       createsDatabase: true,
       memoryLimitBytes: null,
