@@ -6,10 +6,12 @@ import { Random } from "../../src/base/random.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { restoringRequests } from "../request/prepare/restoring-requests.ts"
 import { type Backups, BackupRefused, backupsOf } from "../../src/server/administration/backups.ts"
+import { openAcl } from "../../src/store/tree/acl.ts"
 import { applyBytes } from "../../src/store/tree/apply.ts"
 import { differencesOf } from "../../src/store/tree/difference.ts"
 import { freeze } from "../../src/store/tree/snapshot.ts"
 import { emptyTree, type Tree } from "../../src/store/tree/tree.ts"
+import { encodeTxn } from "../../src/store/tree/txn-codec.ts"
 import { type Servers, serversOf } from "../traces/sessions/servers.ts"
 import { arbitraryChoices, historyOf } from "../store/tree/histories.ts"
 
@@ -88,4 +90,13 @@ it("a backup is restored through each server, or refused if others interfere", a
   expect(new Set(kinds)).toEqual(new Set(["restored", "still differs", "has lost its leader"]))
   for (const result of results) expect(result).toMatch(/^restored$|repeat the command$/)
   await fc.assert(property, { numRuns: 50 })
+})
+
+it("only an operator restores a backup that adds or removes nodes below /zookeeper/config", async () => {
+  const [plain, extended] = [emptyTree(), emptyTree()]
+  const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
+  const txn = { _tag: "create", path: "/zookeeper/config/a", data: null, acl: openAcl, ephemeral: false, parentCVersion: 1 } as const
+  applyBytes(extended, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
+  await expect(backupsWith(plain, {} as never).restore([fileOf(extended)], false)).rejects.toThrow("only an operator")
+  await expect(backupsWith(extended, {} as never).restore([fileOf(plain)], false)).rejects.toThrow("only an operator")
 })

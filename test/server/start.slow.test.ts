@@ -2,9 +2,14 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
+import * as Effect from "effect/Effect"
 import { describe, expect, it } from "vitest"
 import { runCheckTrace } from "../../properties/commands/check-trace/command.ts"
+import { startServer } from "../../src/cli/zk-server/start.ts"
 import { errorLine } from "../../src/server/parts/server-error.ts"
+import { nodeLayer } from "../../src/server/system/services.ts"
+import { singleServer } from "../apache/ensemble-files.ts"
+import { newFolder } from "./disk/folder.ts"
 import { configurations, ensemble, failureOf, folder } from "./running.ts"
 
 /** The lines of a trace, which must end with a complete line. */
@@ -26,6 +31,16 @@ describe("the start of a server", () => {
     const config = (await configurations({ ...settings, pasts })).get(1) ?? expect.fail("there is no configuration")
     rmSync(join(config.settings.dataLogDir, "version-2/log.100000001"))
     expect((await failureOf(config)).message).toContain("log.100000001: the newest log is missing")
+  })
+
+  it("fails if it cannot write the audit log", async () => {
+    const { config } = await singleServer(newFolder(), { "audit.enable": true }, false)
+    // No user can create a folder below a file.
+    appendFileSync(config, `\nlog.dir=${config}/logs\n`)
+    const errors: string[] = []
+    const started = startServer({ config, trace: null }, { out: () => undefined, err: (text) => void errors.push(text) }, {})
+    expect(await Effect.runPromise(Effect.provide(started, nodeLayer))).toBe(2)
+    expect(errors.join()).toContain("audit.enable: cannot write the log")
   })
 
   it("fails if one of its ports is in use, and leaves the other one free", async () => {

@@ -121,6 +121,8 @@ describe("a server refuses", () => {
     ["quorum.auth.enableSasl=true", ensemble, "java.security.auth.login.config is not set"],
     ["quorum.auth.kerberos.servicePrincipal=zk/_HOST", ensemble, "quorum.auth.enableSasl=true"],
     ["java.security.auth.login.config=/no-keytab", "", "has no keytab"],
+    ["sasl.serverconfig=Other", users, "has no section Other"],
+    ["sasl.serverconfig=Other", "", "without a JAAS file"],
     ["fips-mode=true", users, "DIGEST-MD5"],
     ["fips-mode=true", `${ensemble} quorum.auth.enableSasl=true java.security.auth.login.config=/peers`, "DIGEST-MD5"],
     ["IPAuthenticationProvider.usexforwardedfor=true", "", "not supported"],

@@ -158,6 +158,17 @@ describe("a local session", () => {
     expect([own.tree.sessions.size, resumes(own, guessed(session)), resumes(own, session)]).toEqual([1, false, true])
   })
 
+  it("waits for the key that a new leader has proposed", () => {
+    const log: Uint8Array[] = []
+    open(server({ mode: "leader", applied: (bytes) => log.push(bytes) }))
+    const follower = server({ mode: "follower", settings: local })
+    const talk = greet(follower)
+    expect(talk.heard()).toEqual([])
+    for (const bytes of log) follower.apply(bytes)
+    follower.service.synced()
+    expect(isSecret(begun(talk))).toBe(true)
+  })
+
   it("keeps a public password that it has got before the key", () => {
     let others = false
     const leader = server({ mode: "leader", settings: local, others: () => others })
