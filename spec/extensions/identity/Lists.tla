@@ -5,14 +5,17 @@
 (* each quorum of the other, until its epoch is established. The module    *)
 (* shows that the two lists then commit no writes apart from each other.   *)
 (*                                                                         *)
-(* An epoch has one write, so a history is a set of epochs. Quorums are    *)
-(* majorities, and no disk is lost.                                        *)
+(* An epoch has one write, so a history is a set of epochs. A list is a    *)
+(* set of votes, and a quorum has most of them. No disk is lost.           *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
 CONSTANTS FirstVoters, LastVoters, MaxEpoch
 
-Server == FirstVoters \cup LastVoters
+\* A server with the weight 3 has three votes, such as 1, 11 and 21.
+Owners(list) == {vote % 10 : vote \in list}
+
+Server == Owners(FirstVoters \cup LastVoters)
 
 VARIABLES
     \* disk[s]: the epochs `accepted` and `current`, the `history`, and the records `voters` and `joint`.
@@ -28,16 +31,19 @@ vars == <<disk, attempt, terms, hasDropped>>
 -----------------------------------------------------------------------------
 \* The rules, which the code must equal.
 
-IsMajority(servers, voters) == 2 * Cardinality(servers \cap voters) > Cardinality(voters)
+IsMajority(servers, voters) == 2 * Cardinality({vote \in voters : vote % 10 \in servers}) > Cardinality(voters)
 
-CanSplit(one, other) == \E some \in SUBSET one : IsMajority(some, one) /\ IsMajority(other \ some, other)
+CanSplit(one, other) == \E some \in SUBSET Owners(one) : IsMajority(some, one) /\ IsMajority(Owners(other) \ some, other)
 
 Needed(records, list) == {last \in {records.voters, records.joint} : CanSplit(last, list)}
 
-Meets(servers, lists) == \A last \in lists : ~IsMajority(last \ servers, last)
+Meets(servers, lists) == \A last \in lists : ~IsMajority(Owners(last) \ servers, last)
 
 \* A server does not know yet if the epoch of this leader will be established.
 JointBeside(records, list) == IF CanSplit(records.voters, list) THEN records.voters ELSE records.joint
+
+\* The last leader of s had no use for its acknowledgements. With a joint list, the recorded leader may not be that of its epoch.
+WasUncounted(s, records, list) == s \notin Owners(records.voters) /\ records.joint = {} /\ Needed(records, list) # {}
 -----------------------------------------------------------------------------
 Recorded(files, list) == [files EXCEPT !.voters = list, !.joint = JointBeside(files, list)]
 
@@ -50,15 +56,19 @@ Init ==
 IsNewer(one, other) ==
     one.current > other.current \/ (one.current = other.current /\ one.current \in one.history \ other.history)
 
+\* Such a server can promise with its epoch alone. The code does so only if its proposals would prevent every election.
+Reported(s) ==
+    IF \E list \in {FirstVoters, LastVoters} : WasUncounted(s, disk[s], list) THEN [disk[s] EXCEPT !.history = {}] ELSE disk[s]
+
 MayPromise(servers, lists) == Meets(servers, lists)
 
 \* Any server can restart with either list at any time, also with the old one again, so the list is no part of the state.
 Promise(l, list, servers) ==
     LET epoch == 1 + CHOOSE e \in {disk[s].accepted : s \in servers} : \A s \in servers : disk[s].accepted <= e
         needs == Needed(disk[l], list)
-    IN  /\ l \in list \cap servers /\ epoch <= MaxEpoch
+    IN  /\ l \in Owners(list) \cap servers /\ epoch <= MaxEpoch
         /\ IsMajority(servers, list) /\ MayPromise(servers, needs)
-        /\ \A s \in servers : ~IsNewer(disk[s], disk[l])
+        /\ \A s \in servers : ~IsNewer(Reported(s), disk[l])
         /\ disk' = [s \in Server |-> IF s \notin servers THEN disk[s]
                                      ELSE [(IF s = l THEN Recorded(disk[s], list) ELSE disk[s]) EXCEPT !.accepted = epoch]]
         /\ attempt' = [epoch |-> epoch, leader |-> l, list |-> list, history |-> disk[l].history, needs |-> needs]
@@ -98,7 +108,7 @@ Forget(s) ==
     /\ disk' = [disk EXCEPT ![s].joint = {}]
     /\ UNCHANGED <<attempt, terms, hasDropped>>
 
-\* An established leader counts only by its own list.
+\* An established leader counts only by its own list, but its other learners also log the write.
 Commit(term, servers) ==
     /\ term.epoch \notin Committed
     /\ servers \subseteq Adopters(term.epoch) /\ IsMajority(servers, term.list)
@@ -110,7 +120,7 @@ Next ==
     \/ \E l \in Server, list \in {FirstVoters, LastVoters}, servers \in SUBSET Server : Promise(l, list, servers)
     \/ \E s \in Server : Record(s) \/ Adopt(s) \/ Forget(s)
     \/ Establish
-    \/ \E term \in terms : \E servers \in SUBSET term.list : Commit(term, servers)
+    \/ \E term \in terms : \E servers \in SUBSET Server : Commit(term, servers)
 
 Spec == Init /\ [][Next]_vars
 

@@ -26,7 +26,7 @@ VARIABLES
     \* files[s]: the facts that s reports. They expire with its link, so a view has only present ones.
     \*   state       "intact", "lost" while s is under repair, or "unproven" after it has given up
     \*   id, voters  the records: the ensemble ID, and the voters of the last leader
-    \*   former      the record of the voters before a change, or {}
+    \*   former      the record of the other voters during a change, or {}
     \*   history     the readable writes
     \*   isBackup    the files may be a restored backup
     \*   isCertain   the files are damaged, or logs are missing
@@ -68,6 +68,9 @@ FormerBeside(own, voters, lists) ==
     ELSE IF own.voters # {} THEN {own.voters}
     ELSE IF lists \subseteq {{}, voters} THEN {{}}
     ELSE lists \ {{}, voters}
+
+\* A voter with other lines can lead with them while this server is away. listed[t] are the voters in the configuration of t.
+HeardLists(own, listed) == {listed[t] : t \in {u \in own.voters \cap DOMAIN listed : u \in listed[u]}} \ {own.voters}
 
 \* A report has the voters in a server's configuration and the state of its files, and tells if its epoch is a later one.
 \* A lost server has forgotten its epoch. That matters only if a whole quorum is damaged, which no model has.
@@ -137,13 +140,13 @@ FilesAfter(fault, s) ==
       [] fault = "installed" -> {[Intact(Foreign, MaxWrites + 1, LastVoters) EXCEPT !.isEmpty = TRUE]}
 
 \* Assumptions: at most one volume is foreign, and it is attached before any server gives up.
-\* A recreated container has the first list again. That happens only after all servers have recorded the last one.
+\* A recreated container has the first list again. That happens only after all servers have heard or recorded the last one.
 \* Files that all look like the same backup hide nothing.
 LoseFiles(s, fault) ==
     /\ faults < MaxFaults
     /\ faults' = faults + 1
     /\ fault \in {"swapped", "installed"} => \A t \in Server : files[t].state # "unproven"
-    /\ fault = "recreated" => \A t \in Server : files[t].voters = LastVoters
+    /\ fault = "recreated" => \A t \in Server : LastVoters \in {files[t].voters, files[t].former}
     /\ configured' = [configured EXCEPT ![s] = IF fault = "recreated" THEN FirstVoters ELSE @]
     /\ \E new \in FilesAfter(fault, s) : files' = [files EXCEPT ![s] = new]
     /\ hidden' = [hidden EXCEPT ![s] = IF fault \in {"damaged", "unmounted"} THEN Kept(s) ELSE 0]
@@ -202,6 +205,11 @@ Term(l, servers) ==
     /\ hasDropped' = \E s \in Server : Kept(s) > (IF files[l].id = Foreign THEN 0 ELSE files[l].history)
     /\ UNCHANGED <<configured, faults>>
 
+Hear(s) ==
+    /\ files[s].state = "intact" /\ files[s].former = {}
+    /\ \E list \in HeardLists(files[s], configured) : files' = [files EXCEPT ![s].former = list]
+    /\ UNCHANGED <<hidden, atLeast, configured, behind, faults, hasDropped>>
+
 \* A server can still believe in a leader that the former voters have replaced.
 Forget(s) ==
     /\ files[s].former # {}
@@ -213,7 +221,7 @@ Forget(s) ==
 \* Observers and servers under repair never lead.
 Next ==
     \/ \E s \in Server, fault \in Faults : LoseFiles(s, fault)
-    \/ \E s \in Server : Reconfigure(s) \/ Forget(s)
+    \/ \E s \in Server : Reconfigure(s) \/ Hear(s) \/ Forget(s)
     \/ \E present \in SUBSET Server :
           \/ \E servers \in (SUBSET InState(ViewOf(present), {"lost"})) \ {{}} : GiveUp(servers, present)
           \/ \E l \in {s \in present : s \in configured[s] /\ files[s].state # "lost"} :

@@ -26,7 +26,7 @@ const absentVoters = (state: State): Voters =>
 
 const unfinishedText = ({ identity }: State, absent: Voters): string => {
   const [servers, record] = [serversText(absent), ["voters-before", ...(identity?.former ?? [])].join("-")]
-  return `a membership change is unfinished, because ${servers} did not restart with the new lines; while the file ${record} stays, one more lost disk can stop the ensemble; start ${servers} with these lines, or remove ${absent.length === 1 ? "it" : "them"} from them`
+  return `a membership change is unfinished, because the lines of ${servers} may differ from the leader's; while the file ${record} stays, one more lost disk can stop the ensemble; start ${servers} with the new lines, or remove ${absent.length === 1 ? "it" : "them"} from them`
 }
 
 export type ChangeWarnings = {

@@ -1,7 +1,7 @@
 import { it } from "vitest"
 import { setOf } from "../../../properties/worlds/elections/checks/specification.ts"
 import { majority } from "../../../src/base/ensemble.ts"
-import { areMet, jointBeside, lastListsOf } from "../../../src/protocol/extensions/identity/last-voters.ts"
+import { areMet, jointBeside, lastListsOf, wasUncounted } from "../../../src/protocol/extensions/identity/last-voters.ts"
 import { at } from "../../protocol/server/leading.ts"
 import { combinations, expectEqual, started } from "./comparison.ts"
 
@@ -38,4 +38,44 @@ it("a server records the old list by JointBeside", () =>
       ...data,
       answer: setOf([...(jointBeside(state, state.identity!, { voters: list })[0] ?? [])]),
     })),
+  ))
+
+it("a server promises without its transactions only by WasUncounted", () =>
+  expectEqual(
+    lists,
+    "WasUncounted(1, records, list)",
+    combinations({ voters: [[], [2, 3], [2, 3, 4], [2, 3, 4, 5], ...some], joint: [undefined, [1, 2, 3]], list: some }).map(
+      ({ voters, joint, list }) => ({
+        records: { voters: setOf([...voters]), joint: setOf([...(joint ?? [])]) },
+        list: setOf([...list]),
+        answer: wasUncounted(started(list, { identity: { id: 7, newId: 9, mayBeRestored: false, voters, joint } })),
+      }),
+    ),
+  ))
+
+it("recorded weights count as the votes of Needed and Meets", () =>
+  expectEqual(
+    lists,
+    "Meets(servers, Needed(records, list))",
+    combinations({
+      heavy: [1, 2],
+      weight: [2, 3],
+      list: [[1], [1, 4, 5], all],
+      ids: [
+        [4, 5],
+        [2, 4, 5],
+        [3, 4, 5],
+      ],
+    }).map(({ heavy, weight, list, ids }) => {
+      const weights = [1, 2, 3].map((id) => `${id}x${id === heavy ? weight : 1}x0`).join("-")
+      const state = started(list, { identity: { id: 7, newId: 9, mayBeRestored: false, voters: [1, 2, 3], weights } })
+      const settings = { ...state.zab.settings, ensemble: majority(all), past: { lastLists: lastListsOf(state), usedEpoch: 0 } }
+      const learners = all.map((id) => (ids.includes(id) ? ({ progress: "SYNCED", told: at(0, 0) } as const) : undefined))
+      return {
+        records: { voters: setOf([1, 2, 3, heavy + 10, heavy + 20].slice(0, weight + 2)), joint: setOf([]) },
+        list: setOf([...list]),
+        servers: setOf([1, ...ids]),
+        answer: areMet({ ...state.zab, settings, learners }, () => true),
+      }
+    }),
   ))

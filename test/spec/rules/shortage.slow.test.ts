@@ -3,7 +3,7 @@ import { setOf } from "../../../properties/worlds/elections/checks/specification
 import { shortageUnused } from "../../../properties/worlds/machine/default/judge.ts"
 import { majority } from "../../../src/base/ensemble.ts"
 import { uninitialized, zero } from "../../../src/base/zxid.ts"
-import { formerBeside, mayForgetFormer } from "../../../src/protocol/extensions/identity/former-voters.ts"
+import { formerBeside, heardVoters, mayForgetFormer } from "../../../src/protocol/extensions/identity/former-voters.ts"
 import { noId, type Origin } from "../../../src/protocol/extensions/messages.ts"
 import { fillersAmong, shortageOf } from "../../../src/protocol/extensions/repair/shortage.ts"
 import { isPossiblyNew, underRepair } from "../../../src/protocol/extensions/repair/state.ts"
@@ -151,6 +151,25 @@ it("a server records former voters by FormerBeside", () => {
     },
   )
   return expectEqual(shortage, "IF result \\in FormerBeside(own, members, lists) THEN result # {} ELSE ~answer", cases)
+})
+
+it("it records the lines of another voter by HeardLists", () => {
+  const lines = [three, four, [1, 2], [1, 3, 4]]
+  const cases = combinations({ voters: [three, four], listed: listsOf(lines, 3) }).map(({ voters, listed: [own, ...others] }) => {
+    const state = informedBy(
+      own!,
+      { voters },
+      others.map((listed) => ({ voters, listed, state: "intact", isAhead: false })),
+    )
+    const heard = heardVoters(state, state.identity!) ?? []
+    const listed = { "#fn": [own!, ...others].map((one, at) => [at + 1, setOf(one)]) }
+    return { own: recordsOf({ voters }), listed, result: setOf(heard), answer: true }
+  })
+  const wrong = cases.map((one) => ({ ...one, result: setOf([9]), answer: false }))
+  return expectEqual(shortage, "IF result = {} THEN HeardLists(own, listed) = {} ELSE result \\in HeardLists(own, listed)", [
+    ...cases,
+    ...wrong,
+  ])
 })
 
 it("it forgets them by MayForget", () => {

@@ -1,7 +1,8 @@
 /**
  * The voters before a membership change by restarts. A server with the former list also follows a
  * leader with the new one, and can lead afterwards, with the former quorums. So each server records
- * the former voters until that is impossible, and no filler bypasses their quorums meanwhile.
+ * the former voters until that is impossible, and no filler bypasses their quorums meanwhile. Under
+ * a leader with the former list, the same record has the new voters as soon as a server hears of them.
  */
 import { type Ensemble, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { isInitial, newest } from "../../zookeeper/reconfiguration/membership.ts"
@@ -9,7 +10,7 @@ import { isEstablished } from "../../zookeeper/zab/state.ts"
 import { changesWeights } from "../messages.ts"
 import { peerOf } from "../peers.ts"
 import { listOf } from "./last-voters.ts"
-import { filesOf } from "./origins.ts"
+import { filesOf, isForeign } from "./origins.ts"
 import type { Identity, List, State, View } from "./state.ts"
 
 type Voters = readonly ServerId[]
@@ -60,6 +61,20 @@ export const formerBeside = (state: State, identity: Identity, list: List): Vote
     return [origin?.former ?? [], origin?.voters ?? [], listedBy(state, id).voters]
   })
   return [identity.former ?? [], identity.voters, ...seen].find((one) => one.length > 0 && !areSame(one, voters))
+}
+
+/**
+ * The voters in the lines of a voter that differ from those of this server's leader. That voter can
+ * lead with them while this server is away. (Spec: HeardLists in module Shortage.)
+ */
+export const heardVoters = (state: State, identity: Identity): Voters | undefined => {
+  if (state.members !== undefined) return undefined
+  for (const id of identity.voters) {
+    const list = listedBy(state, id)
+    if (list.voters.includes(id) && !areSameLists(list, identity) && !isForeign(state, identity.origins[id]?.id))
+      return list.voters
+  }
+  return undefined
 }
 
 /**

@@ -12,7 +12,7 @@ export type StoredIdentity = {
    * after a change of the members by restarts.
    */
   readonly voters: readonly ServerId[]
-  /** The voters before such a change, while they may still elect a leader; see former-voters.ts. */
+  /** The voters of the other list in such a change, while they may still elect a leader; see former-voters.ts. */
   readonly former?: readonly ServerId[] | undefined
   /** The voters before a change of several ones, until an epoch with `voters` is established; see last-voters.ts. */
   readonly joint?: readonly ServerId[] | undefined
@@ -39,9 +39,11 @@ declare module "../../zookeeper/zab/state.ts" {
   interface Settings {
     /**
      * The lists whose quorums a leader must meet until its epoch is established, and an epoch that may
-     * have been used. Its history shows neither.
+     * have been used. Its history shows neither. `yieldsTxns` is for a learner; see last-voters.ts.
      */
-    readonly past?: { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number } | undefined
+    readonly past?:
+      | { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number; readonly yieldsTxns?: true }
+      | undefined
   }
 }
 
@@ -126,7 +128,7 @@ export type Output =
   | { readonly _tag: "StartAnew"; readonly why: string }
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "files" | "history" | "hasCertainLoss" | "reportOf">
+export type View = ViewOf<Own, "files" | "history" | "hasCertainLoss" | "reportOf" | "epochOf">
 
 export type Step = View &
   SafetyStep<Own, Output> & {

@@ -1,6 +1,6 @@
 /** Servers with different `server.N` lines elect no second leader, and found no second ensemble. */
 import { expect, it } from "vitest"
-import { emptied, Ensemble, intact, txn } from "./scripted-ensemble.ts"
+import { emptied, Ensemble, intact, ownId, txn } from "./scripted-ensemble.ts"
 
 const three = [1, 2, 3]
 
@@ -174,4 +174,83 @@ it("an operator can give up the later writes of a server that has lost its weigh
   ensemble.continue(1)
   ensemble.run()
   expect(ensemble.leaders()).toEqual([1])
+})
+
+it.each([
+  ["the joiners have logged a proposal that no former voter has", [4, 5]],
+  ["a joiner and the restarted voter have logged one", [1, 4]],
+])("a leader can fail halfway from three voters to five, if %s", (_, ahead) => {
+  const ensemble = new Ensemble({ voters: 5 })
+  const written = [txn(1, 1), txn(1, 2)]
+  ensemble.list(three, [2])
+  ensemble.give(intact(written.slice(0, 1), three), 2)
+  ensemble.give(intact(written, three), 1, 4, 5)
+  ensemble.give(intact([...written, txn(1, 3)], three), ...ahead)
+  ensemble.start(1, 2, 4, 5)
+  ensemble.run(1000)
+  expect(ensemble.serving(written)).toEqual([1, 2, 4, 5])
+  expect(ensemble.serving(ensemble.write(1))).toEqual([1, 2, 4, 5])
+})
+
+it("a joiner keeps the last write that it has acknowledged as a voter", () => {
+  const ensemble = new Ensemble({ voters: 5 })
+  const [written, five] = [
+    [txn(1, 1), txn(2, 1), txn(2, 2)],
+    [1, 2, 3, 4, 5],
+  ]
+  ensemble.list(three, [2])
+  ensemble.give(intact(written.slice(0, 1), three), 2)
+  ensemble.give(intact(written.slice(0, 2), five), 1)
+  ensemble.give({ ...intact(written, five), identity: { id: ownId, voters: five, joint: three } }, 4, 5)
+  ensemble.start(1, 2, 4, 5)
+  ensemble.run()
+  ensemble.kill(2)
+  ensemble.list(five, [2])
+  ensemble.start(2)
+  ensemble.run()
+  expect(ensemble.serving(written)).toEqual([1, 2, 4, 5])
+})
+
+it("a voter that returns during a change reports its transactions, and needs no snapshot", () => {
+  const ensemble = Ensemble.founded(5)
+  const written = ensemble.write(5)
+  ensemble.kill(1)
+  ensemble.list([1, 4, 5], [1])
+  ensemble.start(1)
+  ensemble.run()
+  expect(ensemble.serving(written)).toContain(1)
+  expect(ensemble.server(1).peer?.zab.base).toEqual(ensemble.server(2).peer?.zab.base)
+})
+
+it("an emptied server with the former lines fills no quorum of servers that have heard the new ones", () => {
+  const [four, five] = [
+    [1, 2, 3, 4],
+    [1, 2, 3, 4, 5],
+  ]
+  const ensemble = new Ensemble({ voters: 5 })
+  ensemble.list(four, four)
+  ensemble.startWith(intact([txn(1, 1)], four), ...five)
+  ensemble.run()
+  ensemble.handOver(4, 1)
+  ensemble.run()
+  for (const id of [3, 4]) {
+    ensemble.kill(id)
+    ensemble.list(five, [id])
+    ensemble.start(id)
+    ensemble.run()
+  }
+  ensemble.kill(1, 2)
+  ensemble.run()
+  const written = ensemble.write(ensemble.leaders()[0]!)
+
+  ensemble.kill(4, 5)
+  ensemble.list(four, [3])
+  ensemble.startWith(emptied, 3)
+  ensemble.start(1, 2)
+  ensemble.run()
+  expect(ensemble.leaders()).toEqual([])
+
+  ensemble.start(4, 5)
+  ensemble.run()
+  expect(ensemble.serving(written)).toEqual(expect.arrayContaining([1, 2, 4, 5]))
 })
