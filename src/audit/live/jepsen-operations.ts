@@ -48,7 +48,10 @@ export const readOperations = (path: string, text: string): readonly JepsenOpera
     const [type, f, process] = [field("type"), field("f"), field("process")]
     if (type === undefined || f === undefined || process === undefined || !types.has(type))
       throw new NotAudited(`${path}:${line}: an operation needs :process, :f, and a :type of ${[...types].join(", ")}`)
-    if (!/^\d+$/.test(process)) continue
+    if (!/^\d+$/.test(process)) {
+      if (process === ":nemesis" || type === ":info") continue
+      throw new NotAudited(`${path}:${line}: the operation of a client needs a number as its :process, not ${process}`)
+    }
     const value = map.fields.get(":value") ?? "nil"
     const index = outstanding.get(process)
     const before = index === undefined ? undefined : operations[index]

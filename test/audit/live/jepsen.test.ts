@@ -242,6 +242,10 @@ describe("an invalid history", () => {
   it("is refused with the line and the cause", async () => {
     expect(await problem(`${stale.join("\n")}\n{:process 0`)).toBe(":10: the map that begins here has no end")
     expect(await problem(stale.slice(1).join("\n"))).toBe(":1: process 0 has no outstanding operation with :f :write")
+    for (const process of ['"c1"', ":c1", "-1"])
+      expect(await problem([...stale, ...lines([process, "ok", "read", "7"])].join("\n"))).toMatch(
+        /^:10: .* needs a number as its :process/,
+      )
     expect(await problem("{:process 0, :type :invoke}")).toMatch(/^:1: an operation needs :process, :f, and a :type/)
     expect(await problem('{:f :write :value "a')).toBe(":1: this text has no end, or is not EDN")
     expect(await problem(lines([0, "invoke", "txn", "[]"]).join("\n"))).toMatch(/^:1: :f :txn cannot be checked/)
