@@ -29,7 +29,8 @@ The ensemble must serve whenever the specification allows it, and whenever ZooKe
 The invariants of the specification judge each step of a recovery.
 
 ${optionLines(options)}
-Exit code 0: all properties hold; 1: a property is violated; 2: the ensemble serves from no situation, or the usage is invalid.
+Exit code 0: all properties hold; 1: a property is violated; 2: the ensemble serves from no situation of the bounds, the servers of
+--situation were not run, or the usage is invalid.
 `
 
 const situationLines = ({ start, servers, cuts, isMuted, disturbance }: Situation): readonly string[] => [
@@ -76,7 +77,9 @@ const reportOf = (verdict: Verdict, { mutant }: Judge): string =>
 
 const printVerdict = (verdict: Verdict, judge: Judge, print: Print): Check.Verdict => {
   print(reportOf(verdict, judge), verdict._tag === "Violated" ? { violated: verdict.property } : {})
-  return verdict._tag === "Violated" ? "violated" : "holds"
+  const gaps = verdict.recovery === undefined ? ["Undecided: the situation has an excuse, so its servers were not run."] : []
+  for (const gap of gaps) print(gap)
+  return Check.verdictOf({ violations: Number(verdict._tag === "Violated"), gaps })
 }
 
 function* verdictsOf(judge: Judge, name: string): Generator<Verdict> {

@@ -24,6 +24,14 @@ describe("npm run explore", () => {
   })
 
   it.each([
+    ["restart current,down,down", 2],
+    ["restart current,current,down", 0],
+  ])("is undecided about a situation only if its servers do not run: %s", (situation, expected) => {
+    const { code, out } = explore("failover", "--situation", situation)
+    expect([code, out.includes("Undecided")], out).toEqual([expected, expected === 2])
+  })
+
+  it.each([
     ["elections", "election", "live"],
     ["machine", "server", "start"],
   ])("explores %s also by the name %s", (name, alias, bound) => {
