@@ -94,7 +94,13 @@ export const checkDigests = (spec: Spec, { invariants, properties, checkDeadlock
 /** A conjunct of a check, or a definition that the configuration replaces in it. `digest` covers the definitions that it uses. */
 export type Claim = { readonly check: string; readonly text: string; readonly digest: string }
 
-/** The conjuncts of the checks, also behind names and in `\A`. A check that keeps all of its former conjuncts is at least as strong as before. */
+/** The name of the check that evaluates all assumptions. It is a keyword, so no property has it. */
+export const assumptionsCheck = "ASSUME"
+
+/**
+ * The conjuncts of the checks and assumptions, also behind names and in `\A`. A check that keeps all of its former conjuncts is at least as
+ * strong as before.
+ */
 export const claimsIn = (spec: Spec, { invariants, properties }: Config): readonly Claim[] => {
   const { spec: loaded, config } = modelOf(spec)
   const model = { spec: loaded, config: { ...config, overrides: [] } }
@@ -113,7 +119,8 @@ export const claimsIn = (spec: Spec, { invariants, properties }: Config): readon
     if (body !== undefined) return conjuncts(body, context)
     return [{ text: sourceText(node, sources.get(node.at.file)!), digest: digest(node, ...context) }]
   }
-  return [...invariants, ...properties].flatMap((check) => {
+  const assumed = loaded.root.assumptions.flatMap(({ expr, isAxiom }) => (isAxiom ? [] : conjuncts(expr, [])))
+  const listed = [...invariants, ...properties].flatMap((check) => {
     const body = plainBody(referenceIn(model, check.name))
     const used = new Set<Symbol | undefined>()
     usedBodies(modelOf(spec), [check], (symbol) => used.add(symbol))
@@ -127,6 +134,7 @@ export const claimsIn = (spec: Spec, { invariants, properties }: Config): readon
     const parts = body === undefined ? [{ text: check.name, digest: digest(check) }] : conjuncts(body, [])
     return [...parts, ...replacements].map((part) => ({ ...part, check: check.name }))
   })
+  return [...listed, ...assumed.map((part) => ({ ...part, check: assumptionsCheck }))]
 }
 
 /** A line of a configuration that gives `checks` another meaning than they have in other models. A renaming keeps the digest. */

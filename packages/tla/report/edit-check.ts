@@ -10,6 +10,7 @@ export type EditFacts = Probed & {
   /** Digests of the state graph and of each check of the configuration, even if the search has skipped it. */
   readonly graph: string
   readonly checks: Readonly<Record<string, string>>
+  readonly initialStates: number
   readonly claims: readonly Claim[]
   readonly replacements: readonly Replacement[]
 }
@@ -21,12 +22,13 @@ export const checkEdit = async (
   changed: ChangedLines,
 ): Promise<ExplainedResult & { readonly edit: EditFacts }> => {
   const { spec, probed } = withProbes(await loadFiles(files), changed)
-  const { onTransition, digest } = graphDigest(spec)
+  const { onTransition, digest, initialStates } = graphDigest(spec)
   const result = spec.check({ ...options, onTransition, needsFairBehavior: true })
   const config = parseConfig(configSource(files))
   const edit = {
     graph: digest(),
     checks: checkDigests(spec, config),
+    initialStates: initialStates(),
     claims: claimsIn(spec, config),
     replacements: replacementsIn(spec, config),
     ...probed(),

@@ -27,11 +27,17 @@ const sortedText = (value: Value): string => {
   return `[${pairs.sort().join()}]`
 }
 
+type GraphDigest = {
+  readonly onTransition: (transition: Transition) => void
+  readonly digest: () => string
+  readonly initialStates: () => number
+}
+
 /**
  * The digest covers the initial states, and the pair of states of each step. It ignores the names of actions, the order of the search,
  * repeated steps, and steps that change nothing. Pass `onTransition` to the search, and call `digest` after it.
  */
-export const graphDigest = (spec: Spec): { readonly onTransition: (transition: Transition) => void; readonly digest: () => string } => {
+export const graphDigest = (spec: Spec): GraphDigest => {
   const { program, valueTable, variables } = modelOf(spec)
   const byName = variables.toSorted().map((name) => variables.indexOf(name))
   const values = new Map<number, string>()
@@ -44,9 +50,10 @@ export const graphDigest = (spec: Spec): { readonly onTransition: (transition: T
   // The search reports the steps from one state consecutively.
   let source: number | null = null
   const targets = new Set<number>()
-  let [high, low] = [0, 0]
+  let [high, low, initialStates] = [0, 0, 0]
   const onTransition = ({ from, to, isNew }: Transition): void => {
     if (isNew) {
+      if (from === null) initialStates += 1
       const state = program.next()
       states[to] = digestOf(byName.map((at) => valueDigest(state[at]!)).join(" "))
     }
@@ -58,5 +65,5 @@ export const graphDigest = (spec: Spec): { readonly onTransition: (transition: T
     high = (high + step[0]) | 0
     low = (low + step[1]) | 0
   }
-  return { onTransition, digest: () => [states.length, high, low].join() }
+  return { onTransition, digest: () => [states.length, high, low].join(), initialStates: () => initialStates }
 }

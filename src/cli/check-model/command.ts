@@ -219,7 +219,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   if (edit !== undefined && embedded !== undefined && judge(outcomes, true).verdict === "holds") {
     screen.write(`Comparing the state graphs with those at ${edit.commit}.\n`)
     const formerJobs = new Map(jobsOf([embedded]).map((job) => [job.model, edit.formerJob(job)]))
-    const found = yield* examineEdit(outcomes, input.workers, (model) => {
+    const found = yield* examineEdit(outcomes, input.workers, edit.changesBounds, (model) => {
       const job = formerJobs.get(model)
       return job === undefined ? Effect.undefined : runJob(raise(job), embedded, () => undefined)
     })

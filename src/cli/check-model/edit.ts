@@ -21,7 +21,7 @@ export type Edit = {
   readonly formerJob: (job: Job) => Job | undefined
   /** True if the edit changes more than comments in the files of a model. */
   readonly changesCode: (model: Model) => boolean
-  /** True if the edit changes a constant or a constraint of a model that the commit has. */
+  /** True if the edit changes a constant, a constraint, the symmetry or the view of a model that the commit has. */
   readonly changesBounds: (model: Model) => boolean
 }
 

@@ -1,7 +1,7 @@
 /** Tells after a pass of `--changed` if the models have exercised the edit. */
 import * as Effect from "effect/Effect"
 import type { ActionPart } from "../../../packages/tla/report/changed-expressions.ts"
-import type { Replacement } from "../../../packages/tla/report/check-digests.ts"
+import { assumptionsCheck, type Replacement } from "../../../packages/tla/report/check-digests.ts"
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
 import type { SourceLocation } from "../../../packages/tla/src/index.ts"
 import { counted } from "../../base/plural.ts"
@@ -17,9 +17,11 @@ export type EditEffect = {
   readonly neverEnabled: readonly Unevaluated[]
   /** The actions and branches that a model took before the edit has removed them, with their former positions. */
   readonly removed: readonly Unevaluated[]
+  /** The models that have fewer initial states than before, although their bounds are the same. */
+  readonly narrowed: readonly { readonly model: string; readonly before: number; readonly after: number }[]
   /** The invariants and properties that models no longer check. `Deadlock` is the check for deadlocks. */
   readonly dropped: readonly { readonly property: string; readonly models: readonly string[] }[]
-  /** The former conjuncts of the remaining checks that the edit has removed, or whose meaning it has changed. */
+  /** The former conjuncts of the remaining checks, and of the assumptions, that the edit has removed, or whose meaning it has changed. */
   readonly lostClaims: readonly { readonly property: string; readonly text: string }[]
   /** The checked invariants and properties that are new, or use a changed definition. */
   readonly changedProperties: readonly string[]
@@ -107,6 +109,7 @@ const addedReplacements = (now: readonly Replacement[], before: readonly Replace
 export const examineEdit = Effect.fnUntraced(function* (
   outcomes: readonly Outcome[],
   workers: number,
+  changesBounds: (model: Model) => boolean,
   searchFormer: (model: Model) => Effect.Effect<RunResult | undefined>,
 ): Effect.fn.Return<Omit<EditEffect, "next">> {
   const results = outcomes.map(({ result }) => result)
@@ -115,6 +118,7 @@ export const examineEdit = Effect.fnUntraced(function* (
     Effect.map(searchFormer(model), (former) => ({
       name: model.model,
       isOrdinary: isOrdinary(model),
+      hasSameBounds: !changesBounds(model),
       now: result.edit!,
       before: former?.edit,
       isSame: former?.verdict === "holds" ? former.edit?.graph === result.edit?.graph : null,
@@ -144,6 +148,11 @@ export const examineEdit = Effect.fnUntraced(function* (
   const removed = pairs.flatMap(({ now, before, isSame }) =>
     isSame === true ? [] : removedParts(before?.actionParts ?? [], now.actionParts, taken),
   )
+  const narrowed = pairs.flatMap(({ name, now, before, hasSameBounds }) =>
+    hasSameBounds && before !== undefined && now.initialStates < before.initialStates
+      ? { model: name, before: before.initialStates, after: now.initialStates }
+      : [],
+  )
   // A renamed check keeps its digest.
   const dropped = pairs.flatMap(({ name, now, before }) =>
     Object.entries(before?.checks ?? {})
@@ -151,7 +160,9 @@ export const examineEdit = Effect.fnUntraced(function* (
       .map(([property]) => ({ property, name })),
   )
   const lostClaims = pairs.flatMap(({ now, before }) =>
-    (before?.claims ?? []).filter(({ check, digest }) => check in now.checks && !now.claims.some((claim) => claim.digest === digest)),
+    (before?.claims ?? []).filter(
+      ({ check, digest }) => (check in now.checks || check === assumptionsCheck) && !now.claims.some((claim) => claim.digest === digest),
+    ),
   )
   const changedProperties = pairs.flatMap(({ now, before }) =>
     Object.keys(now.checks).filter((name) => now.checks[name] !== before?.checks[name]),
@@ -168,6 +179,7 @@ export const examineEdit = Effect.fnUntraced(function* (
     unevaluated: unevaluated.map(({ at, text }) => shown(at, text)),
     neverEnabled: shownParts(disabled),
     removed: shownParts(outermost(removed)),
+    narrowed,
     dropped: Array.from(new Set(dropped.map(({ property }) => property)), (property) => ({
       property,
       models: dropped.filter((one) => one.property === property).map(({ name }) => name),
@@ -184,11 +196,12 @@ const listed = (title: string, all: readonly Unevaluated[]): readonly string[] =
   all.length === 0 ? [] : [[title, ...all.map(({ file, line, column, text }) => `  ${file}:${line}:${column}  ${text}`)].join("\n")]
 
 /** The reasons why the models say nothing about a part of the edit. */
-export const effectGaps = ({ unevaluated, neverEnabled, removed, dropped, lostClaims }: EditEffect): readonly string[] => [
+export const effectGaps = ({ unevaluated, neverEnabled, removed, narrowed, dropped, lostClaims }: EditEffect): readonly string[] => [
   ...dropped.map(({ property, models }) => `Dropped: ${property} is no longer checked in ${models.join(", ")}.`),
   ...lostClaims.map(
     ({ property, text }) => `Possibly weakened: ${property} has lost this conjunct, or a definition in it has changed: ${text}`,
   ),
+  ...narrowed.map(({ model, before, after }) => `Removed: ${model} has ${counted(after, "initial state")} instead of ${before}.`),
   ...listed("Removed: the models took these actions before the edit. The positions are the former ones:", removed),
   ...listed("Never enabled: no checked model takes a step with these actions, which the edit has changed or disabled:", neverEnabled),
   ...listed(`Not exercised: no checked model evaluated ${counted(unevaluated.length, "changed expression")}:`, unevaluated),

@@ -70,9 +70,9 @@ export const configurationFiles = (file: string): readonly string[] => [
   ...(sectionsOf(readText(file)).get("EXTENDS") ?? []).map((base) => resolve(dirname(file), base)),
 ]
 
-/** The entries of a complete configuration that bound its model. */
+/** The entries of a complete configuration that bound its model, or merge its states. */
 export const boundsIn = (configuration: string): readonly string[] =>
-  [...sectionsOf(configuration)].flatMap(([keyword, entries]) => (/CONSTANT|CONSTRAINT/.test(keyword) ? entries : []))
+  [...sectionsOf(configuration)].flatMap(([keyword, entries]) => (/CONSTANT|CONSTRAINT|SYMMETRY|VIEW/.test(keyword) ? entries : []))
 
 /** The invariants and properties that a configuration checks. */
 export const checkedBy = (file: string): readonly string[] => {

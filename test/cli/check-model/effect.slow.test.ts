@@ -362,6 +362,34 @@ describe("check:model --changed", () => {
     })
   })
 
+  it.each([
+    ["removed", "ASSUME Lemma\n", "", 2],
+    ["weakened", "MaxWrites > 1", "MaxWrites > 0", 2],
+    ["made an axiom", "ASSUME Lemma", "AXIOM Lemma", 2],
+    ["strengthened", "MaxWrites > 1", "MaxWrites > 1 /\\ MaxWrites < 9", 0],
+  ])("counts an assumption as a check: %s", (_, from, to, expected) => {
+    const { path, check, edit } = repository()
+    edit("====", "Lemma == MaxWrites > 1\nASSUME Lemma\n====")
+    commitAll(path("."))
+    edit(from, to)
+    const { code, stdout } = check("--changed")
+    expect([code, /Possibly weakened: ASSUME .*: MaxWrites > 1/.test(stdout)], stdout).toEqual([expected, expected === 2])
+  })
+
+  it.each([
+    ["another formula", "x \\in 0..MaxWrites", "x \\in 1..MaxWrites", "Counter.tla", 2],
+    ["a smaller constant", "MaxWrites = 2", "MaxWrites = 1", "counter.cfg", 0],
+    ["a view", "INVARIANT", "VIEW Parity\nINVARIANT", "counter.cfg", 0],
+  ])("does not state the former bounds for fewer initial states: %s", (_, from, to, file, expected) => {
+    const { path, check, edit } = repository()
+    edit("Spec == x = 0", "Parity == x % 2\nSpec == x \\in 0..MaxWrites")
+    commitAll(path("."))
+    edit(from, to, file)
+    const { code, stdout } = check("--changed")
+    expect(code, stdout).toBe(expected)
+    expect(stdout).toContain(expected === 2 ? "Removed: counter has 2 initial states instead of 3" : "the constants in counter.cfg")
+  })
+
   it("is undecided about a state predicate under PROPERTY, which holds only initially", () => {
     const { check, edit } = repository()
     edit("====", "Zero == x = 0\n====")
