@@ -156,7 +156,6 @@ export const clientAt = (transport: Transport, connectString: string, options: S
     session,
     (parent) => inheritance.below(askAhead, parent, {}),
     () => expiries,
-    inheritance.restored,
   )
   const ask = askOf(order, chroot, errorContext)
   const toServers = (path: string): string => toServer(chroot, path)
@@ -202,7 +201,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   }
 
   const client: Client = {
-    ...operationsOf(ask, read, { askServer, aclBelow, inheritance, chroot }, transport.sizes),
+    ...operationsOf(ask, read, { askServer, aclBelow, chroot }, transport.sizes),
     watch: (path, listener, { ended: onEnd = () => undefined, ...watchOptions } = {}) => {
       const [notify, end] = [listenerOf(listener), listenerOf(onEnd)]
       const watcher: Watcher = { notify: (event) => notify(toClient(event)), end: () => end(ended(path)), identity: listener }
@@ -243,7 +242,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
       }),
     [Symbol.asyncDispose]: () => client.close(),
   }
-  setInheritance(client, { ...inheritance, ask, chroot })
+  setInheritance(client, { ...inheritance, ask })
   if (settings.renews) setRenewing(client)
   setReadOutsideChroot(
     client,

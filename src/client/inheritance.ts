@@ -7,11 +7,9 @@ import { errorCode } from "../request/error-code.ts"
 import { type Identity, permission } from "../request/prepare/access.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
 import type { Ask, AskOptions, Options } from "./ask.ts"
-import { statOf } from "./client.ts"
-import { closedNodesOf } from "./closed-nodes.ts"
 import { NoAuth } from "./error.ts"
 import { withDetails } from "./failure.ts"
-import { childOf, parentOf, toServer } from "./protocol/path.ts"
+import { childOf } from "./protocol/path.ts"
 import { anyVersion, failedPart, plainNode, trialAt } from "./transaction-parts.ts"
 
 /** The permissions to create and delete children. */
@@ -86,21 +84,12 @@ const unmetWith = async (ask: Ask, parent: string, acl: readonly Acl[], options:
 
 /** The functions of a client that choose lists. Each one sends its requests with `ask`. */
 export type Inheritance = {
-  /** `chroot` is that of `ask`. */
-  readonly below: (ask: Ask, parent: string, options: Options, chroot?: string) => Promise<Inherited>
-  /**
-   * The list for a new node: the inherited one, or its former list if that gave less to everybody. @throws NoAuth if the client could not copy
-   * the former list
-   */
-  readonly restored: (path: string, inherited: readonly Acl[], chroot?: string) => readonly Acl[]
-  /** Forgets the lists of a node that the client has deleted. The path includes the chroot. */
-  readonly forget: (path: string) => void
+  readonly below: (ask: Ask, parent: string, options: Options) => Promise<Inherited>
   /** A list that admits one identity of the client; undefined for an anonymous client. The client must be allowed to create children of `parent`. */
   readonly own: (ask: Ask, parent: string, options: Options) => Promise<readonly Acl[] | undefined>
 }
 
 export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
-  const closedNodes = closedNodesOf()
   let knownHash: string | undefined
   /** The id of a digest login. The scheme `auth` is no substitute, because it also stands for other logins and for a shared certificate. */
   const digestOf = async (ask: Ask, parent: string, credentials: string, options: Options): Promise<Identity | undefined> => {
@@ -141,9 +130,14 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
     return entries
   }
 
-  const copied = async (ask: Ask, parent: string, list: readonly Acl[], options: Options): Promise<Inherited> => {
-    const worldPerms = worldPermsOf(list)
-    const granting = list.filter((entry) => entry.perms !== 0 && !isDispensable(entry, worldPerms))
+  const below: Inheritance["below"] = async (ask, parent, options) => {
+    const found = await ask({ _tag: "getACL", path: parent }, options).catch((error: unknown) => {
+      const detail = "the client may not read the ACL of the parent, which the new node inherits"
+      throw error instanceof NoAuth ? withDetails(error, { detail }) : error
+    })
+    const worldPerms = worldPermsOf(found.acl)
+    if (found.acl.length === 0 || worldPerms === everything) return { parent, acl: openAcl, unmet: [] }
+    const granting = found.acl.filter((entry) => entry.perms !== 0 && !isDispensable(entry, worldPerms))
     // Recipes write to their nodes. Clients that may replace a child gain nothing if they may also write it.
     const acl = (await unmasked(ask, parent, granting, options)).map((entry) =>
       (entry.perms & ownChildren) === ownChildren ? { ...entry, perms: entry.perms | permission.write } : entry,
@@ -157,44 +151,13 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
     return { parent, acl: extended, unmet: (await unmetWith(ask, parent, extended, options)) ?? [] }
   }
 
-  const restored: Inheritance["restored"] = (path, inherited, chroot = "") => {
-    const { acl } = closedNodes.stricterThan(toServer(chroot, path), worldPermsOf(inherited)) ?? { acl: inherited }
-    if (acl !== undefined) return acl
-    throw refusal(path, "was restricted before the node was deleted, and this client cannot copy it; create the node with `acl`")
-  }
-
-  const below: Inheritance["below"] = async (ask, parent, options, chroot = "") => {
-    const { acl, stat } = await ask({ _tag: "getACL", path: parent }, options).catch((error: unknown) => {
-      const detail = "the client may not read the ACL of the parent, which the new node inherits"
-      throw error instanceof NoAuth ? withDetails(error, { detail }) : error
-    })
-    const { czxid } = statOf(stat)
-    const node = toServer(chroot, parent)
-    const worldPerms = acl.length === 0 ? everything : worldPermsOf(acl)
-    const former = closedNodes.stricterThan(node, worldPerms)
-    // Only an administrator of a node can open it, whereas a stranger may have replaced it.
-    if (former?.czxid === czxid) closedNodes.forget(node)
-    else if (former?.acl !== undefined && parent !== "/") {
-      // An administrator may have opened the node above, from which the new one has inherited.
-      await below(ask, parentOf(parent), options, chroot).catch(() => undefined)
-      if (closedNodes.stricterThan(node, worldPerms) !== undefined) return copied(ask, parent, former.acl, options)
-    }
-    if (worldPerms === everything) return { parent, acl: openAcl, unmet: [] }
-    const inherited = await copied(ask, parent, acl, options).catch((error: unknown) => {
-      if (error instanceof NoAuth) closedNodes.remember(node, { czxid, worldPerms, acl: undefined })
-      throw error
-    })
-    closedNodes.remember(node, { czxid, worldPerms: worldPermsOf(inherited.acl), acl: inherited.acl })
-    return inherited
-  }
-
-  return { below, own, restored, forget: closedNodes.forget }
+  return { below, own }
 }
 
 /** The property with a client's `Inheritance`. Copies and proxies of the client also have this property. */
 const property = Symbol("zoocheck/inheritance")
 
-type Bound = Inheritance & { readonly ask: Ask; readonly chroot: string }
+type Bound = Inheritance & { readonly ask: Ask }
 
 export const setInheritance = (client: object, bound: Bound): void => void Object.assign(client, { [property]: bound })
 
@@ -208,11 +171,5 @@ export const aclBelowOf = async (
   { signal, needs }: AskOptions = {},
 ): Promise<readonly Acl[] | undefined> => {
   const bound = inheritanceIn(client)
-  return bound && aclFor(await bound.below(bound.ask, parent, { signal }, bound.chroot), needs)
-}
-
-/** The list that `inheritAcl` would give to the node `path`, if its parent passes on `inherited`. */
-export const restoredAclOf = (client: object, path: string, inherited: readonly Acl[]): readonly Acl[] => {
-  const bound = inheritanceIn(client)
-  return bound?.restored(path, inherited, bound.chroot) ?? inherited
+  return bound && aclFor(await bound.below(bound.ask, parent, { signal }), needs)
 }

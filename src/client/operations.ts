@@ -8,7 +8,7 @@ import { type Ask, type AskOptions, toServerNode } from "./ask.ts"
 import { type Client, type ParentOptions, type PartResult, statOf, type VersionOptions } from "./client.ts"
 import { BadArguments, NoNode, NotEmpty, Unimplemented } from "./error.ts"
 import { isClientError, refusalOf, withDetails } from "./failure.ts"
-import { type AclBelow, everything, type Inheritance, ownChildren } from "./inheritance.ts"
+import { type AclBelow, everything, ownChildren } from "./inheritance.ts"
 import { childOf, fromServer, parentOf } from "./protocol/path.ts"
 import type { Read, WatchableOptions } from "./read.ts"
 import { inherits } from "./request-order.ts"
@@ -140,7 +140,7 @@ type CreateParents = (
  * containers, because the client relies on its root.
  */
 export const createParentsOf =
-  ({ askServer, aclBelow, inheritance, chroot }: Unrooted): CreateParents =>
+  (askServer: Ask, aclBelow: AclBelow, chroot: string): CreateParents =>
   async (request, { signal, needs, containers = false }) => {
     let hasContainers = containers
     const parentNode = (path: string, acl: readonly Acl[]): Operation =>
@@ -160,12 +160,7 @@ export const createParentsOf =
         missing = [parentOf(first), ...missing]
         continue
       }
-      const parents: Operation[] = []
-      let above = list
-      for (const path of missing) {
-        if (acl === null) above = inheritance.restored(path, above)
-        parents.push(parentNode(path, above))
-      }
+      const parents = missing.map((path) => parentNode(path, list))
       const operations = isTried ? parents : [...parents, ...trialAt(childOf(parentOf(node), "trial"), wanted ?? list)]
       const reply = await askServer({ _tag: "multi", operations }, { signal, describedAs: request }).catch((error: unknown) => {
         // Some servers have no containers.
@@ -236,11 +231,11 @@ const bufferOf = (bytes: Uint8Array | null): Buffer =>
   bytes === null ? Buffer.alloc(0) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 /** Requests whose paths include the chroot. */
-type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly inheritance: Inheritance; readonly chroot: string }
+type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly chroot: string }
 
 /** Creates the operations of a client. */
-export const operationsOf = (ask: Ask, read: Read, unrooted: Unrooted, sizes = usualClientSizes): Operations => {
-  const createParents = createParentsOf(unrooted)
+export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot }: Unrooted, sizes = usualClientSizes): Operations => {
+  const createParents = createParentsOf(askServer, aclBelow, chroot)
   const operations: Operations = {
     create: async (path, data = "", { parents = false, containers = false, signal, ...others } = {}) => {
       const options = { ...others, signal }
@@ -257,9 +252,8 @@ export const operationsOf = (ask: Ask, read: Read, unrooted: Unrooted, sizes = u
       }
     },
     delete: async (path, { version = anyVersion, recursive = false, signal } = {}) => {
-      if (recursive) await deleteTree(operations, path, { version, signal }, sizes.parallelDeletionsMax)
-      else await ask({ _tag: "delete", path, version }, { signal })
-      unrooted.inheritance.forget(toServerNode(unrooted.chroot, { path }))
+      if (recursive) return deleteTree(operations, path, { version, signal }, sizes.parallelDeletionsMax)
+      await ask({ _tag: "delete", path, version }, { signal })
     },
     exists: (async (path: string, options?: WatchableOptions) => {
       const { reply, ...watching } = read("exists", path, options ?? {})

@@ -1,7 +1,7 @@
 /** Keeps the order of a session's requests while a creation waits for the access control list that it inherits. */
 import type { Operation, Request } from "../request/request.ts"
 import type { Acl } from "../store/tree/acl.ts"
-import { aclFor, type Inheritance, type Inherited, type Need } from "./inheritance.ts"
+import { aclFor, type Inherited, type Need } from "./inheritance.ts"
 import { parentOf } from "./protocol/path.ts"
 import { isRepeatable, type Outcome } from "./protocol/requests.ts"
 import type { Session } from "./protocol/session-types.ts"
@@ -40,12 +40,7 @@ const copyOf = (request: Request): Request =>
   )
 
 /** `read` must bypass the held requests. `expiries` counts the client's expired sessions. */
-export const requestOrderOf = (
-  session: Session,
-  read: (parent: string) => Promise<Inherited>,
-  expiries: () => number,
-  restored: Inheritance["restored"],
-): RequestOrder => {
+export const requestOrderOf = (session: Session, read: (parent: string) => Promise<Inherited>, expiries: () => number): RequestOrder => {
   const held: Step[] = []
   let isHolding = false
   /** The lists for the present batch of steps. All of them were read after the batch's last call, so its creations can share them. */
@@ -79,7 +74,7 @@ export const requestOrderOf = (
       if (!("acl" in part)) continue
       const parent = parentOf(part.path)
       try {
-        const acl = part.acl ?? restored(part.path, created.get(parent) ?? aclFor(await listBelow(parent), needs))
+        const acl = part.acl ?? created.get(parent) ?? aclFor(await listBelow(parent), needs)
         created.set(part.path, acl)
         parts[index] = { ...part, acl }
       } catch (error) {

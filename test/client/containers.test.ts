@@ -95,11 +95,11 @@ describe("the nodes of a recipe", () => {
   it.each(["setData", "ensurePath"])("stay after %s between the last look at them and their deletion", async (change) => {
     const world = worldOf(1)
     const [client, other] = [await connected(world), await connected(world)]
-    const ask: Ask = async (request, options) => {
-      if (request._tag === "delete" && request.path === "/workers") await changes[change]!(other, request.path)
-      return client.ask(request, options)
+    const remove: Client["delete"] = async (path, options) => {
+      if (path === "/workers") await changes[change]!(other, path)
+      return client.delete(path, options)
     }
-    await world.until(uses["group"]!({ ...client, ask }, "/workers"))
+    await world.until(uses["group"]!({ ...client, delete: remove }, "/workers"))
     await world.until(world.pause(removalMs))
     expect(await world.until(other.exists("/workers"))).toMatchObject({ version: 2 })
   })
@@ -163,12 +163,11 @@ describe("a server without containers", () => {
       return isRefused ? refuse() : client.ask(request, options)
     }) as Ask
     await world.until(
-      createParentsOf({
-        askServer: ask,
-        aclBelow: () => expect.fail("the node has its own list"),
-        inheritance: {} as never,
-        chroot: "",
-      })(createRequest("/a/b/c", "", { ephemeral: true }), { containers: true }),
+      createParentsOf(
+        ask,
+        () => expect.fail("the node has its own list"),
+        "",
+      )(createRequest("/a/b/c", "", { ephemeral: true }), { containers: true }),
     )
     const multi: Client["multi"] = async (parts, options) =>
       parts.some((part) => "container" in part) ? refuse() : client.multi(parts, options)

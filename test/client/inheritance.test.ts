@@ -274,68 +274,6 @@ it("a part inherits from a parent that its transaction creates", async () => {
   expect(await listsBelow("/app")).toEqual([[user("app")]])
 })
 
-describe("a protected node that a stranger deletes below an open parent", () => {
-  const acl = [user("app")]
-  const below: Readonly<Record<string, (client: zk.Client) => Promise<unknown>>> = {
-    lock: async (client) => (await zk.lock(client, "/app")).release(),
-    queue: (client) => zk.queue(client, "/app").put("x"),
-    counter: (client) => zk.counter(client, "/app").add(1),
-    "create with parents": (client) => client.create("/app/a/b", "", { parents: true }),
-  }
-  const deleted = async (use: (client: zk.Client) => Promise<unknown>, list = acl) => {
-    const app = await appWith(list)
-    const { world, owner, clientOf } = app
-    const worker = await clientOf("app")
-    await world.until(use(worker))
-    for (const name of (await world.until(owner.getChildren("/app"))).children)
-      await world.until(owner.delete(`/app/${name}`, { recursive: true }))
-    const stranger = await clientOf()
-    await world.until(stranger.delete("/app"))
-    const listOf = async (node: string) => (await world.until(owner.getACL(node))).acl.filter(({ perms }) => perms !== 0)
-    return { ...app, worker, stranger, listOf }
-  }
-
-  it.each(Object.entries(below))("gets its list again from %s", async (_, use) => {
-    const { world, worker, listOf, listsBelow } = await deleted(use)
-    await world.until(use(worker))
-    expect([await listOf("/app"), ...(await listsBelow("/app"))].filter((list) => list[0]?.scheme !== "digest")).toEqual([])
-  })
-
-  it("gets the list that ensurePath has given it, also for the receipts", async () => {
-    const { world, worker, stranger, listOf } = await deleted((client) => zk.ensurePath(client, "/app", { acl }))
-    await world.until(zk.queue(worker, "/app").put("x"))
-    expect(await listOf("/app")).toEqual(acl)
-    const [receipt] = (await world.until(stranger.getChildren("/_receipts"))).children
-    await expect(world.until(stranger.getData(`/_receipts/${receipt}`))).rejects.toThrow(zk.NoAuth)
-  })
-
-  it("keeps its children closed if it is replaced by an open node", async () => {
-    const put = (client: zk.Client) => zk.queue(client, "/app").put("x")
-    const { world, worker, stranger, listsBelow } = await deleted(put)
-    await world.until(stranger.create("/app", ""))
-    await world.until(put(worker))
-    expect(await listsBelow("/app")).toEqual([acl])
-  })
-
-  it("is not created again by a client that could not copy its list", async () => {
-    const add = (client: zk.Client) => zk.counter(client, "/app").add(1)
-    const { world, worker } = await deleted(add, [user("app", 3), user("other")])
-    await expect(world.until(add(worker))).rejects.toThrow(/ACL of \/app .*NoAuth/)
-  })
-})
-
-it.each([
-  ["opens", (owner: zk.Client) => owner.setACL("/app", zk.openAcl)],
-  ["deletes", (owner: zk.Client) => owner.delete("/app")],
-])("new nodes are open after the owner %s their protected ancestor", async (_, open) => {
-  const { world, owner, clientOf, listsBelow } = await appWith([user("app")])
-  for (const name of ["x", "y"]) await world.until(owner.create(`/app/a/${name}`, "", { parents: true }))
-  await world.until((await clientOf("app")).delete("/app/a", { recursive: true }))
-  await world.until<unknown>(open(owner))
-  await world.until(owner.create("/app/a/x", "", { parents: true }))
-  expect(await listsBelow("/app")).toEqual([zk.openAcl])
-})
-
 it("a client without a login closes its receipt, although a password hash is hidden", async () => {
   const byAddress = { perms: 3, scheme: "ip", id: "0.0.0.0/0" }
   const { world, clientOf } = await appWith([user("app"), byAddress])

@@ -11,7 +11,7 @@ import { type Client, hasEnded, type PartResult, type Stat } from "../client.ts"
 import { sleep } from "../clock.ts"
 import { BadArguments, BadVersion, NoAuth, NodeExists, NoNode, NotEmpty, Unimplemented } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { aclBelowOf, everything, restoredAclOf, worldPermsOf } from "../inheritance.ts"
+import { aclBelowOf, everything, worldPermsOf } from "../inheritance.ts"
 import type { CreateOptions, TransactionPart } from "../operations.ts"
 import { childOf, parentOf } from "../protocol/path.ts"
 import { repeatIf } from "../repeat.ts"
@@ -51,8 +51,7 @@ const removeIfEmpty = async (client: Client, path: string): Promise<void> => {
   const stat = await client.exists(path)
   if (stat?.czxid === own.czxid && isTemporary(stat)) {
     if (stat.numChildren > 0 || own.uses > 0) return
-    // With `delete`, the client would forget that the node was closed.
-    await client.ask({ _tag: "delete", path, version: 1 })
+    await client.delete(path, { version: 1 })
   }
   if (parentsOf(client).get(path) === own) parentsOf(client).delete(path)
   await removeIfEmpty(client, parentOf(path))
@@ -86,11 +85,7 @@ const createWith = (
   below(
     client,
     parentOf(path),
-    () =>
-      provided(async () => {
-        const inherited = (await aclBelowOf(client, parentOf(path), { needs: "change" })) ?? openAcl
-        return client.multi(parts(restoredAclOf(client, path, inherited)))
-      }),
+    () => provided(async () => client.multi(parts((await aclBelowOf(client, parentOf(path), { needs: "change" })) ?? openAcl))),
     above,
   ).catch((error: unknown) => {
     throw isClientError(error) ? withDetails(error, { operation: "create" }) : error
@@ -178,7 +173,4 @@ export const ensurePath = async (client: Creator, path: string, options: Pick<Cr
     return true
   }
   while ((await create()) === undefined && (await unless([NoNode, BadVersion], keep())) === undefined);
-  // The client remembers the list that it reads, in case a stranger deletes the node before a recipe uses it.
-  if (options.acl !== undefined && worldPermsOf(options.acl) !== everything)
-    await unless([NoAuth, NoNode], aclBelowOf(client, path, options))
 }

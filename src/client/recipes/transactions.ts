@@ -21,7 +21,7 @@ import {
   Unimplemented,
 } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { aclBelowOf, everything, inheritanceIn, isMasked, restoredAclOf, usage, worldPermsOf } from "../inheritance.ts"
+import { everything, inheritanceIn, isMasked, usage, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -65,19 +65,12 @@ const privaciesMax = 1000
 
 const folderName = "_receipts"
 
-/** The list of a recipe's node as far as the client sees it, or the list that the missing node will get. */
-const aclAt = async (client: TransactionClient, ask: Ask, path: string): Promise<readonly Acl[]> => {
+/** The list of the nearest existing node at or above `path`, as far as the client sees it. */
+const aclAt = async (ask: Ask, path: string): Promise<readonly Acl[]> => {
   try {
-    const { acl } = await retryOnLoss(() => ask({ _tag: "getACL", path }))
-    // The client remembers a list that it could inherit. A counter has no other occasion for that.
-    if (worldPermsOf(acl) !== everything)
-      await unless(
-        NoAuth,
-        retryOnLoss(() => aclBelowOf(client, path)),
-      )
-    return acl
+    return (await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl
   } catch (error) {
-    if (error instanceof NoNode) return restoredAclOf(client, path, path === "/" ? openAcl : await aclAt(client, ask, parentOf(path)))
+    if (error instanceof NoNode) return path === "/" ? openAcl : aclAt(ask, parentOf(path))
     if (error instanceof NoAuth) return []
     throw error
   }
@@ -85,7 +78,7 @@ const aclAt = async (client: TransactionClient, ask: Ask, path: string): Promise
 
 const privacyOf = async (client: TransactionClient, path: string): Promise<Privacy | undefined> => {
   const inheritance = inheritanceIn(client)
-  const acl = inheritance === undefined ? openAcl : await aclAt(client, inheritance.ask, path)
+  const acl = inheritance === undefined ? openAcl : await aclAt(inheritance.ask, path)
   if (worldPermsOf(acl) === everything) return undefined
   const writers = acl.flatMap((entry) =>
     isMasked(entry) || (entry.perms & usage & ~permission.read) === 0 ? [] : { ...entry, perms: usage },
