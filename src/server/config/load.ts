@@ -2,6 +2,7 @@
 import { join } from "node:path"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import { formatIp } from "../../platform/host-addresses.ts"
 import type { Files } from "../../platform/files.ts"
 import type { NameService } from "../../platform/network.ts"
 import { isLoopback } from "../../wire/address.ts"
@@ -54,20 +55,22 @@ const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host ==
 
 const isNumeric = ({ host }: Address): boolean => /^[\d.]+$|:/.test(host)
 
-/** True for a loopback address, and for a name that has no other addresses. */
-const isLocal = async (address: Address, network: NameService): Promise<boolean> => {
-  if (isLoopback(address.host) || isNumeric(address)) return isLoopback(address.host)
-  const found = await network.addressesOf(address.host).catch(() => [])
-  return found.length > 0 && found.every(isLoopback)
+/** The IP addresses of a host. All loopback addresses count as one, because the same callers reach them. */
+const addressesOf = async (address: Address, network: NameService): Promise<readonly string[]> => {
+  const isKnown = isLoopback(address.host) || isNumeric(address)
+  const found = isKnown ? [address.host] : await network.addressesOf(address.host).catch(() => [])
+  return found.map((one) => (isLoopback(one) ? "localhost" : formatIp(one)))
 }
 
-/** False if the second address would open another interface than the first one. */
-const mayBeSame = async (one: Address, other: Address, network: NameService): Promise<boolean> =>
-  (await isLocal(one, network)) ? isLocal(other, network) : !isWildcard(other) && !(isNumeric(one) && isNumeric(other))
+/** False if the second address would open another interface than the first one. A port opens only the first address of a name. */
+const mayBeSame = async (one: Address, other: Address, network: NameService): Promise<boolean> => {
+  const [allowed, [opened]] = await Promise.all([addressesOf(one, network), addressesOf(other, network)])
+  return opened !== undefined && allowed.includes(opened)
+}
 
 /**
- * Returns a problem if the server's line and clientPort contain different client addresses. If only the hosts differ, the problem is only a
- * warning (`isWarning` is true), because both hosts may mean the same interface. (Apache: QuorumPeerConfig.setupClientPort.)
+ * Returns a problem if the server's line and clientPort contain different client addresses. If both hosts mean the same interface,
+ * the problem is only a warning (`isWarning` is true). (Apache: QuorumPeerConfig.setupClientPort.)
  */
 const clientProblem = Effect.fnUntraced(function* (
   { file, service }: Pick<ZooCfg, "file" | "service">,

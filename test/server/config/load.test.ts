@@ -141,9 +141,14 @@ describe("the configuration of an ensemble", () => {
     ["127.0.0.1", "local", true],
     ["local", "127.0.0.1", true],
     ["127.0.0.1", "remote", false],
-    ["127.0.0.1", "both", false],
+    ["127.0.0.1", "both", true],
+    ["192.0.2.1", "both", false],
     ["127.0.0.1", "unknown", false],
     ["local", "remote", false],
+    ["192.0.2.1", "remote", true],
+    ["192.0.2.2", "remote", false],
+    ["remote", "192.0.2.2", false],
+    ["::ffff:127.0.0.1", "remote", false],
   ] as const)("with clientPortAddress=%s and clients at %s in the server's line is accepted: %s", ([host, listed, isAccepted]) =>
     Effect.gen(function* () {
       const names: Record<string, string[]> = { local: ["127.0.1.1", "::1"], remote: ["192.0.2.1"], both: ["127.0.0.1", "192.0.2.1"] }
