@@ -114,7 +114,7 @@ const adminAnswers = (
   status: ServerStatus,
   commandUrl: string,
   backups: BackupCommands | null,
-  { wordRefusal, listsRoot }: Callers,
+  { wordRefusal, readRights }: Callers,
 ): ((url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>) => {
   const path = commandUrl.replace(/\/+$/, "")
   const names = [...commandNames, ...awaitedCommandNames, ...(backups === null ? [] : ["restore", "snapshot"])].toSorted()
@@ -133,8 +133,7 @@ const adminAnswers = (
     const awaited = runAwaitedCommand(name, status)
     if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers }))
     const code = name === "ruok" && diskFailure(status) !== undefined ? 503 : 200
-    const isPublic = word === undefined ? !listsRoot(request) : refusal !== undefined
-    const answer = { status: code, body: runCommand(name, searchParams, status, isPublic), headers }
+    const answer = { status: code, body: runCommand(name, searchParams, status, refusal !== undefined, readRights(request)), headers }
     // The command runs when its body is read.
     return (measuresFolders(name) ? status.disk.measure()?.then(() => answer) : undefined) ?? answer
   }
@@ -204,7 +203,7 @@ const openMetrics = Effect.fnUntraced(function* (
   status: ServerStatus,
   log: Log,
   isClient: IsClientCertificate | undefined,
-  { listsRoot }: Callers,
+  { readRights }: Callers,
 ): Effect.fn.Return<Address | null, HttpPortError | TlsError, Services | Scope.Scope> {
   const { prometheus } = status.config.settings.service.administration
   if (prometheus === null) return null
@@ -217,9 +216,14 @@ const openMetrics = Effect.fnUntraced(function* (
       address: { host, port },
       otherwise: "remove metricsProvider.className",
       idleTimeoutMs: metricsIdleTimeoutMs,
+      // Passwords do not count here, or outsiders could test them at this port.
       answer: ({ pathname }, request) =>
         pathname === "/metrics"
-          ? { status: 200, body: prometheusText(status, processInfo, listsRoot(request)), headers: { "Content-Type": prometheusType } }
+          ? {
+              status: 200,
+              body: prometheusText(status, processInfo, readRights({ ...request, authorization: undefined })),
+              headers: { "Content-Type": prometheusType },
+            }
           : notFound,
       ...(secure === undefined ? {} : { secure }),
     })

@@ -13,16 +13,18 @@ import type { ServerStatus } from "./server-status.ts"
 
 export type BackupCommand = "snapshot" | "restore"
 
+/** True if a caller may read the node at this path, or that node does not exist. */
+export type MayRead = (path: string) => boolean
+
 export type Callers = {
   /** True if the header Authorization proves an identity. */
   readonly isAuthenticated: (request: HttpRequest) => boolean
   /** The reason why the caller may not run a command that needs this four-letter word; undefined if it may. */
   readonly wordRefusal: (word: string, request: HttpRequest) => string | undefined
   readonly isOperator: (request: HttpRequest) => boolean
-  /** True if the caller may learn the names of the top-level nodes. */
-  readonly listsRoot: (request: HttpRequest) => boolean
+  readonly readRights: (request: HttpRequest) => MayRead
   /** The same for a connection that a client port has accepted. */
-  readonly clientListsRoot: (identities: readonly Identity[]) => boolean
+  readonly clientReadRights: (identities: readonly Identity[]) => MayRead
   /** The reason why the caller may not read or replace the whole tree; undefined if it may. */
   readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
 }
@@ -118,18 +120,20 @@ export const callersOf = (
   const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined =>
     portObstacle(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
 
-  const clientListsRoot: Callers["clientListsRoot"] = (identities) => {
+  const clientReadRights: Callers["clientReadRights"] = (identities) => (path) => {
     const { tree } = replica()
-    return !lacksLogin(identities) && gives(parsedAclAt(tree, tree.root), [permission.read], identities)
+    const node = findText(tree, path)
+    return !lacksLogin(identities) && (node === Row.none || gives(parsedAclAt(tree, node), [permission.read], identities))
   }
 
   return {
     isAuthenticated: (request) => ofHeader(request).length > 0,
     isOperator: (request) => isOperator(identitiesIn(request)),
-    clientListsRoot,
-    listsRoot: (request) => {
+    clientReadRights,
+    readRights: (request) => {
       const identities = identitiesIn(request)
-      return isOperator(identities) || (portObstacle(identities) === undefined && clientListsRoot(identities))
+      if (isOperator(identities)) return () => true
+      return portObstacle(identities) === undefined ? clientReadRights(identities) : () => false
     },
     wordRefusal: (word, request) => {
       const words = settings.administration.fourLetterWords

@@ -5,6 +5,7 @@ import { countsOf } from "../../store/tree/reading.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
+import type { MayRead } from "./callers.ts"
 import { environment } from "./environment.ts"
 import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
 import { loadReport } from "./load-report.ts"
@@ -132,12 +133,12 @@ type Answer = ReadonlyMap<string, FieldValue> | Fields
 type Command = {
   /** The names of the command. Responses contain the first one. */
   readonly names: readonly [string, ...string[]]
-  readonly run: (status: ServerStatus, parameters: URLSearchParams) => Answer
+  readonly run: (status: ServerStatus, parameters: URLSearchParams, mayRead: MayRead) => Answer
   /** True if the command also works while the server serves no clients. */
   readonly always?: true
   /** The four-letter word that opens the command to remote callers who are no operators. Without it, everybody may run the command. */
   readonly word?: string
-  /** The part of the answer that everybody gets. Without a `word`, the rest is for callers who may list the root. */
+  /** The part of the answer that everybody gets. */
   readonly runForAll?: (status: ServerStatus) => Answer
   /** True if the answer needs current sizes of the data folders. */
   readonly measures?: true
@@ -282,8 +283,7 @@ const commands: readonly Command[] = [
   { names: ["leader", "lead"], run: leaderOf },
   {
     names: ["monitor", "mntr"],
-    run: (status) => new Map(monitorEntries(status, true)),
-    runForAll: (status) => new Map(monitorEntries(status, false)),
+    run: (status, _, mayRead) => new Map(monitorEntries(status, mayRead)),
   },
   { names: ["observer_connection_stat_reset", "orst"], run: () => none },
   { names: ["observers", "obsr"], run: observersOf },
@@ -377,11 +377,17 @@ export const refusalPieces = (command: string, error: string): Generator<string>
   jsonPieces(longObject(Object.entries({ command, error })))
 
 /** Runs the command with this name. Returns the response as JSON, in small pieces. If the command fails, `error` contains the reason. */
-export function* runCommand(name: string, parameters: URLSearchParams, status: ServerStatus, isPublic = false): Generator<string> {
+export function* runCommand(
+  name: string,
+  parameters: URLSearchParams,
+  status: ServerStatus,
+  isPublic = false,
+  mayRead: MayRead = () => true,
+): Generator<string> {
   const command = byName.get(name)
   if (command === undefined) return yield* refusalPieces(name, `Unknown command: ${name}`)
   if (command.always !== true && !isServing(status)) return yield* refusalPieces(name, notServing)
-  const answer = (isPublic ? command.runForAll?.(status) : undefined) ?? command.run(status, parameters)
+  const answer = (isPublic ? command.runForAll?.(status) : undefined) ?? command.run(status, parameters, mayRead)
   const fields = new Map<string, FieldValue>(answer instanceof Map ? (answer as ReadonlyMap<string, FieldValue>) : Object.entries(answer))
   fields.set("command", command.names[0])
   if (!fields.has("error")) fields.set("error", null)

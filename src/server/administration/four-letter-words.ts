@@ -189,7 +189,7 @@ const words: Readonly<Record<string, Word>> = {
   mntr: {
     answer: (status, _, identities) =>
       lines(
-        monitorEntries(status, callersOf(status).clientListsRoot(identities)).map(
+        monitorEntries(status, callersOf(status).clientReadRights(identities)).map(
           ([name, value]) => [`zk_${name}`, typeof value === "object" ? decimalText(value.value) : value] as const,
         ),
         "\t",

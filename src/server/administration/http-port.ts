@@ -148,7 +148,7 @@ export type HttpRequest = {
 }
 
 /** The headers that reverse proxies add. Their values prove nothing, because the caller can send them too. */
-const proxyHeaders = ["forwarded", "x-forwarded-for", "x-real-ip"]
+const proxyHeaders = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-real-ip"]
 
 const callerAddress = (peer: string, headers: object): string =>
   isLoopback(peer) && proxyHeaders.some((name) => name in headers) ? "0.0.0.0" : peer

@@ -18,6 +18,7 @@ import {
   summaryNames,
   type TrafficName,
 } from "../log/metrics.ts"
+import type { MayRead } from "./callers.ts"
 import { fileDescriptors } from "./environment.ts"
 import { earlyCommitObstacle } from "../extensions/early-commit/status.ts"
 import { failureTolerance } from "../extensions/ok-to-stop/failure-tolerance.ts"
@@ -161,10 +162,10 @@ const counterValues = (
 const gaugeNames = Object.keys(gauges) as readonly GaugeName[]
 
 /**
- * Reads all metrics. As in ZooKeeper, only gauges depend on the role: monitors ask every server for the same counters and summaries. Without
- * `namesNodes`, the metrics by child of the root have no values.
+ * Reads all metrics. As in ZooKeeper, only gauges depend on the role: monitors ask every server for the same counters and summaries. The
+ * metrics by child of the root show only what the caller could read as a client.
  */
-export const measurementsOf = (status: ServerStatus, namesNodes: boolean): Measurements => {
+export const measurementsOf = (status: ServerStatus, mayRead: MayRead): Measurements => {
   const { service, clientPort, stats } = status
   const { closed, handshakes } = clientPort() ?? newCounters()
   const early = earlyCommitValues(status)
@@ -176,10 +177,14 @@ export const measurementsOf = (status: ServerStatus, namesNodes: boolean): Measu
     ["readlatency", readLatency],
     ["updatelatency", updateLatency],
   ])
-  const shown = <A>(byNode: ReadonlyMap<string, A>): ReadonlyMap<string, A> => (namesNodes ? byNode : new Map())
+  const shown = <A>(byName: ReadonlyMap<string, A>, parent = ""): ReadonlyMap<string, A> =>
+    new Map(mayRead(parent || "/") ? [...byName].filter(([name]) => mayRead(`${parent}/${name}`)) : [])
   return {
     gauges: gaugeNames.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]] as const])),
-    keyedGauges: [...quotaValues(status).map(([name, byNode]) => [name, shown(byNode)] as const), ["early_commit_blocked", early.reasons]],
+    keyedGauges: [
+      ...quotaValues(status).map(([name, byNode]) => [name, shown(byNode, "/zookeeper/quota")] as const),
+      ["early_commit_blocked", early.reasons],
+    ],
     quotaErrors: shown(service.counters.quotaErrors),
     counters: counterNames.map((name) => [name, counted[name] ?? stats.metrics.counters.get(name)?.value ?? 0]),
     closed: new Map([...service.counters.closed, ...Object.entries(closed).filter(([, count]) => count > 0)]),
@@ -228,11 +233,11 @@ const summaryEntries = ([name, summary]: readonly [SummaryName, Latency]): reado
  * All metrics in ZooKeeper's order, for the four-letter word `mntr` and the command `monitor`. Each value of a summary has a name of its own,
  * such as `p99_readlatency`. (Apache: DefaultMetricsProvider, MonitorCommand.)
  */
-export const monitorEntries = (status: ServerStatus, namesNodes: boolean): readonly Entry[] => {
+export const monitorEntries = (status: ServerStatus, mayRead: MayRead): readonly Entry[] => {
   const { ensemble, service } = status
   const mode = service.mode() ?? "none"
   const isMember = ensemble !== null && mode !== "read-only"
-  const { gauges: current, keyedGauges, counters, closed, quotaErrors, summaries, traffic } = measurementsOf(status, namesNodes)
+  const { gauges: current, keyedGauges, counters, closed, quotaErrors, summaries, traffic } = measurementsOf(status, mayRead)
   const entriesOf = (name: string, values: ReadonlyMap<string, number>): readonly Entry[] =>
     Array.from(values, ([key, value]): Entry => [keyed(key, name), value])
   return [

@@ -3,6 +3,7 @@
  * the metrics of the process. (Apache: PrometheusMetricsProvider.)
  */
 import type { System } from "../system/system.ts"
+import type { MayRead } from "./callers.ts"
 import { fileDescriptors } from "./environment.ts"
 import type { ServerStatus } from "./server-status.ts"
 import { measurementsOf } from "./measurements.ts"
@@ -48,9 +49,9 @@ const processText = (system: System): string => {
   ].join("")
 }
 
-/** Formats all metrics. Includes the metrics of the process if `withProcess` is true, and those by top-level node if `namesNodes` is true. */
-export const prometheusText = (status: ServerStatus, withProcess: boolean, namesNodes = true): string => {
-  const measured = measurementsOf(status, namesNodes)
+/** Formats all metrics. Includes the metrics of the process if `withProcess` is true. */
+export const prometheusText = (status: ServerStatus, withProcess: boolean, mayRead: MayRead = () => true): string => {
+  const measured = measurementsOf(status, mayRead)
   return [
     ...measured.gauges.map(([name, value]) => metric("gauge", name, [["", typeof value === "object" ? value.value : value]])),
     ...measured.keyedGauges.map(([name, values]) => metric("gauge", name, labelled(values))),

@@ -100,7 +100,7 @@ describe("the AdminServer", () => {
     expect([remote.includes("node_count"), remote.includes("54321"), local.includes("54321")]).toEqual([true, false, true])
   })
 
-  it.each(["X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1", "X-Real-IP: 192.0.2.1"])(
+  it.each(["X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1", "X-Real-IP: 192.0.2.1", "Via: 1.1 proxy", "X-Forwarded-Host: zoo"])(
     "does not take a caller behind a local proxy for a local one: %s",
     async (header) => {
       const { admin } = await open({ http, fourLetterWords: new Set() })
@@ -254,4 +254,33 @@ it.each([
       answers.map(() => [true, expected[index]]),
     )
   }
+})
+
+it("metrics show neither the traffic of a closed node nor a closed quota, also with a password at the metrics port", async () => {
+  const counters = noCounters()
+  for (const name of ["closed", "open"]) counters.writeTraffic.byName.set(name, { sizes: noLatency() } as never)
+  const status = standIn({
+    lines: ["clientPortAddress=0.0.0.0", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4="],
+    service: { counters },
+  })
+  const acl = [{ perms: 31, scheme: "ip", id: "192.0.2.1" }]
+  const nodes = [
+    "/closed",
+    "/zookeeper/quota/closed",
+    "/zookeeper/quota/closed/zookeeper_limits",
+    "/zookeeper/quota/closed/zookeeper_stats",
+  ]
+  for (const [at, path] of nodes.entries()) {
+    const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: at + 1 }, time: 0n }
+    const txn = { _tag: "create", path, data: Buffer.from("count=77,bytes=-1"), acl, ephemeral: false, parentCVersion: -1 } as const
+    applyBytes(status.replica().tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
+  }
+  const { admin, metrics } = await open({ http, prometheus }, {}, status)
+  const answer = (port = 0, path: string, password: string) =>
+    exchange(port, `GET ${path} HTTP/1.0\r\nAuthorization: digest super:${password}\r\n\r\n`, "127.0.0.2")
+  const shown = (text: string) =>
+    [/\bcnt_open_|key="open"/, /\bcnt_closed_|_count\{key="closed"/, /closed_quota_|quota\w+\{key="closed"/].map((one) => one.test(text))
+  expect(shown(await answer(admin?.port, "/commands/mntr", "secret"))).toEqual([true, true, true])
+  expect(shown(await answer(admin?.port, "/commands/mntr", "wrong"))).toEqual([true, false, false])
+  expect(shown(await answer(metrics?.port, "/metrics", "secret"))).toEqual([true, false, false])
 })

@@ -70,7 +70,7 @@ it("recorded weights count as the votes of Needed and Meets", () =>
       const weights = [1, 2, 3].map((id) => `${id}x${id === heavy ? weight : 1}x0`).join("-")
       const state = started(list, { identity: { id: 7, newId: 9, mayBeRestored: false, voters: [1, 2, 3], weights } })
       const settings = { ...state.zab.settings, ensemble: majority(all), past: { lastLists: lastListsOf(state), usedEpoch: 0 } }
-      const learners = all.map((id) => (ids.includes(id) ? ({ progress: "SYNCED", told: at(0, 0) } as const) : undefined))
+      const learners = all.map((id) => (ids.some((one) => one === id) ? ({ progress: "SYNCED", told: at(0, 0) } as const) : undefined))
       return {
         records: { voters: setOf([1, 2, 3, heavy + 10, heavy + 20].slice(0, weight + 2)), joint: setOf([]) },
         list: setOf([...list]),
