@@ -34,10 +34,17 @@ const quotesRemovedText = (test: string, edits: readonly Edit[]): boolean =>
     .flatMap(([, quoted, raw = quoted ?? ""]) => [raw, raw.replaceAll("\\n", "\n").replaceAll(/\\(.)/g, "$1")])
     .some((text) => edits.some(({ kind, before, after }) => kind === "specification" && before.includes(text) && !after.includes(text)))
 
-/** True if a test has only noticed that a record of the former text or timing is outdated. A correct edit causes such failures too. */
-export const isOutdatedRecord = ({ file, name, message }: Failure, edits: readonly Edit[], testSource: string): boolean => {
-  if (edits.some((edit) => edit.file === file && edit.kind === "code")) return false
-  if (/must contain this passage once|^Snapshot .* mismatched/.test(message) || quotesRemovedText(testSource, edits)) return true
+const isEdited = ({ file }: Failure, edits: readonly Edit[]): boolean => edits.some((edit) => edit.file === file && edit.kind === "code")
+
+/** True if a test has only noticed that its copy of the former text is outdated. A correct edit causes such failures too. */
+const isOutdatedRecord = (failure: Failure, edits: readonly Edit[], testSource: string): boolean =>
+  !isEdited(failure, edits) && (failure.message.includes("must contain this passage once") || quotesRemovedText(testSource, edits))
+
+/** True if a test seems to compare a record of the former behaviour. Its failure can be a fault, or the effect of a correct edit. */
+const mayBeOutdated = (failure: Failure, edits: readonly Edit[]): boolean => {
+  const { file, name, message } = failure
+  if (isEdited(failure, edits)) return false
+  if (/^Snapshot .* mismatched/.test(message)) return true
   // If a check was edited, a mutant that survives is the very fault to look for.
   const areChecksEdited = edits.some((edit) => edit.kind === "code" && !isProduct(edit.file) && !edit.file.endsWith(".test.ts"))
   return (
@@ -46,6 +53,9 @@ export const isOutdatedRecord = ({ file, name, message }: Failure, edits: readon
     /\bmutants?\b|witness|coverage point|\breach(?:es)?\b|\bstates\b/i.test(`${name} ${message.split("\n")[0]}`)
   )
 }
+
+const renewalAdvice =
+  "These failures show a fault or an outdated record. If the new behaviour is intended, renew the record, and check again."
 
 /** True if the repository records that the check passed before the edit. */
 const isRecorded = ({ kind }: Check): boolean => kind === "models" || kind === "proof" || kind === "cores"
@@ -56,18 +66,18 @@ export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: str
   const excusedIds = new Set<string>()
   const nothing = { report: "", reached: [], excused: [], unfinished: [], uncounted: [] }
   const isRecord = (failure: Failure): boolean => isOutdatedRecord(failure, edits, sourceOf(failure.file))
-  const isSuspect = (failure: Failure): boolean => !excusedIds.has(idOf(failure)) && !isRecord(failure)
+  const isOpen = (failure: Failure): boolean => !excusedIds.has(idOf(failure)) && !isRecord(failure)
+  const isSuspect = (failure: Failure): boolean => isOpen(failure) && !mayBeOutdated(failure, edits)
 
   /** The reason why a failed test says nothing about the edit; undefined if the edit has caused the failure. */
   const excuseFor = async (failure: Failure, hangs: boolean): Promise<string | undefined> => {
     const check = testsOf([failure.file])
     const isSame = (test: Failure): boolean => idOf(test) === idOf(failure)
-    const isEdited = edits.some(({ file, kind }) => file === failure.file && kind === "code")
     const [again, former] = await Promise.all([
       hangs ? undefined : run(check, "edited", isSame),
-      isEdited ? undefined : run(check, "former", isSame),
+      isEdited(failure, edits) ? undefined : run(check, "former", isSame),
     ])
-    if (again !== undefined && !again.failures.some(isSuspect)) return "has passed when it was repeated"
+    if (again !== undefined && !again.failures.some((test) => isSame(test) || isSuspect(test))) return "has passed when it was repeated"
     if (former === undefined) return undefined
     // A test that the edit has added through a table has no former result.
     if (former.verdict === "undecided" || former.failures.some((test) => isSame(test) || test.name === ""))
@@ -88,17 +98,24 @@ export const judgeWith = (run: Run, edits: readonly Edit[], sourceOf: (file: str
       const report = `${idOf(suspect)}\n${firstLines(suspect.message, 40)}`
       return { ...judged, verdict: "violated", command: commandOf(testsOf([suspect.file])), report }
     }
-    const records = failures.filter((failure) => !excusedIds.has(idOf(failure)) && isRecord(failure))
-    for (const failure of [...records, ...(suspect ? [suspect] : [])]) excusedIds.add(idOf(failure))
+    const excuses = new Map<string, string>()
+    if (suspect !== undefined && excuse !== undefined) excuses.set(idOf(suspect), excuse)
+    for (const failure of failures.filter((one) => !excusedIds.has(idOf(one)) && isRecord(one)))
+      excuses.set(idOf(failure), "has a record of the former text, which may need renewal")
+    // One failure that the edit has caused is enough, so the others are not repeated.
+    const doubts: string[] = []
+    for (const failure of failures.filter((one) => isOpen(one) && !isSuspect(one))) {
+      const reason = doubts.length === 0 ? await excuseFor(failure, false) : undefined
+      if (reason === undefined) doubts.push(`${idOf(failure)}: ${firstLines(failure.message, 1).slice(0, 200)}`)
+      else excuses.set(idOf(failure), reason)
+    }
+    for (const id of excuses.keys()) excusedIds.add(id)
     const failed = failures.map(({ file }) => file)
     const broken = failures.filter(({ name }) => name === "").map(({ file }) => file)
     return {
       ...judged,
-      verdict: "holds",
-      excused: [
-        ...records.map((failure) => `${idOf(failure)}: has a record of the former text or runs, which may need renewal`),
-        ...(suspect ? [`${idOf(suspect)}: ${excuse}`] : []),
-      ],
+      ...(doubts.length === 0 ? { verdict: "holds" } : { verdict: "undecided", report: [...doubts, renewalAdvice].join("\n") }),
+      excused: [...excuses].map(([id, reason]) => `${id}: ${reason}`),
       // The probes of one process cannot be told apart, so the files without failures count only if they run again.
       unfinished: check.files.filter((file) => !ended.includes(file) && !broken.includes(file) && failures.length > 0),
       uncounted: ended.filter((file) => !failed.includes(file)),

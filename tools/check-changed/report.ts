@@ -10,7 +10,7 @@ const conclusions: Readonly<Record<Verdict, string>> = { holds: "safe within the
 export const durationText = (seconds: number): string => (seconds < 90 ? `${Math.round(seconds)} s` : `${Math.round(seconds / 60)} minutes`)
 
 export const doneLine = ({ check, judged, seconds }: Done): string => {
-  const word = judged.excused.length > 0 ? "ignored" : { holds: "passed", violated: "FAILED", undecided: "undecided" }[judged.verdict]
+  const word = { holds: judged.excused.length > 0 ? "ignored" : "passed", violated: "FAILED", undecided: "undecided" }[judged.verdict]
   return `${word.padEnd(10)}${seconds.toFixed(0).padStart(4)} s  ${judged.reached.length > 0 ? "*" : " "} ${nameOf(check)}`
 }
 

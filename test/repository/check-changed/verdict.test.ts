@@ -56,8 +56,8 @@ const falseAlarms: readonly (readonly [string, (files: Parameters<Run>[1]) => An
   ["also fails without the edit", () => failing()],
   ["has passed when it was repeated", (files) => (files === "probed" ? failing() : {})],
   ["has a record", (files) => (files === "former" ? {} : failing({ message: "src/a.ts must contain this passage once" }))],
-  ["has a record", (files) => (files === "former" ? {} : failing({ message: "Snapshot `a 1` mismatched" }))],
-  ["has a record", (files) => (files === "former" ? {} : failing({ name: "a.json has its witness" }))],
+  ["also fails without the edit", () => failing({ name: "a.json has its witness" })],
+  ["has passed when it was repeated", (files) => (files === "probed" ? failing({ name: "a.json has its witness" }) : {})],
 ]
 
 it.each(falseAlarms)("a test that %s is named, and counts neither as a violation nor as coverage (%#)", async (reason, answer) => {
@@ -66,6 +66,17 @@ it.each(falseAlarms)("a test that %s is named, and counts neither as a violation
   const alone = await resultOf((check, files) => (isOfSuspect(check) ? answer(files) : {}))
   expect([alone.verdict, alone.gaps]).toEqual(["undecided", ["src/service/a.ts:1: export const a = () => b + 2"]])
 })
+
+it.each<Partial<Failure>>([{ name: "a.json passes, and has its witness" }, { message: "Snapshot `a 1` mismatched" }])(
+  "a failure that can be a fault or an outdated record is undecided, and hides no later violation: %j",
+  async (failure) => {
+    const resultWith = (later: Answer) =>
+      resultOf((check, files) => (files === "former" ? {} : isOfSuspect(check) ? failing(failure) : later))
+    const result = await resultWith({ reached })
+    expect([result.verdict, resultLines(result).join("\n")]).toEqual(["undecided", expect.stringContaining("renew the record")])
+    expect((await resultWith(failing({ file: "test/b.test.ts" }))).verdict).toBe("violated")
+  },
+)
 
 it("a surviving mutant is a violation if a check was edited", async () => {
   const script: Script = (_, files) => (files === "former" ? {} : failing({ name: "finds the mutant" }))
