@@ -120,7 +120,8 @@ const followTrace = (checker: TraceChecker, lines: readonly TraceLine[], isJson:
   output.write(
     `${isJson ? JSON.stringify({ verdict: "accepted", lines: lines.length, ...(unchecked.length > 0 && { unchecked }) }) : accepted}\n`,
   )
-  if (!isJson && unchecked.length > 0) output.write(`Not checked, because they are about infinite behaviours: ${unchecked.join(", ")}.\n`)
+  if (!isJson && unchecked.length > 0)
+    output.write(`Not checked, because they need infinite behaviours or a search: ${unchecked.join(", ")}.\n`)
   return exitCodes.success
 }
 

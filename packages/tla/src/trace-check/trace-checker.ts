@@ -79,9 +79,10 @@ export class TraceChecker {
     return this.#hasObserved
   }
 
-  /** The properties with temporal parts, which are not checked, because they are about infinite behaviours. */
+  /** The properties with temporal parts and the postconditions. They are not checked, because they need infinite behaviours or a search. */
   get uncheckedProperties(): readonly string[] {
-    return [...new Set(this.#model.roles.temporal?.properties.map(({ name }) => name))]
+    const { roles, config } = this.#model
+    return [...new Set([...(roles.temporal?.properties ?? []), ...config.postconditions].map(({ name }) => name))]
   }
 
   /**

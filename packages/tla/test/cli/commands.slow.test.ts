@@ -61,6 +61,16 @@ describe("zoocheck tla trace", () => {
     ])
   })
 
+  it("names a POSTCONDITION as not checked", async () => {
+    const path = (name: string) => join(folder, name)
+    writeFileSync(path("Post.tla"), "---- MODULE Post ----\nVARIABLE x\nInit == x = 0\nNext == x' = x\nNever == FALSE\n====")
+    writeFileSync(path("Post.cfg"), "INIT Init NEXT Next POSTCONDITION Never")
+    writeFileSync(path("post.jsonl"), '{"x": 0}')
+    const words = ["trace", path("Post.tla"), path("post.jsonl")]
+    expect((await zoocheckTla(words)).stdout).toMatch(/Not checked, .*: Never\./)
+    expect(JSON.parse((await zoocheckTla([...words, "--json"])).stdout)).toMatchObject({ unchecked: ["Never"] })
+  })
+
   it("names the line that is not JSON", async () => {
     const { code, stderr } = await follow('{"hour": 0}\n{hour: 3}\n')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/\.jsonl:2: this is not valid JSON/)])
