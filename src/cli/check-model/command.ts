@@ -156,7 +156,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
     const byName = new Map(candidates.map((engine) => [engine.name, engine]))
     for (const job of jobsOf(candidates).filter(({ model, engine }) => isAssigned(model, engine)))
       process.stdout.write(`${byName.get(job.engine)?.commandLine(job) ?? ""}\n`)
-    return 0
+    return exitCodes.undecided
   }
 
   const ready: Engine[] = []

@@ -84,7 +84,10 @@ export const flags = {
     Flag.withDescription("Print all steps of a counterexample, and the table of all results"),
     Flag.withDefault(false),
   ),
-  dryRun: Flag.Boolean("dry-run").pipe(Flag.withDescription("Print the commands without running them"), Flag.withDefault(false)),
+  dryRun: Flag.Boolean("dry-run").pipe(
+    Flag.withDescription("Print the commands without running them, and exit with 2"),
+    Flag.withDefault(false),
+  ),
   manifest: Flag.String("manifest").pipe(
     Flag.withDescription("Manifest to use instead of spec/manifest.json; the specifications are read from the folder of this manifest"),
     Flag.withDefault(ownManifest),

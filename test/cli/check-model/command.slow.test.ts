@@ -155,14 +155,14 @@ describe("check:model with a wrong command line or manifest", () => {
 })
 
 describe("check:model --dry-run", () => {
-  it("prints the commands even if the engines are not installed", () => {
+  it("prints the commands even if the engines are not installed, and is undecided", () => {
     const { code, stdout } = checkModel(["--dry-run", "--engine", "embedded,tlc,docker", "--model", "holds"])
     const lines = stdout.trim().split("\n")
     expect(lines).toHaveLength(3)
     expect(lines[0]).toMatch(/^npm run check:model -- --model holds --engine embedded/)
     expect(lines[1]).toMatch(/java .*tlc2\.TLC -tool -workers 1 .*holds\.cfg .*MCRoles\.tla$/)
     expect(lines[2]).toMatch(/^(docker|podman) build .* && \1 run --rm .*--network none/)
-    expect(code).toBe(0)
+    expect(code).toBe(2)
   })
 
   it("prints no command for an engine to which the model is not assigned", () => {
