@@ -15,6 +15,7 @@ import {
   type NodeField,
   sessionDifferences,
 } from "../store/tree/difference.ts"
+import { formatAddress } from "../wire/address.ts"
 import { type Cause, causesOf, earliestOf } from "./causes.ts"
 import { laterSnapshotCount, mayLackLogs, nameLogFolder, type Source } from "./data-folders.ts"
 import { checkLogPaths, realFolder, refuseSharedLogs } from "./find-servers.ts"
@@ -187,8 +188,16 @@ const refuseSharedServers = async (first: string, second: string): Promise<void>
 const placeOf = ({ name, source }: FoundTree): string =>
   source === undefined ? (existsSync(name) ? realpathSync(name) : name) : realFolder(source, "data")
 
+/** Splits a connect string into one for each server, because a session reads only one server. Other targets stay as they are. */
+const eachServer = (target: string): readonly string[] => {
+  if (!isEnsemble(target)) return [target]
+  const { servers, chroot } = namedServers(target)
+  return servers.length === 1 ? [target] : servers.map((server) => `${formatAddress(server)}${chroot}`)
+}
+
 /**
- * Compares the trees of two data directories, snapshots or running ensembles.
+ * Compares the trees of two data directories, snapshots or running ensembles. Reads every server of a connect string, and reports the first
+ * one that differs.
  * @throws NotAudited if a tree cannot be read
  */
 export const auditDiff = async (first: string, second: string, { at, logPaths = [], progress }: DiffOptions = {}): Promise<DiffReport> => {
@@ -200,12 +209,23 @@ export const auditDiff = async (first: string, second: string, { at, logPaths = 
     logPath: isServer(target) ? logPaths[index] : undefined,
     progress,
   })
-  const trees = [await findTree(first, optionsFor(first, 0)), await findTree(second, optionsFor(second, servers.length - 1))] as const
+  const [[one = first, ...moreFirst], [other = second, ...moreSecond]] = [eachServer(first), eachServer(second)]
+  const trees = [await findTree(one, optionsFor(first, 0)), await findTree(other, optionsFor(second, servers.length - 1))] as const
   const sources = trees.flatMap(({ source }) => source ?? [])
   if (at !== undefined && sources.length === 0)
     throw new NotAudited("--at needs a data directory or a zoo.cfg, whose logs lead to that tree")
   if (placeOf(trees[0]) === placeOf(trees[1])) throw new NotAudited(`${first} and ${second} name the same data: name two different trees`)
   refuseSharedLogs(sources)
   for (const source of sources) checkLogs(source, sources, at)
-  return compareFound(...trees)
+
+  let report = await compareFound(...trees)
+  for (const server of [...moreFirst, ...moreSecond]) {
+    if (report.verdict === "violated") break
+    const tree = await findTree(server, { progress })
+    const next = await (moreFirst.includes(server) ? compareFound(tree, trees[1]) : compareFound(trees[0], tree))
+    if (next.verdict !== "holds") report = next
+  }
+  return report.verdict === "holds"
+    ? { ...report, first: { ...report.first, name: first }, second: { ...report.second, name: second } }
+    : report
 }

@@ -45,3 +45,17 @@ it("a tree without a readable root is not compared", async () => {
   const absent = `${server.connectString}/none`
   await expect(auditDiff(absent, server.connectString)).rejects.toThrow(`${absent}: the chroot does not exist`)
 })
+
+it("compares every server of a connect string", async () => {
+  await using one = await standalone()
+  await using two = await standalone()
+  await using three = await standalone()
+  const both = `${one.connectString},${two.connectString}`
+  expect(await auditDiff(both, three.connectString)).toMatchObject({ verdict: "holds", first: { name: both } })
+
+  await using client = await connect(two.connectString)
+  await client.create("/extra", "")
+  const differing = { name: two.connectString }
+  expect(await auditDiff(both, three.connectString)).toMatchObject({ verdict: "violated", first: differing })
+  expect(await auditDiff(three.connectString, both)).toMatchObject({ verdict: "violated", second: differing })
+})
