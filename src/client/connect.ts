@@ -12,7 +12,7 @@ import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
 import { listenerOf } from "./events.ts"
 import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
 import { type KerberosOptions, kerberosLoginWith } from "./kerberos.ts"
-import { type AclBelow, aclFor, inheritanceOf, type Logins, setInheritance } from "./inheritance.ts"
+import { type AclBelow, aclFor, inheritanceOf, type Privacy, type Logins, setInheritance } from "./inheritance.ts"
 import { bytesOf, operationsOf } from "./operations.ts"
 import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
@@ -151,6 +151,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   const errorContext = (): ErrorContext => ({ ...session.facts(), requestBytesMax })
   const digests = new Set<string>()
   const inheritance = inheritanceOf({ digests, other: otherLoginOf(options) })
+  const privacies = new Map<string, Privacy | undefined>()
   const askAhead = askOf(session, "", errorContext)
   const order = requestOrderOf(
     session,
@@ -201,7 +202,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
   }
 
   const client: Client = {
-    ...operationsOf(ask, read, { askServer, aclBelow, chroot }, transport.sizes),
+    ...operationsOf(ask, read, { askServer, aclBelow, chroot, aclChanged: () => privacies.clear() }, transport.sizes),
     watch: (path, listener, { ended: onEnd = () => undefined, ...watchOptions } = {}) => {
       const [notify, end] = [listenerOf(listener), listenerOf(onEnd)]
       const watcher: Watcher = { notify: (event) => notify(toClient(event)), end: () => end(ended(path)), identity: listener }
@@ -242,7 +243,7 @@ export const clientAt = (transport: Transport, connectString: string, options: S
       }),
     [Symbol.asyncDispose]: () => client.close(),
   }
-  setInheritance(client, { ...inheritance, ask })
+  setInheritance(client, { ...inheritance, ask, privacies })
   if (settings.renews) setRenewing(client)
   setReadOutsideChroot(
     client,

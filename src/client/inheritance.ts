@@ -157,7 +157,14 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
 /** The property with a client's `Inheritance`. Copies and proxies of the client also have this property. */
 const property = Symbol("zoocheck/inheritance")
 
-type Bound = Inheritance & { readonly ask: Ask }
+/** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, except users whose password hash is hidden. */
+export type Privacy = { readonly acl: readonly Acl[] }
+
+type Bound = Inheritance & {
+  readonly ask: Ask
+  /** The privacy of each recipe at its first use since the client has last set a list, by its path. */
+  readonly privacies: Map<string, Privacy | undefined>
+}
 
 export const setInheritance = (client: object, bound: Bound): void => void Object.assign(client, { [property]: bound })
 

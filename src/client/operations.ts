@@ -231,10 +231,15 @@ const bufferOf = (bytes: Uint8Array | null): Buffer =>
   bytes === null ? Buffer.alloc(0) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 /** Requests whose paths include the chroot. */
-type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly chroot: string }
+type Unrooted = { readonly askServer: Ask; readonly aclBelow: AclBelow; readonly chroot: string; readonly aclChanged: () => void }
 
 /** Creates the operations of a client. */
-export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot }: Unrooted, sizes = usualClientSizes): Operations => {
+export const operationsOf = (
+  ask: Ask,
+  read: Read,
+  { askServer, aclBelow, chroot, aclChanged }: Unrooted,
+  sizes = usualClientSizes,
+): Operations => {
   const createParents = createParentsOf(askServer, aclBelow, chroot)
   const operations: Operations = {
     create: async (path, data = "", { parents = false, containers = false, signal, ...others } = {}) => {
@@ -287,7 +292,7 @@ export const operationsOf = (ask: Ask, read: Read, { askServer, aclBelow, chroot
       return { acl, stat: statOf(stat) }
     },
     setACL: async (path, acl, { version = anyVersion, signal } = {}) =>
-      statOf((await ask({ _tag: "setACL", path, acl, version }, { signal })).stat),
+      statOf((await ask({ _tag: "setACL", path, acl, version }, { signal }).finally(aclChanged)).stat),
     multi: async (parts, options) => {
       const request = { _tag: "multi", operations: parts.map(operationOf) as readonly Operation[] } as const
       const failPart = (index: number, reason: unknown): unknown => errorAs(partName(parts, index), parts[index]?.path, reason)

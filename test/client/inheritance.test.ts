@@ -282,3 +282,14 @@ it("a client without a login closes its receipt, although a password hash is hid
   const [receipt] = (await world.until(client.getChildren("/_receipts"))).children
   expect((await world.until(client.getACL(`/_receipts/${receipt}`))).acl).toEqual([{ ...byAddress, perms: 15 }])
 })
+
+it("a receipt is closed after the client has protected its recipe", async () => {
+  const { world, clientOf } = await appWith(zk.openAcl)
+  const [client, stranger] = [await clientOf("app"), await clientOf()]
+  await world.until(zk.counter(client, "/app").add(1))
+  await world.until(zk.ensurePath(client, "/app", { acl: [user("app")] }))
+  await world.until(zk.counter(client, "/app").add(1))
+  const { children } = await world.until(stranger.getChildren("/_receipts"))
+  expect(children).toHaveLength(1)
+  await expect(world.until(stranger.getData(`/_receipts/${children[0]}`))).rejects.toThrow(zk.NoAuth)
+})

@@ -21,7 +21,7 @@ import {
   Unimplemented,
 } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { everything, inheritanceIn, isMasked, usage, worldPermsOf } from "../inheritance.ts"
+import { everything, inheritanceIn, isMasked, type Privacy, usage, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -45,9 +45,6 @@ type Receipt = {
   users?: string | undefined
 }
 
-/** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, except users whose password hash is hidden. */
-type Privacy = { readonly acl: readonly Acl[] }
-
 const onlyThisClient = "this client"
 
 type Receipts = {
@@ -55,11 +52,9 @@ type Receipts = {
   readonly free: Receipt[]
   /** The parent of this client's receipts. */
   folder: string | undefined
-  /** The privacy of each recipe at its first use, by its path. */
-  readonly privacies: Map<string, Privacy | undefined>
 }
 
-const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined, privacies: new Map() }))
+const receiptsOf = perClient((): Receipts => ({ free: [], folder: undefined }))
 
 const privaciesMax = 1000
 
@@ -250,7 +245,7 @@ export const transactOnce = async (
   const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
-  const { privacies } = receipts
+  const privacies = inheritanceIn(client)?.privacies ?? new Map<string, Privacy | undefined>()
   const create = async (privacy: Privacy | undefined): Promise<string> => {
     const creation = createReceipt(client, receipts, path, privacy)
     try {
