@@ -13,7 +13,7 @@ import type { ServerStatus } from "./server-status.ts"
 
 export type BackupCommand = "snapshot" | "restore"
 
-/** True if a caller may read the node at this path, or that node does not exist. */
+/** True if a caller may read the node at this path. A missing node may have been private. */
 export type MayRead = (path: string) => boolean
 
 export type Callers = {
@@ -123,7 +123,7 @@ export const callersOf = (
   const clientReadRights: Callers["clientReadRights"] = (identities) => (path) => {
     const { tree } = replica()
     const node = findText(tree, path)
-    return !lacksLogin(identities) && (node === Row.none || gives(parsedAclAt(tree, node), [permission.read], identities))
+    return !lacksLogin(identities) && node !== Row.none && gives(parsedAclAt(tree, node), [permission.read], identities)
   }
 
   return {

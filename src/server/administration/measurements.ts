@@ -113,8 +113,8 @@ const gaugeValues = (status: ServerStatus): GaugeValues => {
   }
 }
 
-const quotaValues = ({ replica }: ServerStatus): Measurements["keyedGauges"] => {
-  const totals = [...quotaTotals(replica().tree)]
+const quotaValues = ({ replica }: ServerStatus, mayRead: MayRead): Measurements["keyedGauges"] => {
+  const totals = mayRead("/") ? [...quotaTotals(replica().tree, mayRead)] : []
   const byName = (valueOf: (total: (typeof totals)[number][1]) => number) => new Map(totals.map(([name, total]) => [name, valueOf(total)]))
   return [
     ["quota_count_limit_per_namespace", byName(({ countLimit }) => countLimit)],
@@ -177,14 +177,11 @@ export const measurementsOf = (status: ServerStatus, mayRead: MayRead): Measurem
     ["readlatency", readLatency],
     ["updatelatency", updateLatency],
   ])
-  const shown = <A>(byName: ReadonlyMap<string, A>, parent = ""): ReadonlyMap<string, A> =>
-    new Map(mayRead(parent || "/") ? [...byName].filter(([name]) => mayRead(`${parent}/${name}`)) : [])
+  const shown = <A>(byName: ReadonlyMap<string, A>): ReadonlyMap<string, A> =>
+    new Map(mayRead("/") ? [...byName].filter(([name]) => mayRead(`/${name}`)) : [])
   return {
     gauges: gaugeNames.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]] as const])),
-    keyedGauges: [
-      ...quotaValues(status).map(([name, byNode]) => [name, shown(byNode, "/zookeeper/quota")] as const),
-      ["early_commit_blocked", early.reasons],
-    ],
+    keyedGauges: [...quotaValues(status, mayRead), ["early_commit_blocked", early.reasons]],
     quotaErrors: shown(service.counters.quotaErrors),
     counters: counterNames.map((name) => [name, counted[name] ?? stats.metrics.counters.get(name)?.value ?? 0]),
     closed: new Map([...service.counters.closed, ...Object.entries(closed).filter(([, count]) => count > 0)]),

@@ -180,13 +180,15 @@ export const topNameOf = (path: string): string => path.split("/", 2)[1] ?? ""
 export type QuotaTotals = { countLimit: number; bytesLimit: number; countUsage: number; bytesUsage: number }
 
 /**
- * Adds up the quotas for each child of the root, by its name. A hard limit replaces the soft one. As in ZooKeeper, a missing limit counts as -1.
+ * Adds up the readable quotas for each child of the root, by its name. A hard limit replaces the soft one. As in ZooKeeper, a missing limit counts as -1.
  * (Apache: QuotaMetricsUtils.)
  */
-export const quotaTotals = (tree: Tree): ReadonlyMap<string, QuotaTotals> => {
+export const quotaTotals = (tree: Tree, mayRead: (path: string) => boolean): ReadonlyMap<string, QuotaTotals> => {
   const totals = new Map<string, QuotaTotals>()
   for (const [path, usage] of tree.quotas) {
     advance(tree.progress)
+    const nodes = [limitsName, statsName].map((name) => `${top}${path}${name}`)
+    if (nodes.some((node) => findText(tree, node) !== Row.none && !mayRead(node))) continue
     const limitNamed = limitsOf(tree, path)
     const limit = (hard: string, soft: string): number => (limitNamed(hard) === -1 ? limitNamed(soft) : limitNamed(hard))
     const name = topNameOf(path)

@@ -14,6 +14,7 @@ import { fourLetterWord } from "../../../src/server/administration/four-letter-w
 import { type AdministrationSettings, defaultServiceSettings } from "../../../src/server/config/service-settings.ts"
 import { nodeLayer } from "../../../src/server/system/services.ts"
 import { noCounters, noLatency } from "../../../src/service/statistics/counters.ts"
+import { openAcl } from "../../../src/store/tree/acl.ts"
 import { applyBytes } from "../../../src/store/tree/apply.ts"
 import { encodeTxn } from "../../../src/store/tree/txn-codec.ts"
 import { configOf, connection, type Given, type StandIn, standIn } from "./stand-in.ts"
@@ -242,7 +243,8 @@ it.each([
   const status = standIn({ lines: ["clientPortAddress=0.0.0.0", ...lines], service: { counters } })
   const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
   const txn = { _tag: "setACL", path: "/", acl: [{ perms: 1, scheme: id === "anyone" ? "world" : "ip", id }], version: 1 } as const
-  applyBytes(status.replica().tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
+  const node = { _tag: "create", path: "/hidden", data: null, acl: openAcl, ephemeral: false, parentCVersion: -1 } as const
+  for (const one of [node, txn]) applyBytes(status.replica().tree, encodeTxn({ header, txn: one, digest: null, rest: new Uint8Array() }))
   const { admin, metrics } = await open({ http, prometheus }, {}, status)
   for (const [index, from] of ["127.0.0.2", "127.0.0.3"].entries()) {
     const answers = [
@@ -258,13 +260,14 @@ it.each([
 
 it("metrics show neither the traffic of a closed node nor a closed quota, also with a password at the metrics port", async () => {
   const counters = noCounters()
-  for (const name of ["closed", "open"]) counters.writeTraffic.byName.set(name, { sizes: noLatency() } as never)
+  for (const name of ["closed", "open", "deleted"]) counters.writeTraffic.byName.set(name, { sizes: noLatency() } as never)
   const status = standIn({
     lines: ["clientPortAddress=0.0.0.0", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4="],
     service: { counters },
   })
   const acl = [{ perms: 31, scheme: "ip", id: "192.0.2.1" }]
   const nodes = [
+    "/open",
     "/closed",
     "/zookeeper/quota/closed",
     "/zookeeper/quota/closed/zookeeper_limits",
@@ -272,14 +275,23 @@ it("metrics show neither the traffic of a closed node nor a closed quota, also w
   ]
   for (const [at, path] of nodes.entries()) {
     const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: at + 1 }, time: 0n }
-    const txn = { _tag: "create", path, data: Buffer.from("count=77,bytes=-1"), acl, ephemeral: false, parentCVersion: -1 } as const
+    const txn = {
+      _tag: "create",
+      path,
+      data: Buffer.from("count=77,bytes=-1"),
+      acl: path === "/open" ? openAcl : acl,
+      ephemeral: false,
+      parentCVersion: -1,
+    } as const
     applyBytes(status.replica().tree, encodeTxn({ header, txn, digest: null, rest: new Uint8Array() }))
   }
   const { admin, metrics } = await open({ http, prometheus }, {}, status)
   const answer = (port = 0, path: string, password: string) =>
     exchange(port, `GET ${path} HTTP/1.0\r\nAuthorization: digest super:${password}\r\n\r\n`, "127.0.0.2")
   const shown = (text: string) =>
-    [/\bcnt_open_|key="open"/, /\bcnt_closed_|_count\{key="closed"/, /closed_quota_|quota\w+\{key="closed"/].map((one) => one.test(text))
+    [/\bcnt_open_|key="open"/, /\bcnt_(?:closed|deleted)_|_count\{key="(?:closed|deleted)"/, /closed_quota_|quota\w+\{key="closed"/].map(
+      (one) => one.test(text),
+    )
   expect(shown(await answer(admin?.port, "/commands/mntr", "secret"))).toEqual([true, true, true])
   expect(shown(await answer(admin?.port, "/commands/mntr", "wrong"))).toEqual([true, false, false])
   expect(shown(await answer(metrics?.port, "/metrics", "secret"))).toEqual([true, false, false])
