@@ -55,17 +55,16 @@ const isWildcard = ({ host }: Address): boolean => host === "0.0.0.0" || host ==
 
 const isNumeric = ({ host }: Address): boolean => /^[\d.]+$|:/.test(host)
 
-/** The IP addresses of a host. All loopback addresses count as one, because the same callers reach them. */
-const addressesOf = async (address: Address, network: NameService): Promise<readonly string[]> => {
+/** The IP address that a port opens for a host. All loopback addresses count as one, because the same callers reach them. */
+const openedFor = async (address: Address, network: NameService): Promise<string | undefined> => {
   const isKnown = isLoopback(address.host) || isNumeric(address)
-  const found = isKnown ? [address.host] : await network.addressesOf(address.host).catch(() => [])
-  return found.map((one) => (isLoopback(one) ? "localhost" : formatIp(one)))
+  const [first] = isKnown ? [address.host] : await network.addressesOf(address.host).catch(() => [])
+  return first && (isLoopback(first) ? "localhost" : formatIp(first))
 }
 
-/** False if the second address would open another interface than the first one. A port opens only the first address of a name. */
-const mayBeSame = async (one: Address, other: Address, network: NameService): Promise<boolean> => {
-  const [allowed, [opened]] = await Promise.all([addressesOf(one, network), addressesOf(other, network)])
-  return opened !== undefined && allowed.includes(opened)
+const opensSame = async (one: Address, other: Address, network: NameService): Promise<boolean> => {
+  const [first, second] = await Promise.all([openedFor(one, network), openedFor(other, network)])
+  return first !== undefined && first === second
 }
 
 /**
@@ -81,7 +80,7 @@ const clientProblem = Effect.fnUntraced(function* (
   if (client === null || own.client === null || (client.port === own.client.port && isWildcard(client))) return null
   if (addressText(client) === addressText(own.client)) return null
   const listed = own.client
-  const isWarning = client.port === listed.port && (yield* Effect.promise(() => mayBeSame(client, listed, network)))
+  const isWarning = client.port === listed.port && (yield* Effect.promise(() => opensSame(client, listed, network)))
   return {
     file,
     line: own.line,

@@ -48,7 +48,7 @@ export type ServerSettings = {
   readonly preallocBytes: number
   /** The memory of the whole process; null for all memory of the machine or container. */
   readonly memoryLimitBytes: number | null
-  /** True if a client port in the dynamic file stays closed, because the server has a TLS port and `clientPort=0`. */
+  /** True if a client port in the server's line stays closed, because the server has a TLS port and `clientPort=0`. */
   readonly keepsTlsOnly: boolean
   /** True if missing data folders are created. */
   readonly createsFolders: boolean
@@ -193,7 +193,7 @@ export const parseZooCfg = (
 
   const propertyOf: Properties = (name) => settings.get(keyOfProperty(name) ?? "")?.value ?? systemProperties?.get(name)
   const read = readServerSettings(reading, requireKey, propertyOf)
-  const keepsTlsOnly = isTlsOnly(read.service) && reading.isGiven("clientPort") && reading.isGiven("dynamicConfigFile")
+  const keepsTlsOnly = isTlsOnly(read.service) && reading.isGiven("clientPort")
   const common = { ...read, keepsTlsOnly }
   const standaloneEnabled = reading.get("standaloneEnabled", boolean, true)
   const dynamicFile = reading.get(

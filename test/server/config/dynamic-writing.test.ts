@@ -287,6 +287,12 @@ describe("a server with a TLS port", () => {
     expect([(await reconfigure("a:1:2;2181", "a:1:2")).restarts, await plainPort()]).toEqual([true, undefined])
   })
 
+  it("keeps the plain port of a line in zoo.cfg closed beside clientPort=0", async () => {
+    const tls = "clientPort=0\nsecureClientPort=2281\nssl.keyStore.location=/k.pem\nssl.trustStore.location=/t.pem\n"
+    writeFileSync(file, common() + tls + static3.replace("a:1:2", "a:1:2;2181"))
+    expect([await plainPort(), (await loaded()).warnings.join()]).toEqual([undefined, expect.stringContaining("set clientPort=2181")])
+  })
+
   it("moves a plain port that it has", async () => {
     expect([(await reconfigure("a:1:2;2181", "a:1:2;2182")).restarts, await plainPort()]).toEqual([true, 2182])
   })

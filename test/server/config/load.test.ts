@@ -143,6 +143,7 @@ describe("the configuration of an ensemble", () => {
     ["127.0.0.1", "remote", false],
     ["127.0.0.1", "both", true],
     ["192.0.2.1", "both", false],
+    ["both", "192.0.2.1", false],
     ["127.0.0.1", "unknown", false],
     ["local", "remote", false],
     ["192.0.2.1", "remote", true],
