@@ -220,6 +220,16 @@ function* compareWithLogs(
 }
 
 /**
+ * Compares a snapshot with logs that do not reach it. `logged` is the tree after the last transaction that could be applied. A snapshot has
+ * all earlier changes of its own epoch, so it is wrong if its newest change is older than such a change.
+ */
+const missedChanges = (logged: ReplayedTree, { state, at }: Position): Difference | undefined => {
+  const newest = newestZxid(logged.tree)
+  const isMissed = newest.epoch === at.epoch && Zxid.compare(newest, at) <= 0 && Zxid.compare(newestZxid(state.tree), newest) < 0
+  return isMissed ? differenceOf(logged, state) : undefined
+}
+
+/**
  * Reads all snapshots. `names` begins with the newest snapshot, `logs` with the oldest log. At most two trees are in memory.
  *
  * A snapshot whose zxid is the beginning of an epoch is not compared: if the leader has sent it, it lacks transactions that only this
@@ -243,7 +253,7 @@ export function* readSnapshots(
     const replayed = before !== undefined && isComparable ? yield* advance(logs, replica, before, position.at) : undefined
     digests.push(...wrongDigests(before))
     if (replayed === undefined) {
-      snapshots.unshift(facts)
+      snapshots.unshift({ ...facts, difference: before !== undefined && isComparable ? missedChanges(before.state, position) : undefined })
       before = position
       continue
     }

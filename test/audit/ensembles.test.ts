@@ -103,6 +103,19 @@ it("counts all sessions that differ, not only the listed ones", async () => {
   ])
 })
 
+it.each([
+  [1, 1],
+  [2, 0],
+])("compares a snapshot after the end of the logs with them: %i of 2 transactions give %i findings", async (count, findings) => {
+  const txns = [encoded(1, create("/a")), encoded(2, create("/b"))]
+  const files = new Map([
+    ["snapshot.9", snapshotOf(txns.slice(0, count))],
+    ["snapshot.0", snapshotOf([])],
+    ["log.1", logOf(txns)],
+  ])
+  expect(ofRule(await auditedFiles({ files }), "snapshot-differs")).toHaveLength(findings)
+})
+
 describe("the next election", () => {
   /** The first 5 transactions of the second epoch. */
   const partly = withFiles(whole, {
