@@ -29,6 +29,8 @@ export type Disks = Pick<
   readonly proposes: (leader: ServerId, epoch: number) => Problem | undefined
   /** The leader of an epoch had this transaction before, so every server that adopts the epoch has it too. */
   readonly inherits: (epoch: number, zxid: number) => void
+  /** The end of the history with which the leader of an epoch began, if it is known. */
+  readonly inheritedBy: (epoch: number) => number | undefined
   /** The epoch of a leader is established. */
   readonly establishes: (leader: ServerId, epoch: number) => void
 }
@@ -127,6 +129,7 @@ export const disksOf = ({ isObserved, accepts, onLoss }: TermsOptions): Disks =>
       return unlessLost(learner, historyProblem(learner, current, last), epoch)
     },
     inherits: (epoch, zxid) => void inherited.set(epoch, Math.min(zxid, inherited.get(epoch) ?? zxid)),
+    inheritedBy: (epoch) => inherited.get(epoch),
     adopts: (learner, epoch, last) => {
       const disk = diskOf(learner)
       disk.current = Math.max(disk.current, epoch)

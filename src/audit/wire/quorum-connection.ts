@@ -92,6 +92,7 @@ export const quorumConnection = (
   const unlessAccepted = problemExcept(accepts)
   const stage = { learner: 0, leader: 0 }
   let readsFingerprints = false
+  let epoch = Number.POSITIVE_INFINITY
   const history = sentHistoryOf(transactions, terms, accepts, firstCounter)
   const requests = openRequestsOf()
   const learner = learnerFactsOf(leader, terms, history, accepts)
@@ -109,12 +110,18 @@ export const quorumConnection = (
 
   /** Checks everything except the stage. */
   const contentProblem = (packet: WirePacket, side: PacketSender): Problem | undefined => {
+    const early =
+      "txn" in packet && packet.txn.zxid.epoch > epoch
+        ? unlessAccepted("packet-legal", `the leader of epoch ${epoch} sends a transaction of epoch ${packet.txn.zxid.epoch}`)
+        : undefined
+    if (early !== undefined) return early
     switch (packet._tag) {
       case "FOLLOWERINFO":
       case "OBSERVERINFO":
         readsFingerprints = packet.ensembleId !== undefined
         return learner.introduces(packet)
       case "LEADERINFO":
+        epoch = packet.epoch
         return learner.getsEpoch(packet.epoch, packet.protocolVersion === fillerVersion)
       case "ACKEPOCH":
         history.reports(numberOf(packet.lastZxid))

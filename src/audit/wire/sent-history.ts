@@ -1,5 +1,5 @@
 /** Checks that the proposals and commits on one connection continue the history of the learner, in order and without gaps. */
-import { zxidText } from "../live/clients/history.ts"
+import { epochOf, zxidText } from "../live/clients/history.ts"
 import { follows, isMarker } from "./zxids.ts"
 import type { Terms } from "./terms.ts"
 import type { Transactions } from "./transactions.ts"
@@ -28,7 +28,7 @@ export type SentHistory = {
 /** Creates the history of a connection on which nothing was sent. */
 export const sentHistoryOf = (
   transactions: Transactions,
-  terms: Pick<Terms, "committedBetween">,
+  terms: Pick<Terms, "committedBetween" | "inheritedBy">,
   accepts?: ReadonlySet<WireRule>,
   firstCounter?: number,
 ): SentHistory => {
@@ -42,6 +42,17 @@ export const sentHistoryOf = (
   /** The proposals without a COMMIT. */
   const uncommitted = proposalQueue()
 
+  /** The problem if the first transaction of an epoch follows one that the leader of this epoch did not have. */
+  const surplusBefore = (zxid: number): Problem | undefined => {
+    const inherited = epochOf(zxid) > epochOf(end) && !isMarker(end) ? terms.inheritedBy(epochOf(zxid)) : undefined
+    return inherited === undefined || end <= inherited
+      ? undefined
+      : unlessAccepted(
+          "epoch-history",
+          `the learner keeps ${zxidText(end)}, but ${zxidText(zxid)} follows ${zxidText(inherited)} on the leader`,
+        )
+  }
+
   const extend = (zxid: number, payload: Uint8Array, isSynchronizing: boolean): Problem | undefined => {
     // Apache ZooKeeper 3.4 can send a committed transaction twice before NEWLEADER (Leader.startForwarding).
     const isRepeated = isSynchronizing && firstEnd < zxid && zxid <= committedEnd
@@ -51,7 +62,7 @@ export const sentHistoryOf = (
     const without = skipped === undefined ? "" : `, without the committed ${zxidText(skipped)}`
     const found =
       (isNext || isRepeated) && !isMarker(zxid) && skipped === undefined
-        ? undefined
+        ? surplusBefore(zxid)
         : unlessAccepted(
             "proposal-gap",
             `${zxidText(zxid)} follows ${zxidText(lastProposal ?? end)} on this connection${isNext ? without : ""}`,
@@ -81,7 +92,7 @@ export const sentHistoryOf = (
       end = zxid
     },
     begins: (type, zxid) => {
-      if (type !== "DIFF") end = zxid
+      if (type !== "DIFF") end = type === "TRUNC" ? Math.min(end, zxid) : zxid
       lastProposal = type === "SNAP" ? undefined : end
       committedEnd = end
       firstEnd = end

@@ -98,6 +98,8 @@ export type Terms = {
   readonly commits: (term: Term, zxid: number) => Problem | undefined
   /** A transaction between these two that is known to be committed. There is none if the loss of commits is accepted. */
   readonly committedBetween: (after: number, before: number) => number | undefined
+  /** The end of the history with which the leader of an epoch began, if it is known. */
+  readonly inheritedBy: (epoch: number) => number | undefined
   /** The reasons why the traffic has not exercised the rules about quorums and transactions. */
   readonly unexercised: () => readonly string[]
   /** The leader tells a learner in a notice that it has logged this transaction. (Spec: Announce in module EarlyCommit.) */
@@ -246,6 +248,7 @@ export const termsOf = (options: TermsOptions): Terms => {
     },
     committedBetween: (after, before) =>
       accepts?.has("committed-kept") === true ? undefined : [...committed.values()].find((zxid) => after < zxid && zxid < before),
+    inheritedBy: disks.inheritedBy,
     unexercised: () => [
       ...(hasCommitted ? [] : ["no leader has committed a new transaction; let a client write while the traffic is observed"]),
       ...[...terms.values()].flatMap(({ leader, epoch, isOlder, isEstablished }) =>

@@ -7,7 +7,8 @@ type Rule = { readonly guarantee: string; readonly property: string }
 export const wireRules = {
   "packet-readable": { guarantee: "every packet has the format of its type", property: "PacketsAreLegal" },
   "packet-legal": {
-    guarantee: "a server sends only packets that are possible in the current phase of the connection",
+    guarantee:
+      "a server sends only packets that are possible in the current phase of the connection, and a leader sends no transaction of a later epoch",
     property: "PacketsAreLegal",
   },
   "epoch-decreases": { guarantee: "a server never reports a lower epoch than before", property: "EpochsNeverRegress" },
@@ -16,7 +17,8 @@ export const wireRules = {
     property: "EpochFilesSane",
   },
   "epoch-history": {
-    guarantee: "a server that reports the epoch of a leader also has the history with which this leader began",
+    guarantee:
+      "a server that reports the epoch of a leader also has the history with which this leader began. A learner keeps nothing else before the transactions of that epoch",
     property: "SynchronizedHoldsInitial",
   },
   "epoch-quorum": { guarantee: "a leader goes on to the next phase only after a quorum has answered", property: "EstablishedIsAdopted" },

@@ -189,6 +189,21 @@ const wrong: readonly (readonly [rule: keyof typeof wireRules, name: string, lin
   ["epoch-decreases", "a second loss without a vote that announces it", [...repairing, first.info(0)]],
   ["packet-legal", "UPTODATE before the ACK of NEWLEADER", [...joining(3, 1, 1, empty).slice(0, 5), first.uptodate]],
   ["packet-legal", "a request before UPTODATE", [...joining(3, 1, 1, empty).slice(0, 5), first.learns({ _tag: "REQUEST", body: sync })]],
+  ["packet-legal", "a proposal of a later epoch", [...committed, first.proposal(2, 1)]],
+  [
+    "epoch-history",
+    "a DIFF that leaves a transaction which the leader lacks",
+    [...committed, ...successor(1), ...joining(2, 3, 2, { epoch: 1, counter: 2 }), between(2, 3).proposal(2, 1)],
+  ],
+  [
+    "proposal-gap",
+    "a TRUNC beyond the history of the learner",
+    [
+      ...committed,
+      ...joining(2, 1, 2, { epoch: 1, counter: 1 }).with(3, other.leads({ _tag: "TRUNC", zxid: { epoch: 1, counter: 2 } })),
+      other.proposal(1, 3),
+    ],
+  ],
   ["packet-legal", "INFORM to a follower", [...start, first.leads({ _tag: "INFORM", txn: txn(1, 1) })]],
   ["packet-legal", "PROPOSAL to an observer", [...start, ...observing, first.proposal(1, 1)]],
   ["epoch-decreases", "a leader that has promised its epoch to another one", [...start, other.info(1), other.epoch(1)]],
