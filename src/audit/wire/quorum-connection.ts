@@ -130,8 +130,7 @@ export const quorumConnection = (
       case "TRUNC":
       case "SNAP": {
         const reported = history.end()
-        history.begins(packet._tag, numberOf(packet.zxid))
-        return learner.getsHistory(reported)
+        return history.begins(packet._tag, numberOf(packet.zxid)) ?? learner.getsHistory(reported)
       }
       case "PING": {
         const counter = side === "leader" ? noticeIn(packet) : undefined

@@ -17,7 +17,7 @@ export type SentHistory = {
   /** The learner reports its last zxid in ACKEPOCH. */
   readonly reports: (zxid: number) => void
   /** The leader begins the synchronization. */
-  readonly begins: (type: "DIFF" | "TRUNC" | "SNAP", zxid: number) => void
+  readonly begins: (type: "DIFF" | "TRUNC" | "SNAP", zxid: number) => Problem | undefined
   /** The leader sends a PROPOSAL. `isSynchronizing` is true before NEWLEADER. */
   readonly proposes: (zxid: number, payload: Uint8Array, isSynchronizing: boolean) => Problem | undefined
   /** The leader sends an INFORM, which needs no COMMIT. */
@@ -92,10 +92,15 @@ export const sentHistoryOf = (
       end = zxid
     },
     begins: (type, zxid) => {
-      if (type !== "DIFF") end = type === "TRUNC" ? Math.min(end, zxid) : zxid
+      const found =
+        type === "TRUNC" && zxid > end
+          ? unlessAccepted("proposal-gap", `it truncates to ${zxidText(zxid)}, but the learner's history ends at ${zxidText(end)}`)
+          : undefined
+      if (type !== "DIFF") end = zxid
       lastProposal = type === "SNAP" ? undefined : end
       committedEnd = end
       firstEnd = end
+      return found
     },
     proposes: (zxid, payload, isSynchronizing) => {
       uncommitted.add(zxid)

@@ -198,11 +198,7 @@ const wrong: readonly (readonly [rule: keyof typeof wireRules, name: string, lin
   [
     "proposal-gap",
     "a TRUNC beyond the history of the learner",
-    [
-      ...committed,
-      ...joining(2, 1, 2, { epoch: 1, counter: 1 }).with(3, other.leads({ _tag: "TRUNC", zxid: { epoch: 1, counter: 2 } })),
-      other.proposal(1, 3),
-    ],
+    [...committed, ...successor(1).slice(0, 3), other.leads({ _tag: "TRUNC", zxid: { epoch: 1, counter: 2 } })],
   ],
   ["packet-legal", "INFORM to a follower", [...start, first.leads({ _tag: "INFORM", txn: txn(1, 1) })]],
   ["packet-legal", "PROPOSAL to an observer", [...start, ...observing, first.proposal(1, 1)]],
