@@ -44,9 +44,6 @@ const expectedIn =
   (at: number, leader: number, present: World): boolean => {
     const { state, mark } = situation.servers[at]!
     if (state === "down" || state === "hung" || mark === "removed" || mark === "added") return false
-    // Without reconfigEnabled, a server knows only the addresses in its own files.
-    const unlisted = state === "relisted" ? "removed" : "added"
-    if (world.stage.constants.byRestarts === true && situation.servers[leader]!.mark === unlisted) return false
     const isIntactVoter = mark !== "observer" && serverAt(world, at).loss === undefined
     if (situation.isMuted === true && !isLinked(situation, at + 1, leader + 1)) {
       const isWitness = (id: number): boolean => isLinked(situation, at + 1, id) && learnersOf(present, leader).includes(id - 1)

@@ -41,9 +41,6 @@ Meets(servers, lists) == \A last \in lists : ~IsMajority(Owners(last) \ servers,
 
 \* A server does not know yet if the epoch of this leader will be established.
 JointBeside(records, list) == IF CanSplit(records.voters, list) THEN records.voters ELSE records.joint
-
-\* The last leader of s had no use for its acknowledgements. With a joint list, the recorded leader may not be that of its epoch.
-WasUncounted(s, records, list) == s \notin Owners(records.voters) /\ records.joint = {} /\ Needed(records, list) # {}
 -----------------------------------------------------------------------------
 Recorded(files, list) == [files EXCEPT !.voters = list, !.joint = JointBeside(files, list)]
 
@@ -56,19 +53,16 @@ Init ==
 IsNewer(one, other) ==
     one.current > other.current \/ (one.current = other.current /\ one.current \in one.history \ other.history)
 
-\* Such a server can promise with its epoch alone. The code does so only if its proposals would prevent every election.
-Reported(s) ==
-    IF \E list \in {FirstVoters, LastVoters} : WasUncounted(s, disk[s], list) THEN [disk[s] EXCEPT !.history = {}] ELSE disk[s]
-
 MayPromise(servers, lists) == Meets(servers, lists)
 
 \* Any server can restart with either list at any time, also with the old one again, so the list is no part of the state.
+\* A server can follow a leader that its own lines omit.
 Promise(l, list, servers) ==
     LET epoch == 1 + CHOOSE e \in {disk[s].accepted : s \in servers} : \A s \in servers : disk[s].accepted <= e
         needs == Needed(disk[l], list)
     IN  /\ l \in Owners(list) \cap servers /\ epoch <= MaxEpoch
         /\ IsMajority(servers, list) /\ MayPromise(servers, needs)
-        /\ \A s \in servers : ~IsNewer(Reported(s), disk[l])
+        /\ \A s \in servers : ~IsNewer(disk[s], disk[l])
         /\ disk' = [s \in Server |-> IF s \notin servers THEN disk[s]
                                      ELSE [(IF s = l THEN Recorded(disk[s], list) ELSE disk[s]) EXCEPT !.accepted = epoch]]
         /\ attempt' = [epoch |-> epoch, leader |-> l, list |-> list, history |-> disk[l].history, needs |-> needs]
@@ -108,7 +102,7 @@ Forget(s) ==
     /\ disk' = [disk EXCEPT ![s].joint = {}]
     /\ UNCHANGED <<attempt, terms, hasDropped>>
 
-\* An established leader counts only by its own list, but its other learners also log the write.
+\* An established leader counts only by its own list.
 Commit(term, servers) ==
     /\ term.epoch \notin Committed
     /\ servers \subseteq Adopters(term.epoch) /\ IsMajority(servers, term.list)
@@ -120,7 +114,7 @@ Next ==
     \/ \E l \in Server, list \in {FirstVoters, LastVoters}, servers \in SUBSET Server : Promise(l, list, servers)
     \/ \E s \in Server : Record(s) \/ Adopt(s) \/ Forget(s)
     \/ Establish
-    \/ \E term \in terms : \E servers \in SUBSET Server : Commit(term, servers)
+    \/ \E term \in terms : \E servers \in SUBSET Owners(term.list) : Commit(term, servers)
 
 Spec == Init /\ [][Next]_vars
 

@@ -69,8 +69,8 @@ FormerBeside(own, voters, lists) ==
     ELSE IF lists \subseteq {{}, voters} THEN {{}}
     ELSE lists \ {{}, voters}
 
-\* A voter with other lines can lead with them while this server is away. listed[t] are the voters in the configuration of t.
-HeardLists(own, listed) == {listed[t] : t \in {u \in own.voters \cap DOMAIN listed : u \in listed[u]}} \ {own.voters}
+\* A server with other lines can lead with them while this server is away. listed[t] are the voters in the configuration of t.
+HeardLists(own, listed) == {listed[t] : t \in {u \in DOMAIN listed : u \in listed[u]}} \ {own.voters}
 
 \* A report has the voters in a server's configuration and the state of its files, and tells if its epoch is a later one.
 \* A lost server has forgotten its epoch. That matters only if a whole quorum is damaged, which no model has.

@@ -73,7 +73,8 @@ export const appoint = (step: Step, leader: ServerId): void => {
   const { repair, members, zab } = step.state
   const history = zab.role === "LOOKING" && mayTakeRole(step, leader) ? voteFor(step, leader) : undefined
   if (history === undefined) return
-  const foundWith = isMember(step.state, leader) ? undefined : configurationWith(step.state, leader)
+  const foundWith =
+    members === undefined || isMember(step.state, leader) ? undefined : configurationWith(step.state, leader)
   if (foundWith !== undefined) step.emit({ _tag: "MembersChanged" })
   const fills = isUnderRepair(repair) && step.epochOf(leader) === 0
   step.set({ nominee: undefined, ...(isUnderRepair(repair) && { repair: { ...repair, fills } }) })

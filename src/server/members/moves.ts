@@ -5,13 +5,13 @@
  * addresses in its files.)
  */
 import type { ServerId } from "../../base/ensemble.ts"
-import { peerOf } from "../../protocol/extensions/peers.ts"
+import { isMember, peerOf } from "../../protocol/extensions/peers.ts"
 import type { State } from "../../protocol/server/state.ts"
 import type { Notification } from "../../protocol/zookeeper/election/notification.ts"
 import { isInitial, type Members as Known } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import { type Address, isWildcard } from "../../wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
-import { knownLines, lastMembers, membershipIn } from "./members.ts"
+import { callableLine, knownLines, lastMembers, membershipIn } from "./members.ts"
 
 const sharesPort = (one: ServerLine, other: ServerLine): boolean =>
   one.host === other.host && [one.quorumPort, one.electionPort].some((port) => port === other.quorumPort || port === other.electionPort)
@@ -35,9 +35,14 @@ const lineIn = ({ members }: State, notification: Notification | undefined, id: 
   return told.servers.find((line) => line.id === id && !isWildcard(line.host))
 }
 
+/** The line of a server that the own lines omit. Its own line comes first, but can have a wildcard. */
+const omittedLine = ({ peers }: State, id: ServerId): ServerLine | undefined =>
+  [peerOf(peers, id), ...Object.values(peers)].flatMap(({ last }) => (last && callableLine(last.configuration, id)) ?? [])[0]
+
 /** The quorum address that a server has given itself in its last notification. */
 export const announcedAddress = (state: State, id: ServerId): Address | undefined => {
-  const line = lineIn(state, peerOf(state.peers, id).last, id)
+  const isOmitted = state.members === undefined && !isMember(state, id)
+  const line = isOmitted ? omittedLine(state, id) : lineIn(state, peerOf(state.peers, id).last, id)
   return line && { host: line.host, port: line.quorumPort }
 }
 

@@ -148,8 +148,8 @@ export const open = Effect.fnUntraced(function* ({
   const follow = (peer: ServerId): void => {
     disconnectFromLeader()
     learners.setRole("learning")
-    const address = addresses.get(peer)
-    assert(address !== undefined && peer !== self, "a server follows only other members of its configuration")
+    const address = addresses.get(peer) ?? announcedAddress?.(peer)
+    assert(address !== undefined && peer !== self, "a server follows only another one whose address it knows")
     leader = connectToLeader({ leader: peer, ...addressesOfLeader(peer, address), settings, counters, id: newId(), on: report })
   }
 

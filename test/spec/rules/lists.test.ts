@@ -1,7 +1,7 @@
 import { it } from "vitest"
 import { setOf } from "../../../properties/worlds/elections/checks/specification.ts"
 import { majority } from "../../../src/base/ensemble.ts"
-import { areMet, jointBeside, lastListsOf, wasUncounted } from "../../../src/protocol/extensions/identity/last-voters.ts"
+import { areMet, jointBeside, lastListsOf } from "../../../src/protocol/extensions/identity/last-voters.ts"
 import { at } from "../../protocol/server/leading.ts"
 import { combinations, expectEqual, started } from "./comparison.ts"
 
@@ -38,19 +38,6 @@ it("a server records the old list by JointBeside", () =>
       ...data,
       answer: setOf([...(jointBeside(state, state.identity!, { voters: list })[0] ?? [])]),
     })),
-  ))
-
-it("a server promises without its transactions only by WasUncounted", () =>
-  expectEqual(
-    lists,
-    "WasUncounted(1, records, list)",
-    combinations({ voters: [[], [2, 3], [2, 3, 4], [2, 3, 4, 5], ...some], joint: [undefined, [1, 2, 3]], list: some }).map(
-      ({ voters, joint, list }) => ({
-        records: { voters: setOf([...voters]), joint: setOf([...(joint ?? [])]) },
-        list: setOf([...list]),
-        answer: wasUncounted(started(list, { identity: { id: 7, newId: 9, mayBeRestored: false, voters, joint } })),
-      }),
-    ),
   ))
 
 it("recorded weights count as the votes of Needed and Meets", () =>

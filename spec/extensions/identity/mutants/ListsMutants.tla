@@ -8,7 +8,4 @@ EstablishedByOwnList(servers, lists) == TRUE
 
 \* For JointBeside: the new list replaces the record of the old one at once.
 ForgetsOldList(records, list) == {}
-
-\* For WasUncounted: a server leaves out its transactions although it has voted for them.
-VoterYields(s, records, list) == records.joint = {} /\ Needed(records, list) # {}
 =============================================================================

@@ -7,12 +7,13 @@ import { mayLead } from "../../zookeeper/election/vote.ts"
 import { hasEnded } from "../../zookeeper/peer/roles.ts"
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
 import { isEstablished } from "../../zookeeper/zab/state.ts"
+import { noId } from "../messages.ts"
 import { configurationWith, isMember, otherVoters, peerOf } from "../peers.ts"
 import * as Choice from "./choice.ts"
-import { beatsInState, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
+import { beatsInState, ensembleIdOf, hasAnnounced, isBroken, isDisconnected, linkOf, statusesOf } from "./links.ts"
 import { failuresOf, hearsayEpoch, noteHearsay, type State, type Step, type View } from "./state.ts"
 import type { PeerStatus } from "./status.ts"
-import { appointedBeatsMax } from "./times.ts"
+import { appointedBeatsMax, omittedBeats } from "./times.ts"
 
 /** True if a connected server runs Apache ZooKeeper or an earlier version, or sends no heartbeats. */
 export const isOld = (state: State, id: ServerId): boolean => {
@@ -30,11 +31,29 @@ export const usesVotes = (state: State): boolean =>
   hearsOldVoter(state) ||
   [...statusesOf(state).values()].some((other) => other.hearsOldVoter)
 
+/**
+ * True if a server of this ensemble may lead although the own lines do not let it. Halfway through a change by restarts,
+ * it can be the only one with the newest history. The wait keeps a removed server from winning while another one can.
+ */
+const isLastResort = (view: View, id: ServerId): boolean => {
+  const { state } = view
+  const { zab, peers, reader } = state
+  if (zab.role !== "LOOKING") return zab.role === "FOLLOWING" && zab.leader === id
+  if (beatsInState(state) <= omittedBeats || view.files() !== "intact") return false
+  const ensembleId = ensembleIdOf(state, id) ?? noId
+  if (ensembleId === noId || ensembleId !== view.ensembleId()) return false
+  return Object.values(peers).some(
+    ({ last }) => last !== undefined && reader?.hasAddress?.(last.configuration, id) !== false,
+  )
+}
+
 /** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one, so its address suffices. */
-export const omits = (state: State, id: ServerId): boolean =>
-  state.members === undefined
-    ? !mayLead(state.election.settings.ensemble, id)
+export const omits = (view: View, id: ServerId): boolean => {
+  const { state } = view
+  return state.members === undefined
+    ? !mayLead(state.election.settings.ensemble, id) && !isLastResort(view, id)
     : !isMember(state, id) && configurationWith(state, id) === undefined
+}
 
 const standingOf = ({ election: { settings }, members }: State): Choice.Situation["stands"] => {
   const { ensemble, self } = settings
@@ -57,7 +76,7 @@ export const situationOf = (view: View): Choice.Situation => {
     statuses: statusesOf(state),
     isAbsent: (id) =>
       isBroken(state, id) || peerOf(state.peers, id).connection === "gone" || hasAnnounced(state, id) === false,
-    mayFollow: (id) => !omits(state, id) && view.mayFollow(id),
+    mayFollow: (id) => !omits(view, id) && view.mayFollow(id),
     mayFill: (servers) => view.mayFill(servers),
   }
 }

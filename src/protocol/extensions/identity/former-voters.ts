@@ -64,12 +64,12 @@ export const formerBeside = (state: State, identity: Identity, list: List): Vote
 }
 
 /**
- * The voters in the lines of a voter that differ from those of this server's leader. That voter can
+ * The voters in the lines of a server, if they differ from those of this server's leader. That server can
  * lead with them while this server is away. (Spec: HeardLists in module Shortage.)
  */
 export const heardVoters = (state: State, identity: Identity): Voters | undefined => {
-  if (state.members !== undefined) return undefined
-  for (const id of identity.voters) {
+  if (state.members !== undefined || identity.voters.length === 0) return undefined
+  for (const id of [state.election.settings.self, ...Object.keys(identity.configurations).map(Number)]) {
     const list = listedBy(state, id)
     if (list.voters.includes(id) && !areSameLists(list, identity) && !isForeign(state, identity.origins[id]?.id))
       return list.voters

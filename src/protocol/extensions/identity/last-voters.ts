@@ -81,24 +81,6 @@ export const canEndLastEpoch = (view: View): boolean =>
     }),
   )
 
-/** True if the last leader of this server had no use for its acknowledgements. (Spec: WasUncounted.) */
-export const wasUncounted = (state: State): boolean =>
-  state.identity?.voters.includes(state.zab.settings.self) === false &&
-  state.identity.joint === undefined &&
-  lastListsOf(state).length > 0
-
-/**
- * True if this server reports its epoch without its transactions. It cannot lead, because a last voter
- * that it needs has no line for it, so its uncommitted proposals would prevent every election. The
- * last voters have all commits of that epoch, and a leader of that epoch needs these voters.
- */
-export const yieldsTxns = (view: View): boolean => {
-  if (!wasUncounted(view.state) || view.files() !== "intact") return false
-  const isFree = (id: ServerId): boolean => isPresent(view, id) && view.epochOf(id) === 0
-  const canFollow = (id: ServerId): boolean => isFree(id) && view.reportOf(id)?.omitsReceiver !== true
-  return lastListsOf(view.state).every((list) => meetsEveryQuorum(list, isFree) && !meetsEveryQuorum(list, canFollow))
-}
-
 /** The test of Zab: true if the leader and its learners with this progress meet these quorums. Fillers do not count. */
 export const areMet = (
   { settings: { ensemble, self, past }, learners }: Zab,

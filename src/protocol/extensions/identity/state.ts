@@ -39,11 +39,9 @@ declare module "../../zookeeper/zab/state.ts" {
   interface Settings {
     /**
      * The lists whose quorums a leader must meet until its epoch is established, and an epoch that may
-     * have been used. Its history shows neither. `yieldsTxns` is for a learner; see last-voters.ts.
+     * have been used. Its history shows neither.
      */
-    readonly past?:
-      | { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number; readonly yieldsTxns?: true }
-      | undefined
+    readonly past?: { readonly lastLists: readonly Ensemble[]; readonly usedEpoch: number } | undefined
   }
 }
 
@@ -128,7 +126,7 @@ export type Output =
   | { readonly _tag: "StartAnew"; readonly why: string }
 
 export type State = PeerView & Own
-export type View = ViewOf<Own, "files" | "history" | "hasCertainLoss" | "reportOf" | "epochOf">
+export type View = ViewOf<Own, "files" | "history" | "hasCertainLoss" | "reportOf">
 
 export type Step = View &
   SafetyStep<Own, Output> & {

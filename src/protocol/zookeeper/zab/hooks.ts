@@ -36,8 +36,6 @@ export type ZabHooks = {
   readonly decision: (usual: Decision, leader: State, learner: LearnerState, peer: Zxid) => Decision
   /** True if a learner answers a LEADERINFO of this version with no history, to get a snapshot. */
   readonly wantsSnapshot: (protocolVersion: number) => boolean
-  /** True if a learner promises with its epoch, but with no transaction, and gets a snapshot. */
-  readonly yieldsTxns: (learner: State) => boolean
 }
 
 /** Hooks that change nothing. */
@@ -51,5 +49,4 @@ export const noZabHooks: ZabHooks = {
   maySynchronize: () => true,
   decision: (usual) => usual,
   wantsSnapshot: () => false,
-  yieldsTxns: () => false,
 }

@@ -103,8 +103,8 @@ export const createLearner = (rules: Rules, hooks: ZabHooks) => {
     return { state: following, outputs: [toLeader(following, info)], action: "Follow" }
   }
 
-  const ackEpoch = (state: State, epoch: number): Output =>
-    toLeader(state, { _tag: "ACKEPOCH", epoch, lastZxid: wantsSnapshot(state) ? Zxid.zero : state.processed })
+  const ackEpoch = (state: State, epoch: number, lastZxid = state.processed): Output =>
+    toLeader(state, { _tag: "ACKEPOCH", epoch, lastZxid })
 
   /**
    * Promises the leader's epoch. (Spec: Join in module Recovery, Promise in module
@@ -117,8 +117,7 @@ export const createLearner = (rules: Rules, hooks: ZabHooks) => {
     if (state.phase !== "DISCOVERY" || state.epoch !== 0) return violation(state, "second LEADERINFO")
     if (!rules.mayFollowIn(epoch, state.acceptedEpoch))
       return violation(state, `LEADERINFO of epoch ${epoch}, but epoch ${state.acceptedEpoch} is already promised`)
-    const reportsNoTxn = hooks.wantsSnapshot(protocolVersion) || hooks.yieldsTxns(state)
-    const promising = reportsNoTxn ? { ...state, epoch, barred: epoch } : { ...state, epoch }
+    const promising = hooks.wantsSnapshot(protocolVersion) ? { ...state, epoch, barred: epoch } : { ...state, epoch }
     if (epoch > state.acceptedEpoch)
       return {
         state: promising,
@@ -127,7 +126,7 @@ export const createLearner = (rules: Rules, hooks: ZabHooks) => {
       }
     return {
       state: promising,
-      outputs: [ackEpoch(promising, -1)],
+      outputs: [ackEpoch(state, -1, wantsSnapshot(promising) ? Zxid.zero : state.processed)],
       action: "HearLeaderInfo",
     }
   }
@@ -298,10 +297,9 @@ export const createLearner = (rules: Rules, hooks: ZabHooks) => {
 
   /** Handles the completed write of acceptedEpoch. (Spec: LearnerPromised.) */
   const promised = (state: State): StepResult => {
-    const epoch = wantsSnapshot(state) && !hooks.yieldsTxns(state) ? -1 : state.currentEpoch
     return {
       state,
-      outputs: [ackEpoch(state, epoch)],
+      outputs: [wantsSnapshot(state) ? ackEpoch(state, -1, Zxid.zero) : ackEpoch(state, state.currentEpoch)],
       action: "WriteAcceptedEpoch",
     }
   }

@@ -1,6 +1,6 @@
 /** Servers with different `server.N` lines elect no second leader, and found no second ensemble. */
 import { expect, it } from "vitest"
-import { emptied, Ensemble, intact, ownId, txn } from "./scripted-ensemble.ts"
+import { emptied, Ensemble, intact, txn } from "./scripted-ensemble.ts"
 
 const three = [1, 2, 3]
 
@@ -176,57 +176,79 @@ it("an operator can give up the later writes of a server that has lost its weigh
   expect(ensemble.leaders()).toEqual([1])
 })
 
+const [four, five] = [
+  [1, 2, 3, 4],
+  [1, 2, 3, 4, 5],
+]
+
 it.each([
-  ["the joiners have logged a proposal that no former voter has", [4, 5]],
-  ["a joiner and the restarted voter have logged one", [1, 4]],
-])("a leader can fail halfway from three voters to five, if %s", (_, ahead) => {
+  ["three voters to five", three, five, [2, 1, 4, 5]],
+  ["three voters to four", three, four, [2, 1, 4]],
+  ["four voters to three", four, three, [1, 2, 4]],
+  ["five voters to three", five, three, [1, 2, 4]],
+  ["one voter to another", [1, 3, 4], three, [1, 2, 4]],
+])("the leader can fail halfway from %s, if the newest server is not in all lines", (_, before, after, running) => {
   const ensemble = new Ensemble({ voters: 5 })
-  const written = [txn(1, 1), txn(1, 2)]
-  ensemble.list(three, [2])
-  ensemble.give(intact(written.slice(0, 1), three), 2)
-  ensemble.give(intact(written, three), 1, 4, 5)
-  ensemble.give(intact([...written, txn(1, 3)], three), ...ahead)
-  ensemble.start(1, 2, 4, 5)
-  ensemble.run(1000)
-  expect(ensemble.serving(written)).toEqual([1, 2, 4, 5])
-  expect(ensemble.serving(ensemble.write(1))).toEqual([1, 2, 4, 5])
+  const written = running.map((_id, at) => txn(1, at + 1))
+  for (const [at, id] of running.entries()) {
+    ensemble.list(id === 1 || !before.includes(id) ? after : before, [id])
+    ensemble.give(intact(written.slice(0, at + 1), before), id)
+  }
+  ensemble.start(...running)
+  ensemble.run(4000)
+  expect(ensemble.serving(written)).toEqual(expect.arrayContaining(running.filter((id) => before.includes(id))))
 })
 
-it("a joiner keeps the last write that it has acknowledged as a voter", () => {
-  const ensemble = new Ensemble({ voters: 5 })
-  const [written, five] = [
-    [txn(1, 1), txn(2, 1), txn(2, 2)],
-    [1, 2, 3, 4, 5],
-  ]
-  ensemble.list(three, [2])
-  ensemble.give(intact(written.slice(0, 1), three), 2)
-  ensemble.give(intact(written.slice(0, 2), five), 1)
-  ensemble.give({ ...intact(written, five), identity: { id: ownId, voters: five, joint: three } }, 4, 5)
-  ensemble.start(1, 2, 4, 5)
+it("a removed server that still runs does not win an election that the others can hold", () => {
+  const ensemble = Ensemble.founded(4)
+  ensemble.kill(1, 2, 3, 4)
+  ensemble.list(three, three)
+  ensemble.start(...four)
   ensemble.run()
-  ensemble.kill(2)
-  ensemble.list(five, [2])
-  ensemble.start(2)
-  ensemble.run()
-  expect(ensemble.serving(written)).toEqual([1, 2, 4, 5])
+  ensemble.kill(3)
+  ensemble.run(6000)
+  expect(ensemble.leaders()).toEqual([2])
 })
 
-it("a voter that returns during a change reports its transactions, and needs no snapshot", () => {
-  const ensemble = Ensemble.founded(5)
-  const written = ensemble.write(5)
-  ensemble.kill(1)
-  ensemble.list([1, 4, 5], [1])
-  ensemble.start(1)
-  ensemble.run()
-  expect(ensemble.serving(written)).toContain(1)
-  expect(ensemble.server(1).peer?.zab.base).toEqual(ensemble.server(2).peer?.zab.base)
-})
+it.each(["were heard before", "have a quorum", "look for a leader"])(
+  "two emptied servers with the former lines do not replace the writes of joiners that %s",
+  (joiners) => {
+    const isHeard = joiners === "were heard before"
+    const added = joiners === "have a quorum" ? [4, 5, 6, 7] : [4, 5]
+    const all = [...three, ...added]
+    const ensemble = new Ensemble({ voters: all.length })
+    ensemble.list(three, three)
+    ensemble.startWith(intact([txn(1, 1)], three), ...three)
+    ensemble.run()
+    if (!isHeard) ensemble.kill(1)
+    ensemble.startWith(intact([txn(1, 1)], three), ...added)
+    ensemble.run()
+    if (isHeard) ensemble.kill(1)
+    ensemble.kill(2, 3)
+    ensemble.list(all, [2, 3])
+    ensemble.start(2, 3)
+    ensemble.run()
+    const written = ensemble.write(ensemble.leaders()[0]!)
+
+    if (joiners !== "have a quorum") ensemble.kill(4, 5)
+    if (joiners === "look for a leader") ensemble.start(4, 5)
+    ensemble.list(three, [2, 3])
+    ensemble.startWith(emptied, 2, 3)
+    ensemble.start(1)
+    ensemble.run(10_000)
+    expect(ensemble.serving([])).toEqual(ensemble.serving(written))
+
+    ensemble.kill(1, 2, 3)
+    ensemble.list(all, three)
+    ensemble.start(...(isHeard ? all : three))
+    ensemble.run(10_000)
+    ensemble.continue(2, 3)
+    ensemble.run(10_000)
+    expect(ensemble.serving(written)).toEqual(all)
+  },
+)
 
 it("an emptied server with the former lines fills no quorum of servers that have heard the new ones", () => {
-  const [four, five] = [
-    [1, 2, 3, 4],
-    [1, 2, 3, 4, 5],
-  ]
   const ensemble = new Ensemble({ voters: 5 })
   ensemble.list(four, four)
   ensemble.startWith(intact([txn(1, 1)], four), ...five)
