@@ -2,7 +2,6 @@
  * The *services* are everything that a server needs from outside. A part that is an Effect requires them in its type. A plain function gets
  * their values as an argument. Neither has a default, so a program that forgets a service does not compile.
  */
-import { setDefaultResultOrder } from "node:dns"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -37,11 +36,7 @@ export const layerOf = ({ files, network, clock, randomness, machine, sizes }: S
   )
 
 /** The services of a real process. The simulation has its own (properties/worlds/server/system/layer.ts). */
-export const nodeLayer: Layer.Layer<Services> = Layer.merge(
-  layerOf(nodeSystem),
-  // A port opens only the first address of a name, and Java prefers IPv4.
-  Layer.effectDiscard(Effect.sync(() => setDefaultResultOrder("ipv4first"))),
-)
+export const nodeLayer: Layer.Layer<Services> = layerOf(nodeSystem)
 
 /** Reads the sizes, and lowers them to the machine's memory budget. */
 export const readSizes: Effect.Effect<System["sizes"], never, Machine | Sizes> = Effect.gen(function* () {

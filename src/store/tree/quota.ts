@@ -187,7 +187,8 @@ export const quotaTotals = (tree: Tree, mayRead: (path: string) => boolean): Rea
   const totals = new Map<string, QuotaTotals>()
   for (const [path, usage] of tree.quotas) {
     advance(tree.progress)
-    const nodes = [limitsName, statsName].map((name) => `${top}${path}${name}`)
+    const folders = path.split("/").map((_, at, names) => `${top}${names.slice(0, at + 1).join("/")}`)
+    const nodes = [...folders, ...[limitsName, statsName].map((name) => `${top}${path}${name}`)]
     if (nodes.some((node) => findText(tree, node) !== Row.none && !mayRead(node))) continue
     const limitNamed = limitsOf(tree, path)
     const limit = (hard: string, soft: string): number => (limitNamed(hard) === -1 ? limitNamed(soft) : limitNamed(hard))

@@ -279,7 +279,7 @@ it("metrics show neither the traffic of a closed node nor a closed quota, also w
       _tag: "create",
       path,
       data: Buffer.from("count=77,bytes=-1"),
-      acl: path === "/open" ? openAcl : acl,
+      acl: /open|_/.test(path) ? openAcl : acl,
       ephemeral: false,
       parentCVersion: -1,
     } as const
