@@ -1,5 +1,5 @@
 /** The network of a server, with the name service and Kerberos, and that of Node.js. */
-import { lookup } from "node:dns"
+import { lookup, setDefaultResultOrder } from "node:dns"
 import { lookup as lookupLater, lookupService } from "node:dns/promises"
 import { connect, createServer, type LookupFunction, type Server, type ServerOpts, Socket, type TcpNetConnectOpts } from "node:net"
 import {
@@ -28,6 +28,8 @@ export type Network = NameService & {
   readonly connectTls: (options: ConnectionOptions) => TLSSocket
   readonly createTlsServer: (options: TlsOptions) => TlsServer
   readonly lookup: LookupFunction
+  /** Selects the kind of address that comes first for a name, in this whole process. A port opens only that address. */
+  readonly prefer?: (order: "ipv4first" | "ipv6first" | "verbatim") => void
   /** Asks an authority about revoked certificates. */
   readonly fetch: (address: string, request: RequestInit) => Promise<Response>
   /** Opens the library that talks to the KDC. `config` is the path of krb5.conf. */
@@ -43,6 +45,7 @@ export const nodeNetwork: Network = {
   lookup: (host, options, found) => lookup(host, options, found),
   nameOf: async (address) => (await lookupService(address, 0)).hostname,
   addressesOf: async (host) => (await lookupLater(host, { all: true })).map(({ address }) => address),
+  prefer: setDefaultResultOrder,
   fetch: (address, request) => fetch(address, request),
   openGss: gssInProcess,
 }

@@ -192,6 +192,8 @@ export const loadServerConfig = Effect.fnUntraced(function* (
   const system = yield* readSystem
   const { text, byBytes } = yield* readConfiguration(file, system)
   const { given: properties, all: systemProperties, others: otherProperties, overridden: overriddenProperties } = propertiesOf(environment)
+  const prefersIpv6 = systemProperties.get("java.net.preferIPv6Addresses")?.toLowerCase()
+  system.network.prefer?.(prefersIpv6 === "true" ? "ipv6first" : prefersIpv6 === "system" ? "verbatim" : "ipv4first")
   const unreadFlags = flagFileProblems(environment)
   if (unreadFlags.length > 0) return yield* refusedFor(unreadFlags)
   const parsed = parseZooCfg(file, text, {
@@ -227,6 +229,7 @@ export const loadServerConfig = Effect.fnUntraced(function* (
     if (clients !== null && isOwn && !clients.isWarning) return yield* refusedFor([clients])
     const service = withClientAddress(settings, isOwn || settings.service.clientPort.plain === null ? only : undefined)
     if (service.clientPort.plain === null && service.clientPort.secure === null) return yield* refusedFor([missingClientPort(file)])
+    if (settings.keepsTlsOnly && only?.client) warnings.push(closedPortWarning(file, only.client))
     const unread = "wrong" in myid ? (myid.isAbsent ? "there is no myid" : `myid ${myid.wrong}`) : undefined
     const reason = unread ?? `myid does not contain the id ${only?.id}`
     const aboutClients =

@@ -162,6 +162,19 @@ describe("the configuration of an ensemble", () => {
   )
 })
 
+it.live.each([
+  ["", "ipv4first"],
+  ["-Djava.net.preferIPv6Addresses=true", "ipv6first"],
+] as const)("with JVMFLAGS=%s, names resolve in the order %s", ([JVMFLAGS, expected]) =>
+  Effect.gen(function* () {
+    const orders: string[] = []
+    write({ "zoo.cfg": configuration("clientPort=2181"), "data/myid": "1" })
+    const network = { ...nodeNetwork, prefer: (order: string) => void orders.push(order) }
+    yield* loadServerConfig(join(folder, "zoo.cfg"), { JVMFLAGS }).pipe(Effect.provideService(Network, network), Effect.provide(nodeLayer))
+    expect(orders).toEqual([expected])
+  }),
+)
+
 describe("the configuration of a standalone server", () => {
   it.live("names no other server, and needs no myid", () =>
     Effect.gen(function* () {
