@@ -22,6 +22,6 @@ const serverWith = (voters: readonly number[], former?: readonly number[]) => {
 
 it("warns of a former voter that has been absent for longer than a restart, and repeats that rarely", () => {
   const after = serverWith([1, 2, 3], [1, 2])
-  const line = expect.stringMatching(/server 2 did not restart .* voters-before-1-2 stays/)
+  const line = expect.stringMatching(/the lines of server 2 may differ .* voters-before-1-2 stays/)
   expect([0, 29_000, 1000, 60_000, 600_000].map(after)).toEqual([[], [], [line], [], [line]])
 })
