@@ -163,6 +163,8 @@ export type ElectionPort = {
   readonly connected: () => readonly ServerId[]
   /** The result of the last attempt to connect to a server, with its host and address; undefined if it has sent a message since. */
   readonly obstacle: (id: ServerId) => string | undefined
+  /** The IP address of a connected server. */
+  readonly hostOf: (id: ServerId) => string | undefined
   /** Connects to a member that is not connected. The last notification is sent again on the new connection. */
   readonly call: (id: ServerId) => void
   /**
@@ -272,7 +274,7 @@ export const open = Effect.fnUntraced(function* ({
     }),
   )
   address = { host: own.host, port: yield* listener.listen }
-  const { send, sendHeartbeat, repeatHeartbeats, connected, obstacle, call, lookingAgain, established } = peers
+  const { send, sendHeartbeat, repeatHeartbeats, connected, obstacle, hostOf, call, lookingAgain, established } = peers
   return {
     address,
     send,
@@ -280,6 +282,7 @@ export const open = Effect.fnUntraced(function* ({
     repeatHeartbeats,
     connected,
     obstacle,
+    hostOf,
     call,
     lookingAgain,
     established,

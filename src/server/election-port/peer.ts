@@ -56,6 +56,7 @@ export type Peer = {
   /** The election address in the configuration; null for a server that is not a member. */
   readonly configured: Address | null
   readonly connected: () => boolean
+  readonly host: () => string | undefined
   /** True if the peer is connected, or this server tries to connect to it. */
   readonly isUsed: () => boolean
   /** Sends a notification, now or when the peer is connected. Connects to the peer if it is a member and not connected. */
@@ -229,6 +230,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     id,
     configured,
     connected: () => connection !== null,
+    host: () => connection?.host,
     isUsed,
     send: (notification) => {
       outbox.putNotification(notification)

@@ -25,6 +25,7 @@ export type Peers = {
   readonly connected: () => readonly ServerId[]
   /** See `ElectionPort.obstacle`. */
   readonly obstacle: (id: ServerId) => string | undefined
+  readonly hostOf: (id: ServerId) => string | undefined
   /** Connects to a member that is not connected. */
   readonly call: (id: ServerId) => void
   /** Replaces the members. Connections to members whose address stays the same stay open. */
@@ -80,10 +81,11 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
     return added
   }
 
-  /** Calls a peer with a smaller id back, at the address in its handshake, or else at its configured address. */
+  /** Calls a peer with a smaller id back, at the address in its handshake, or else at its configured address or at the host of its call. */
   const connectBack = (peer: Peer, connection: Connection, addresses: readonly Address[]): void => {
     const reachable = addresses.filter(({ host }) => !isWildcard(host))
-    const targets = reachable.length > 0 || peer.configured === null ? reachable : [peer.configured]
+    const ofCaller = addresses.map(({ port }) => ({ host: connection.host, port }))
+    const targets = reachable.length > 0 ? reachable : peer.configured === null ? ofCaller : [peer.configured]
     if (targets.length === 0) {
       reject(connection, "no-address", `server ${peer.id} is not a member, and its handshake has no address to call back`, peer.id)
       // Removes the peer only if it is not in use. Otherwise, a caller with a false id could remove the connected server that really has
@@ -123,6 +125,7 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
     },
     connected: () => [...peers.values()].filter((peer) => peer.connected()).map(({ id }) => id),
     obstacle: (id) => peers.get(id)?.obstacle(),
+    hostOf: (id) => peers.get(id)?.host(),
     call: (id) => peers.get(id)?.call(),
     configure,
     established: (standing) => {

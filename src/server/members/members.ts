@@ -104,10 +104,6 @@ export const withVersion = (configuration: VersionedConfiguration, version: bigi
 export const hasWildcard = (configuration: VersionedConfiguration): boolean =>
   membershipOf(configuration).servers.some(({ host }) => isWildcard(host))
 
-/** The line of a server in a text, if other servers can call it there. */
-export const callableLine = (text: string, id: number): ServerLine | undefined =>
-  membershipIn(text)?.servers.find((line) => line.id === id && !isWildcard(line.host))
-
 /** True if two valid texts give no server different addresses. A wildcard, which a server can have in its own line, stands for any host. */
 export const haveSameAddresses = (text: string, otherText: string): boolean => {
   const [one, other] = [membershipIn(text), membershipIn(otherText)]

@@ -11,7 +11,7 @@ import type { Notification } from "../../protocol/zookeeper/election/notificatio
 import { isInitial, type Members as Known } from "../../protocol/zookeeper/reconfiguration/membership.ts"
 import { type Address, isWildcard } from "../../wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
-import { callableLine, knownLines, lastMembers, membershipIn } from "./members.ts"
+import { knownLines, lastMembers, membershipIn } from "./members.ts"
 
 const sharesPort = (one: ServerLine, other: ServerLine): boolean =>
   one.host === other.host && [one.quorumPort, one.electionPort].some((port) => port === other.quorumPort || port === other.electionPort)
@@ -35,14 +35,18 @@ const lineIn = ({ members }: State, notification: Notification | undefined, id: 
   return told.servers.find((line) => line.id === id && !isWildcard(line.host))
 }
 
-/** The line of a server that the own lines omit. Its own line comes first, but can have a wildcard. */
-const omittedLine = ({ peers }: State, id: ServerId): ServerLine | undefined =>
-  [peerOf(peers, id), ...Object.values(peers)].flatMap(({ last }) => (last && callableLine(last.configuration, id)) ?? [])[0]
+/** The line of a server that the own lines omit. Its own line comes first, but can have a wildcard, which then stands for `host`. */
+const omittedLine = ({ peers }: State, id: ServerId, host: string | undefined): ServerLine | undefined => {
+  const texts = [peerOf(peers, id), ...Object.values(peers)].flatMap(({ last }) => last?.configuration ?? [])
+  const lines = texts.flatMap((text) => membershipIn(text)?.servers.filter((line) => line.id === id) ?? [])
+  const [first] = lines
+  return lines.find((line) => !isWildcard(line.host)) ?? (first && { ...first, host: host ?? first.host })
+}
 
-/** The quorum address that a server has given itself in its last notification. */
-export const announcedAddress = (state: State, id: ServerId): Address | undefined => {
+/** The quorum address that a server has given itself in its last notification. `host` is the other end of its election connection. */
+export const announcedAddress = (state: State, id: ServerId, host?: string): Address | undefined => {
   const isOmitted = state.members === undefined && !isMember(state, id)
-  const line = isOmitted ? omittedLine(state, id) : lineIn(state, peerOf(state.peers, id).last, id)
+  const line = isOmitted ? omittedLine(state, id, host) : lineIn(state, peerOf(state.peers, id).last, id)
   return line && { host: line.host, port: line.quorumPort }
 }
 

@@ -26,7 +26,6 @@ import type { Address, ServerLine } from "../config/server-line.ts"
 import { isTlsOnly } from "../config/zoo-cfg.ts"
 import type { Log } from "../log/log.ts"
 import {
-  callableLine,
   committedMembers,
   configurationOf,
   idsText,
@@ -204,7 +203,6 @@ export const reconfigurationOf = ({
       inText: (text) => read(membershipIn(text)),
       withVersion,
       haveSameAddresses,
-      hasAddress: (text, id) => callableLine(text, id) !== undefined,
       isForAll: (configuration) => !hasWildcard(configuration),
     },
     unreadableIn: (packet) => {

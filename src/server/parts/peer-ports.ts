@@ -8,6 +8,7 @@ import { hasAnnounced } from "../../protocol/extensions/heartbeats/links.ts"
 import { isForeign, originOf } from "../../protocol/extensions/identity/origins.ts"
 import { viewOf } from "../../protocol/server/facts.ts"
 import type { ExtendedService } from "../../service/extensions/extended-service.ts"
+import type { Address } from "../../wire/address.ts"
 import { type StopCheck, stopCheckOf } from "../extensions/ok-to-stop/ok-to-stop.ts"
 import type { ServerStats } from "../administration/server-stats.ts"
 import { watchDigests } from "../administration/wrong-digest.ts"
@@ -103,7 +104,7 @@ export const openPeerPorts = Effect.fnUntraced(function* ({
   const zabHost = yield* openZabHost({
     self: own.id,
     members: reconfiguration.servers(),
-    announcedAddress: (leader) => announcedAddress(state(), leader),
+    announcedAddress: (leader): Address | undefined => announcedAddress(state(), leader, electionPort.hostOf(leader)),
     tickTimeMs: settings.tickTimeMs,
     database,
     state,

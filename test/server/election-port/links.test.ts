@@ -212,6 +212,16 @@ describe("the connection to a smaller id", () => {
     expect(port.counters).toMatchObject({ connectedBack: 1, connected: 1, replaced: 0 })
   })
 
+  it("is opened to the host of a non-member whose handshake has a wildcard", async () => {
+    const two = await openRawServer()
+    const port = await openPort({ self: 5, members: [member(5)] })
+    const caller = await rawCaller(port.address.port)
+    caller.write(encodeHandshake({ layout: "V1", sid: 2, addresses: [{ host: "0.0.0.0", port: two.port }] }))
+    await two.accepted()
+    await port.untilEvent("Connected")
+    expect([port.connected(), port.hostOf(2)]).toEqual([[2], "127.0.0.1"])
+  })
+
   it("stays if the server is not a member, and another caller has the same id but no address", async () => {
     const two = await openRawServer()
     const port = await openPort({ self: 5, members: [member(5)] })

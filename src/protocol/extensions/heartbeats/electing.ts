@@ -37,14 +37,11 @@ export const usesVotes = (state: State): boolean =>
  */
 const isLastResort = (view: View, id: ServerId): boolean => {
   const { state } = view
-  const { zab, peers, reader } = state
+  const { zab } = state
   if (zab.role !== "LOOKING") return zab.role === "FOLLOWING" && zab.leader === id
   if (beatsInState(state) <= omittedBeats || view.files() !== "intact") return false
   const ensembleId = ensembleIdOf(state, id) ?? noId
-  if (ensembleId === noId || ensembleId !== view.ensembleId()) return false
-  return Object.values(peers).some(
-    ({ last }) => last !== undefined && reader?.hasAddress?.(last.configuration, id) !== false,
-  )
+  return ensembleId !== noId && ensembleId === view.ensembleId() && configurationWith(state, id) !== undefined
 }
 
 /** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one, so its address suffices. */

@@ -1,6 +1,7 @@
 /** Servers with different `server.N` lines elect no second leader, and found no second ensemble. */
 import { expect, it } from "vitest"
-import { emptied, Ensemble, intact, txn } from "./scripted-ensemble.ts"
+import { foreignId } from "../../../../properties/worlds/machine/replacements.ts"
+import { damaged, emptied, Ensemble, intact, ownId, txn } from "./scripted-ensemble.ts"
 
 const three = [1, 2, 3]
 
@@ -275,4 +276,29 @@ it("an emptied server with the former lines fills no quorum of servers that have
   ensemble.start(4, 5)
   ensemble.run()
   expect(ensemble.serving(written)).toEqual(expect.arrayContaining([1, 2, 4, 5]))
+})
+
+it("a removed server that still runs, and has no later write, does not keep emptied servers waiting", () => {
+  const ensemble = Ensemble.founded(4)
+  ensemble.kill(...four)
+  ensemble.list(three, three)
+  ensemble.start(...four)
+  ensemble.run()
+  const written = ensemble.write(3)
+  ensemble.startWith(emptied, 2, 3)
+  ensemble.run(6000)
+  expect(ensemble.serving(written)).toEqual(expect.arrayContaining(three))
+})
+
+it.each([
+  ["has damaged files", { ...damaged, identity: { id: ownId, voters: four } }],
+  ["has the files of another ensemble", intact([txn(1, 1)], four, 1, foreignId)],
+])("emptied servers wait for a former voter that %s, since its own volume can have later writes", (_, volume) => {
+  const ensemble = new Ensemble({ voters: 4 })
+  ensemble.list(three, three)
+  ensemble.startWith(intact([txn(1, 1), txn(1, 2)], four), 1)
+  ensemble.startWith(volume, 4)
+  ensemble.startWith(emptied, 2, 3)
+  ensemble.run(6000)
+  expect(ensemble.awaitingOperator()).toEqual(expect.arrayContaining([2, 3]))
 })
