@@ -63,7 +63,13 @@ describe("Docker", { timeout: 2 * timeout, ...needsEmulation("mvn") }, () => {
 
   it("runs compose.yaml, which loses no write when the leader is killed", async () => {
     await standIns.server.install(machine)
+    // The example publishes its ports only on 127.0.0.1, but QEMU forwards connections to the guest's network card.
+    const relay = `(one) => stream.pipeline(one, net.connect(port, "127.0.0.1"), one, () => {})`
+    await machine.run(
+      `systemd-run --unit relay node -e 'for (const port of [2181, 2182, 2183]) net.createServer(${relay}).listen(port, "10.0.2.15")'`,
+    )
     onTestFinished(async () => {
+      await machine.run("systemctl stop relay")
       // Vitest shows this only after a failure.
       console.log(await machine.run(`cd /clone; ${compose} down --timeout 0; cat /run/compose.log`))
     })
