@@ -293,3 +293,24 @@ it("a receipt is closed after the client has protected its recipe", async () => 
   expect(children).toHaveLength(1)
   await expect(world.until(stranger.getData(`/_receipts/${children[0]}`))).rejects.toThrow(zk.NoAuth)
 })
+
+it("a client does not trust its open receipt after another one has protected the recipe", async () => {
+  const { world, owner, clientOf } = await appWith(zk.openAcl)
+  const [client, stranger] = [await clientOf("app"), await clientOf()]
+  let isLosing = false
+  const multi: zk.Client["multi"] = async (parts, options) => {
+    const results = await client.multi(parts, options)
+    const receipt = parts.at(-1)!.path
+    if (!isLosing || !receipt.startsWith("/_receipts/")) return results
+    isLosing = false
+    await stranger.setData(receipt, "0")
+    throw new zk.ConnectionLoss({ operation: "multi", path: receipt, sent: true, mayBeDone: true })
+  }
+  const counter = zk.counter({ ...client, multi }, "/app")
+  await world.until(counter.add(1))
+  await world.until(owner.setACL("/app", [user("app")]))
+  isLosing = true
+  await expect(world.until(counter.add(100))).rejects.toMatchObject({ mayBeDone: true })
+  await world.until(counter.add(1))
+  expect(await world.until(counter.value())).toBe(102n)
+})

@@ -135,12 +135,22 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
   return createIn(childOf(path, folderName))
 }
 
+/** True if the receipt is open, but another client has protected its recipe since the first use. */
+type IsForgeable = () => Promise<boolean>
+
 /** True if the last transaction of a receipt was executed, false if not; undefined if that cannot be determined. */
-const wasExecuted = async (client: TransactionClient, path: string, number: number, options: Options): Promise<boolean | undefined> => {
-  const read = async (): Promise<boolean> => {
+const wasExecuted = async (
+  client: TransactionClient,
+  path: string,
+  number: number,
+  options: Options,
+  isForgeable: IsForgeable,
+): Promise<boolean | undefined> => {
+  const read = async (): Promise<boolean | undefined> => {
     // This server may not have the transaction yet.
     await untilWritten(client, path, options)
-    return Number((await client.getData(path, options)).data.toString()) === number
+    const [{ data }, isDoubtful] = await Promise.all([client.getData(path, options), isForgeable()])
+    return isDoubtful ? undefined : Number(data.toString()) === number
   }
   // After a long outage the session and its receipt may still exist. Only a client that renews its session waits for the next
   // connection. For other clients, the result stays unknown.
@@ -189,6 +199,7 @@ const attempt = async (
   own: string,
   partsOf: () => readonly TransactionPart[],
   { signal, undo, outdated }: TransactionOptions,
+  isForgeable: IsForgeable,
 ): Promise<boolean> => {
   const number = receipt.number + 1
   // The signal comes first, because reading the signals of the calls can abort one of them: see `checkedSignal`.
@@ -201,7 +212,7 @@ const attempt = async (
       receipt.path = undefined
       return false
     }
-    const isDone = isReplyLost(error) ? await wasExecuted(client, own, number, { signal }) : undefined
+    const isDone = isReplyLost(error) ? await wasExecuted(client, own, number, { signal }, isForgeable) : undefined
     if (isDone === undefined) throw error
     return isDone
   }
@@ -258,6 +269,11 @@ export const transactOnce = async (
       throw isClientError(error) ? withDetails(error, { path }) : error
     }
   }
+  const isForgeable: IsForgeable = async () => {
+    if (receipt.users !== undefined || (await privacyOf(client, path)) === undefined) return false
+    privacies.delete(path)
+    return true
+  }
   try {
     // The folder of the receipts is shared, so it can be more open than the recipe.
     const privacy = privacies.has(path) ? privacies.get(path) : await unlessAborted(signal, privacyOf(client, path))
@@ -270,7 +286,7 @@ export const transactOnce = async (
     }
     while (true) {
       signal?.throwIfAborted()
-      if (await attempt(client, receipt, receipt.path ?? (await create(privacy)), partsOf, options)) return
+      if (await attempt(client, receipt, receipt.path ?? (await create(privacy)), partsOf, options, isForgeable)) return
     }
   } catch (error) {
     if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
