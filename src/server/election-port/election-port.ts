@@ -124,7 +124,7 @@ export type ElectionPortOptions = {
   readonly self: ServerId
   /** All servers of the configuration, including this one. */
   readonly members: readonly Elector[]
-  /** The address at which other servers call a member. Calls try it before the one in `members`. */
+  /** The address at which other servers call a server. Calls try it before the one in `members`. */
   readonly reportedAddress?: (id: ServerId) => Address | undefined
   /**
    * Called for each notification. It must not throw, and must limit the memory for what it stores. (Apache keeps 100 messages and drops the
@@ -145,8 +145,8 @@ export type ElectionPort = {
   /** The address on which the port listens. */
   readonly address: Address
   /**
-   * Sends a notification to another server. Connects to that server if it is a member and not connected. A newer notification replaces one
-   * that still waits to be sent. Notifications to servers that are not members are dropped unless these servers are connected.
+   * Sends a notification to another server. Connects to that server if it is not connected. A newer notification replaces one
+   * that still waits to be sent. Notifications to servers that are not members are dropped unless these are connected or being called.
    */
   readonly send: (to: ServerId, notification: Notification) => void
   /**
@@ -165,7 +165,7 @@ export type ElectionPort = {
   readonly obstacle: (id: ServerId) => string | undefined
   /** The IP address of a connected server. */
   readonly hostOf: (id: ServerId) => string | undefined
-  /** Connects to a member that is not connected. The last notification is sent again on the new connection. */
+  /** Connects to a member, or to a server with a reported address, unless it is connected. The last notification is sent again on the new connection. */
   readonly call: (id: ServerId) => void
   /**
    * Must be called when this server has led or followed in an established epoch, and looks for a leader again. The others had no reason to

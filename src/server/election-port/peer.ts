@@ -59,7 +59,7 @@ export type Peer = {
   readonly host: () => string | undefined
   /** True if the peer is connected, or this server tries to connect to it. */
   readonly isUsed: () => boolean
-  /** Sends a notification, now or when the peer is connected. Connects to the peer if it is a member and not connected. */
+  /** Sends a notification, now or when the peer is connected. Also does `call`. */
   readonly send: (notification: Notification) => void
   /** See `ElectionPort.sendHeartbeat`. */
   readonly sendHeartbeat: (heartbeat: Heartbeat) => void
@@ -70,7 +70,7 @@ export type Peer = {
    * a notification has arrived on the new one.
    */
   readonly establish: (connection: Connection, openedBy: "us" | "peer") => void
-  /** Connects to a member, unless it is connected or an attempt is in progress. */
+  /** Connects to the peer if it has a known address, unless it is connected or an attempt is in progress. */
   readonly call: () => void
   /** Connects to a peer that has asked for a call with the connection `request`, even if the peer seems to be connected. */
   readonly connectBack: (request: Connection, addresses: readonly Address[]) => void
@@ -104,6 +104,10 @@ const takeMessage = (bytes: Uint8Array, readsHeartbeats: boolean): Message => {
   return { _tag: "Notification", taken, notification: decoding.value, origin: originIn(value, decoding.value.version) }
 }
 
+const distinct = (addresses: readonly Address[]): readonly Address[] => [
+  ...new Map(addresses.map((address) => [formatAddress(address), address])).values(),
+]
+
 /** Creates a peer without a connection. */
 export const peerOf = (id: ServerId, configured: Address | null, dependencies: PeerDependencies): Peer => {
   const { settings, counters, origins, onNotification, onHeartbeat, onEvent, reject, unused } = dependencies
@@ -126,10 +130,10 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
     if (!isUsed()) unused(peer)
   }
 
-  const callMember = (): void => {
-    if (configured === null || connection !== null || calls.isCalling()) return
-    const reported = dependencies.reportedAddress?.(id) ?? configured
-    calls.start(formatAddress(reported) === formatAddress(configured) ? [configured] : [reported, configured])
+  const call = (): void => {
+    if (connection !== null || calls.isCalling()) return
+    const known = distinct([dependencies.reportedAddress?.(id), configured].flatMap((address) => address ?? []))
+    return known.length === 0 ? checkUnused() : calls.start(known)
   }
 
   /** Closes a second connection that comes from another ensemble. The last notification tells the caller why, so that it does not insist. */
@@ -183,7 +187,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
         if (next !== null) return use(next.connection, next.openedBy)
         disconnect()
         // Without a new connection, the queued notification would wait for the next call of `send`.
-        if (outbox.hasNotification()) callMember()
+        if (outbox.hasNotification()) call()
         checkUnused()
       },
       // With TLS, the last packet of a login may still be unwritten when this phase begins.
@@ -238,7 +242,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       outbox.flush()
       // While the system accepts no data, the notification waits, and cannot be answered either.
       if (connection !== null) unanswered.notificationSent()
-      callMember()
+      call()
     },
     sendHeartbeat: (next) => {
       if (connection === null) return
@@ -253,7 +257,7 @@ export const peerOf = (id: ServerId, configured: Address | null, dependencies: P
       if (outbox.repeatHeartbeat()) outbox.flush()
     },
     establish,
-    call: callMember,
+    call,
     connectBack: (next, addresses) => {
       candidates.keepRequest(next)
       calls.start(addresses)

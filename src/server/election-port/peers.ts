@@ -26,7 +26,7 @@ export type Peers = {
   /** See `ElectionPort.obstacle`. */
   readonly obstacle: (id: ServerId) => string | undefined
   readonly hostOf: (id: ServerId) => string | undefined
-  /** Connects to a member that is not connected. */
+  /** See `ElectionPort.call`. */
   readonly call: (id: ServerId) => void
   /** Replaces the members. Connections to members whose address stays the same stay open. */
   readonly configure: (members: ReadonlyMap<ServerId, Address>) => void
@@ -126,7 +126,7 @@ export const peersOf = (members: ReadonlyMap<ServerId, Address>, given: Omit<Pee
     connected: () => [...peers.values()].filter((peer) => peer.connected()).map(({ id }) => id),
     obstacle: (id) => peers.get(id)?.obstacle(),
     hostOf: (id) => peers.get(id)?.host(),
-    call: (id) => peers.get(id)?.call(),
+    call: (id) => (closed ? undefined : admit(id)?.call()),
     configure,
     established: (standing) => {
       for (const peer of peers.values()) peer.established(standing)

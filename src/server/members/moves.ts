@@ -50,12 +50,19 @@ export const announcedAddress = (state: State, id: ServerId, host?: string): Add
   return line && { host: line.host, port: line.quorumPort }
 }
 
-/** The election address of a leader, as one of its followers reports it to a server without a leader. */
+/** The line of an omitted server, unless a member has taken over its address. */
+const callableLine = (state: State, id: ServerId): ServerLine | undefined => {
+  const line = omittedLine(state, id, undefined)
+  const own = membershipIn(state.election.settings.configuration)?.servers ?? []
+  return line === undefined || isWildcard(line.host) || own.some((other) => sharesPort(line, other)) ? undefined : line
+}
+
+/** The election address that others report to a server without a leader: that of their leader, or of a server that its lines omit. */
 export const reportedAddress = (state: State, id: ServerId): Address | undefined => {
   if (state.zab.role !== "LOOKING") return undefined
   const follower = Object.values(state.peers).find(
     ({ connection, last }) => connection === "open" && last?.state === "FOLLOWING" && last.leader === id,
   )
-  const line = lineIn(state, follower?.last, id)
+  const line = isMember(state, id) ? lineIn(state, follower?.last, id) : callableLine(state, id)
   return line && { host: line.host, port: line.electionPort }
 }

@@ -107,3 +107,16 @@ describe("seven election ports", () => {
     })
   })
 })
+
+it.each([
+  [1, 2],
+  [2, 1],
+])("server %i reaches server %i at a reported address, although neither has a line for the other", async (self, id) => {
+  const other = await openPort({ self: id, members: [member(id)] })
+  const caller = await openPort({ self, members: [member(self)], reportedAddress: () => other.address })
+  caller.call(id)
+  await caller.untilEvent("Connected")
+  caller.send(id, note(10))
+  await receives(other, self, 10)
+  expect([caller.connected(), other.connected()]).toEqual([[id], [self]])
+})

@@ -2,7 +2,7 @@
  * Applies the rules of choice.ts to the state of a server, and decides which election it uses. Beside
  * an *old voter*, which reports no choice, ZooKeeper's election runs instead.
  */
-import { isVoter, nobody, type ServerId } from "../../../base/ensemble.ts"
+import { isVoter, nobody, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import { mayLead } from "../../zookeeper/election/vote.ts"
 import { hasEnded } from "../../zookeeper/peer/roles.ts"
 import { isInitial } from "../../zookeeper/reconfiguration/membership.ts"
@@ -42,6 +42,24 @@ const isLastResort = (view: View, id: ServerId): boolean => {
   if (beatsInState(state) <= omittedBeats || view.files() !== "intact") return false
   const ensembleId = ensembleIdOf(state, id) ?? noId
   return ensembleId !== noId && ensembleId === view.ensembleId() && configurationWith(state, id) !== undefined
+}
+
+/**
+ * The voters in the lines of other servers that a server without a leader calls now. While one server replaces another by
+ * restarts, neither has a line for the other, but the one with the newest history needs both.
+ */
+export const omittedVotersToCall = (state: State): readonly ServerId[] => {
+  const { zab, members, peers, reader } = state
+  const beats = beatsInState(state)
+  if (zab.role !== "LOOKING" || beats === 0 || beats % omittedBeats !== 0) return []
+  if (members !== undefined && !isInitial(members.last)) return []
+  const listed = Object.values(peers).flatMap(({ connection, last }) => {
+    const told = connection === "open" && last !== undefined ? reader?.inText(last.configuration) : undefined
+    return told === undefined ? [] : votersOf(told.ensemble)
+  })
+  return [...new Set(listed)].filter(
+    (id) => id !== zab.settings.self && !isMember(state, id) && peerOf(peers, id).connection !== "open",
+  )
 }
 
 /** True if the configuration forbids this leader. With `reconfigEnabled`, the leader can have a newer one, so its address suffices. */

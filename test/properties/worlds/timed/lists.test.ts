@@ -200,6 +200,27 @@ it.each([
   expect(ensemble.serving(written)).toEqual(expect.arrayContaining(running.filter((id) => before.includes(id))))
 })
 
+it.each([
+  ["new", "new", true],
+  ["old", "former", true],
+  ["new", "new", false],
+])(
+  "the leader can fail while the %s server of a replacement is ahead, and the other voter has the %s lines",
+  (ahead, lines, byRestarts) => {
+    const ensemble = new Ensemble({ voters: 4, byRestarts })
+    const replaced = [1, 2, 4]
+    const written = [txn(1, 1), txn(1, 2)]
+    const ofLeader = ahead === "new" ? three : replaced
+    ensemble.list(three, lines === "new" ? [3] : [2, 3])
+    ensemble.list(replaced, lines === "new" ? [2, 4] : [4])
+    ensemble.give(intact(written.slice(0, 1), ofLeader), 2, 3, 4)
+    ensemble.give(intact(written, ofLeader), ahead === "new" ? 4 : 3)
+    ensemble.start(2, 3, 4)
+    ensemble.run(4000)
+    expect(ensemble.serving(written)).toEqual([2, 3, 4])
+  },
+)
+
 it("a removed server that still runs does not win an election that the others can hold", () => {
   const ensemble = Ensemble.founded(4)
   ensemble.kill(1, 2, 3, 4)
