@@ -27,6 +27,7 @@ import {
 } from "./commands.ts"
 import { observeCollections } from "./vm-metrics.ts"
 import { type HttpAnswer, type HttpPortError, type HttpRequest, type HttpSecurity, notFound, openHttpPort } from "./http-port.ts"
+import { unknownAddress } from "./local-requests.ts"
 import { prometheusText } from "./prometheus.ts"
 import { diskFailure, type ServerStatus } from "./server-status.ts"
 
@@ -106,6 +107,23 @@ const decoded = (part: string): string | undefined => {
 }
 
 /**
+ * The words of the commands that change the server. A page of another origin can send a GET request, but it can neither read the answer
+ * nor add the header Authorization, which backups need.
+ */
+const changingWords: ReadonlySet<string> = new Set(["crst", "srst", "stmk"])
+
+const callerFor = (word: string, request: HttpRequest): HttpRequest =>
+  request.isCrossOrigin === true && changingWords.has(word) ? { ...request, address: unknownAddress } : request
+
+/** The names of this machine, and those that the configuration gives to this server. */
+const ownNamesOf = ({ system, config }: ServerStatus): readonly string[] => {
+  const { administration, clientPort } = config.settings.service
+  const machine = system.machine.hostName()
+  const addresses = [config.own, config.own?.client, clientPort.plain, clientPort.secure, administration.http, administration.prometheus]
+  return [machine, machine.replace(/\..*/, ""), ...addresses.flatMap((address) => address?.host ?? [])]
+}
+
+/**
  * Creates the handler of requests. `commandUrl`, such as `/commands`, returns the list of commands, and `/commands/NAME` runs a command. If
  * one of ZooKeeper's commands fails, the status is still 200, and the JSON contains the error. A caller without the right gets 403.
  * Probes only look at the status, so `ruok` has 503 while the disk hangs.
@@ -128,7 +146,7 @@ const adminAnswers = (
     const backup = backups?.run(name, searchParams, request)
     if (backup !== undefined) return backup
     const word = wordOf(name)
-    const refusal = word === undefined ? undefined : wordRefusal(word, request)
+    const refusal = word === undefined ? undefined : wordRefusal(word, callerFor(word, request))
     if (refusal !== undefined && !hasPublicPart(name)) return { status: 403, body: refusalPieces(name, refusal), headers }
     const awaited = runAwaitedCommand(name, status)
     if (awaited !== undefined) return awaited.then((answer) => ({ ...answer, headers }))
@@ -180,6 +198,7 @@ const openAdminServer = Effect.fnUntraced(function* (
     address: { host, port },
     otherwise: "admin.enableServer=false",
     idleTimeoutMs,
+    ownNames: () => ownNamesOf(status),
     answer: adminAnswers(status, path, backups, callers),
     ...(secure === undefined ? {} : { secure }),
     ...(backups === null ? {} : { post: { bytesMax: backupBytesMax, refusal: (url, request) => backups.refusal(nameIn(url), request) } }),
@@ -216,6 +235,7 @@ const openMetrics = Effect.fnUntraced(function* (
       address: { host, port },
       otherwise: "remove metricsProvider.className",
       idleTimeoutMs: metricsIdleTimeoutMs,
+      ownNames: () => ownNamesOf(status),
       // Passwords do not count here, or outsiders could test them at this port.
       answer: ({ pathname }, request) =>
         pathname === "/metrics"

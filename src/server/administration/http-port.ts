@@ -18,6 +18,7 @@ import { jobOf, type TimeSlices, timeSlicesOf } from "../../platform/time-slices
 import { readSystem, type Services } from "../system/services.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 import type { System } from "../system/system.ts"
+import { callerAddress, mayBeCrossOrigin } from "./local-requests.ts"
 import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
 
 /** An HTTP response. */
@@ -139,19 +140,15 @@ export type HttpRequest = {
   readonly method: "GET" | "POST"
   /** The header Authorization. */
   readonly authorization: string | undefined
-  /** The client's IP address; 0.0.0.0 if a proxy on this machine has forwarded the request. */
+  /** The client's IP address; 0.0.0.0 if a proxy on this machine has forwarded the request, or may have, because it names another host. */
   readonly address: string
+  /** True if a web page of another origin may have sent the request through a browser on this machine. */
+  readonly isCrossOrigin?: boolean
   /** The caller's certificate, if the client port would accept it too. */
   readonly certificate: X509Certificate | undefined
   /** The body in the parts in which it has arrived. Joining a gigabyte would block the server. */
   readonly body: readonly Uint8Array[]
 }
-
-/** The headers that reverse proxies add. Their values prove nothing, because the caller can send them too. */
-const proxyHeaders = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-real-ip"]
-
-const callerAddress = (peer: string, headers: object): string =>
-  isLoopback(peer) && proxyHeaders.some((name) => name in headers) ? "0.0.0.0" : peer
 
 type PostOptions = {
   /** The longest body, in bytes. */
@@ -173,6 +170,8 @@ export type HttpPortOptions = {
   readonly idleTimeoutMs: number
   /** Handles a request. The path of the URL may be any text. */
   readonly answer: (url: URL, request: HttpRequest) => HttpAnswer | Promise<HttpAnswer>
+  /** The host names under which local callers reach the port, apart from `localhost`. */
+  readonly ownNames?: () => readonly string[]
   /** Accepts POST requests. Without it, only GET and HEAD requests are answered. */
   readonly post?: PostOptions
   /** Performs the TLS handshake of new connections; undefined without TLS. */
@@ -239,7 +238,7 @@ const accepted: HttpAnswer = plainText(100, "")
 /** Handles HTTP on the connections of a port. */
 const httpConnections = (
   { clock, sizes }: System,
-  { idleTimeoutMs, answer, post, slices = timeSlicesOf({ clock, turnMs: 5 }) }: HttpPortOptions,
+  { idleTimeoutMs, answer, post, ownNames = () => [], slices = timeSlicesOf({ clock, turnMs: 5 }) }: HttpPortOptions,
 ) => {
   /** The connections in the order of their last request. */
   const connections = new Map<Duplex, Connection>()
@@ -274,9 +273,11 @@ const httpConnections = (
     const url = parsed(request, post !== undefined)
     if (!(url instanceof URL)) return send(url)
     const { authorization } = request.headers
+    const peer = formatIp(socket.remoteAddress ?? "")
     const given = {
       authorization,
-      address: callerAddress(formatIp(socket.remoteAddress ?? ""), request.headers),
+      address: callerAddress(peer, request.headers, ownNames),
+      isCrossOrigin: isLoopback(peer) && mayBeCrossOrigin(request.headers),
       certificate,
       body: [],
     } as const

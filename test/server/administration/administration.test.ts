@@ -109,6 +109,51 @@ describe("the AdminServer", () => {
     },
   )
 
+  /** The status of a command that only local callers may run. */
+  const statusWith = async (command: string, headers: readonly string[]): Promise<number> => {
+    const status = standIn({ lines: ["clientPortAddress=clients.example.org"] })
+    const system = { ...status.system, machine: { ...status.system.machine, hostName: () => "Zoo1.example.org" } }
+    const own = { host: "member.example.org", client: null }
+    const named = { ...status, system, config: { ...status.config, own } } as StandIn
+    const { admin } = await open({ http, fourLetterWords: new Set() }, {}, named)
+    const answer = await exchange(admin?.port ?? 0, [`GET /commands/${command} HTTP/1.0`, ...headers, "", ""].join("\r\n"))
+    return Number(answer.split(" ")[1])
+  }
+
+  it.each([
+    ...["localhost:8080", "LOCALHOST.", "zk.localhost", "127.0.1.1:80", "[::1]:8080", "192.0.2.1", ""].map((host) => [host, 200] as const),
+    ...["zoo1:8080", "zoo1.example.org", "member.example.org", "clients.example.org"].map((host) => [host, 200] as const),
+    ...["page.example:8080", "localhost.page.example", "zoo1.page.example", "127.0.0.1.page.example", "["].map(
+      (host) => [host, 403] as const,
+    ),
+  ])("takes a caller for a local one only under a name of this server: Host %j gets %i", async (host, status) => {
+    expect(await statusWith("environment", [`Host: ${host}`])).toBe(status)
+  })
+
+  const browser = "User-Agent: Mozilla/5.0"
+  it.each([
+    [["Host: localhost", browser, "Sec-Fetch-Site: cross-site"], 403],
+    [["Host: localhost", browser, "Sec-Fetch-Site: same-site"], 403],
+    [["Host: localhost:8080", "Origin: http://localhost:3000"], 403],
+    [["Host: localhost", "Origin: null"], 403],
+    [["Host: 0.0.0.0:8080", browser], 403],
+    [["Host: zoo1", browser], 403],
+    [["Host: localhost", browser, "Sec-Fetch-Site: none"], 200],
+    [["Host: localhost", browser, "Sec-Fetch-Site: same-origin", "Origin: http://localhost"], 200],
+    [["Host: [::1]:8080", browser], 200],
+    [["Host: zoo1", "User-Agent: curl/8"], 200],
+  ])("lets no page of another origin change the server: %j gets %i", async (headers, status) => {
+    for (const command of ["stat_reset", "crst", "set_trace_mask?traceMask=306"]) expect(await statusWith(command, headers)).toBe(status)
+    expect(await statusWith("environment", headers)).toBe(200)
+  })
+
+  it("permits no page of another origin to read an answer, or to send the header that backups need", async () => {
+    const at = base(await open({ http }))
+    const headers = { Origin: "http://page.example", "Access-Control-Request-Headers": "authorization" }
+    for (const method of ["OPTIONS", "GET"])
+      expect((await fetch(`${at}/commands/restore`, { method, headers })).headers.has("access-control-allow-origin")).toBe(false)
+  })
+
   it.each([
     [[], loopback],
     [["admin.enableServer=true"], "127.0.0.2"],
