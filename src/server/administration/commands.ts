@@ -381,8 +381,8 @@ export function* runCommand(
   name: string,
   parameters: URLSearchParams,
   status: ServerStatus,
-  isPublic = false,
-  mayRead: MayRead = () => true,
+  isPublic: boolean,
+  mayRead: MayRead,
 ): Generator<string> {
   const command = byName.get(name)
   if (command === undefined) return yield* refusalPieces(name, `Unknown command: ${name}`)

@@ -50,7 +50,7 @@ const processText = (system: System): string => {
 }
 
 /** Formats all metrics. Includes the metrics of the process if `withProcess` is true. */
-export const prometheusText = (status: ServerStatus, withProcess: boolean, mayRead: MayRead = () => true): string => {
+export const prometheusText = (status: ServerStatus, withProcess: boolean, mayRead: MayRead): string => {
   const measured = measurementsOf(status, mayRead)
   return [
     ...measured.gauges.map(([name, value]) => metric("gauge", name, [["", typeof value === "object" ? value.value : value]])),

@@ -80,7 +80,7 @@ describe("names of children of the root", () => {
   })
 
   it("are one label for Prometheus", () => {
-    const text = prometheusText(after(...withQuota('a\\",b="c"} 1')), false)
+    const text = prometheusText(after(...withQuota('a\\",b="c"} 1')), false, () => true)
     expect(text).toContain('\nquota_count_limit_per_namespace{key="a\\\\\\",b=\\"c\\"} 1"} 5\n')
     expect(text).toContain('\nwrite_per_namespace_count{key="a\\\\\\",b=\\"c\\"} 1"} 1\n')
   })

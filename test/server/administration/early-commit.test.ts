@@ -39,7 +39,7 @@ it.each(["earlyCommit=false", "keepConnections=false"])("mntr and conf show that
 })
 
 it("Prometheus gets the reason as a label", () => {
-  expect(prometheusText(leader([1, 2, 4]), false).match(/^early_commit.*/gm)).toEqual([
+  expect(prometheusText(leader([1, 2, 4]), false, () => true).match(/^early_commit.*/gm)).toEqual([
     "early_commit_active 0",
     "early_commit_blocking_server 4",
     'early_commit_blocked{key="observer"} 1',

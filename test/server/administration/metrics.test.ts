@@ -188,7 +188,7 @@ const ofDashboard = [
 it("a leader has data for every panel of the dashboard that ZooKeeper's documentation recommends", () => {
   const status = standIn({ id: 1, mode: "leader" })
   protocolMetrics(status.stats)
-  const text = prometheusText(status, true)
+  const text = prometheusText(status, true, () => true)
   const isPresent = (name: string): boolean => new RegExp(`^${name.replaceAll(/[{}"=]/g, "\\$&")}[^ ]* \\d`, "m").test(text)
   expect(ofDashboard.filter((name) => !isPresent(name))).toEqual([])
 })

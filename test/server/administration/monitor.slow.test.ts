@@ -101,7 +101,7 @@ describe("mntr", () => {
       ["zk_a_quota_exceeded_error_per_namespace", "2"],
     ])
     expect(JSON.parse(commandText("mntr", measured))).toMatchObject({ b_quota_count_limit_per_namespace: 4 })
-    const text = prometheusText(measured, false)
+    const text = prometheusText(measured, false, () => true)
     expect(text).toContain('\nquota_bytes_usage_per_namespace{key="b"} 4\n')
     expect(text).toContain('\nquota_exceeded_error_per_namespace{key="a"} 2\n')
   })
@@ -138,7 +138,7 @@ describe("mntr", () => {
 })
 
 describe("the answer for Prometheus", () => {
-  const text = prometheusText(server(3, "leader"), true)
+  const text = prometheusText(server(3, "leader"), true, () => true)
   const lines = text.trimEnd().split("\n")
 
   it("has a valid format in every line", () => {
@@ -167,7 +167,7 @@ describe("the answer for Prometheus", () => {
 
   it("has metrics of the process only if they are configured", () => {
     expect(text).toContain("\nprocess_cpu_seconds_total ")
-    expect(prometheusText(server(3, "leader"), false)).not.toContain("process_")
+    expect(prometheusText(server(3, "leader"), false, () => true)).not.toContain("process_")
   })
 })
 
@@ -177,7 +177,7 @@ describe("examples/alerts.yaml", () => {
   it("uses only metrics that a leader exports", () => {
     const expressions = readFileSync(file, "utf8").match(/(?<=expr: ).*/g) ?? []
     const words = new Set(expressions.join(" ").match(/\b[a-z]\w*/g))
-    const exported = prometheusText(server(3, "leader"), false)
+    const exported = prometheusText(server(3, "leader"), false, () => true)
     const others = [...words].filter((word) => !exported.includes(`\n${word} `))
     expect(others.toSorted()).toEqual(["absent", "and", "by", "count", "increase", "job", "on", "or", "unless", "up", "zookeeper"])
   })
@@ -203,7 +203,7 @@ describe("examples/alerts.yaml", () => {
     ["damage before the first scrape", [target({}, damage)], ["DamagedFiles"]],
   ] as const)("has the right alerts for %s", ([, targets, alerts], context) => {
     const series = targets.flatMap((status, at) =>
-      [...`up 1\n${prometheusText(status, false)}`.matchAll(/^(\w+) (\S+)$/gm)].map(([, name, value]) => ({
+      [...`up 1\n${prometheusText(status, false, () => true)}`.matchAll(/^(\w+) (\S+)$/gm)].map(([, name, value]) => ({
         series: `${name}{job="zookeeper",instance="zk${at}"}`,
         values: `${value}x10`,
       })),

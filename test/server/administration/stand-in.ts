@@ -221,5 +221,5 @@ export const wordText = (word: string, status: ServerStatus, rest?: Uint8Array):
 /** The complete answer of the AdminServer to a command, which can have parameters after `?`. */
 export const commandText = (command: string, status: ServerStatus): string => {
   const url = new URL(command, "http://server/")
-  return whole(runCommand(url.pathname.slice(1), url.searchParams, status))
+  return whole(runCommand(url.pathname.slice(1), url.searchParams, status, false, () => true))
 }
