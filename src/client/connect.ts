@@ -12,7 +12,7 @@ import { BadArguments, ConnectionLoss, NoWatcher } from "./error.ts"
 import { listenerOf } from "./events.ts"
 import { type ClientError, endingOf, type ErrorContext, errorOf, reasonsOf } from "./failure.ts"
 import { type KerberosOptions, kerberosLoginWith } from "./kerberos.ts"
-import { type AclBelow, aclFor, inheritanceOf, type Privacy, type Logins, setInheritance } from "./inheritance.ts"
+import { type AclBelow, aclFor, dropOutdated, inheritanceOf, type KnownPrivacy, type Logins, setInheritance } from "./inheritance.ts"
 import { bytesOf, operationsOf } from "./operations.ts"
 import { changesAt, persistentWatchesOf } from "./persistent-watches.ts"
 import { type ConnectString, parseConnectString } from "./protocol/connect-string.ts"
@@ -150,8 +150,11 @@ export const clientAt = (transport: Transport, connectString: string, options: S
 
   const errorContext = (): ErrorContext => ({ ...session.facts(), requestBytesMax })
   const digests = new Set<string>()
-  const inheritance = inheritanceOf({ digests, other: otherLoginOf(options) })
-  const privacies = new Map<string, Privacy | undefined>()
+  const privacies = new Map<string, KnownPrivacy>()
+  const inheritance = inheritanceOf({ digests, other: otherLoginOf(options) }, (parent, stat) => {
+    // Some callers include the chroot in the path.
+    for (const path of [parent, fromServer(chroot, parent) ?? parent]) dropOutdated(privacies, path, stat)
+  })
   const askAhead = askOf(session, "", errorContext)
   const order = requestOrderOf(
     session,

@@ -7,6 +7,7 @@ import { errorCode } from "../request/error-code.ts"
 import { type Identity, permission } from "../request/prepare/access.ts"
 import { type Acl, openAcl } from "../store/tree/acl.ts"
 import type { Ask, AskOptions, Options } from "./ask.ts"
+import { type Stat, statOf } from "./client.ts"
 import { NoAuth } from "./error.ts"
 import { withDetails } from "./failure.ts"
 import { childOf } from "./protocol/path.ts"
@@ -89,7 +90,8 @@ export type Inheritance = {
   readonly own: (ask: Ask, parent: string, options: Options) => Promise<readonly Acl[] | undefined>
 }
 
-export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
+/** `onRestricted` gets each parent whose list is not open. */
+export const inheritanceOf = ({ digests, other }: Logins, onRestricted: (parent: string, stat: Stat) => void): Inheritance => {
   let knownHash: string | undefined
   /** The id of a digest login. The scheme `auth` is no substitute, because it also stands for other logins and for a shared certificate. */
   const digestOf = async (ask: Ask, parent: string, credentials: string, options: Options): Promise<Identity | undefined> => {
@@ -137,6 +139,7 @@ export const inheritanceOf = ({ digests, other }: Logins): Inheritance => {
     })
     const worldPerms = worldPermsOf(found.acl)
     if (found.acl.length === 0 || worldPerms === everything) return { parent, acl: openAcl, unmet: [] }
+    onRestricted(parent, statOf(found.stat))
     const granting = found.acl.filter((entry) => entry.perms !== 0 && !isDispensable(entry, worldPerms))
     // Recipes write to their nodes. Clients that may replace a child gain nothing if they may also write it.
     const acl = (await unmasked(ask, parent, granting, options)).map((entry) =>
@@ -160,10 +163,19 @@ const property = Symbol("zoocheck/inheritance")
 /** A recipe whose list withholds a permission from strangers. `acl` admits those who may change the recipe, except users whose password hash is hidden. */
 export type Privacy = { readonly acl: readonly Acl[] }
 
+/** The privacy of a recipe, and the stat of the node whose list has decided it. The stat is undefined if the client may not read the list. */
+export type KnownPrivacy = { readonly privacy: Privacy | undefined; readonly stat: Stat | undefined }
+
+/** Drops the privacy of a recipe if a current stat shows another list or another node. No watch reports that. */
+export const dropOutdated = (privacies: Map<string, KnownPrivacy> | undefined, path: string, { czxid, aversion }: Stat): void => {
+  const known = privacies?.get(path)?.stat
+  if (known?.czxid !== czxid || known.aversion !== aversion) privacies?.delete(path)
+}
+
 type Bound = Inheritance & {
   readonly ask: Ask
-  /** The privacy of each recipe at its first use since the client has last set a list, by its path. */
-  readonly privacies: Map<string, Privacy | undefined>
+  /** The privacy of each recipe by its path, so that a transaction needs no additional round trip. */
+  readonly privacies: Map<string, KnownPrivacy>
 }
 
 export const setInheritance = (client: object, bound: Bound): void => void Object.assign(client, { [property]: bound })

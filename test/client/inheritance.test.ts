@@ -1,6 +1,7 @@
 /** Recipes, and `create` with `parents`, keep new nodes as closed as their nearest existing ancestor. */
 import { describe, expect, it } from "vitest"
 import * as zk from "../../src/client/index.ts"
+import { inheritanceIn } from "../../src/client/inheritance.ts"
 import { digestOf } from "../../src/server/client-port/authentication.ts"
 import { worldOf } from "./world.ts"
 
@@ -306,11 +307,62 @@ it("a client does not trust its open receipt after another one has protected the
     await stranger.setData(receipt, "0")
     throw new zk.ConnectionLoss({ operation: "multi", path: receipt, sent: true, mayBeDone: true })
   }
-  const counter = zk.counter({ ...client, multi }, "/app")
-  await world.until(counter.add(1))
+  const queue = zk.queue({ ...client, multi }, "/app")
+  await world.until(queue.put("a"))
   await world.until(owner.setACL("/app", [user("app")]))
   isLosing = true
-  await expect(world.until(counter.add(100))).rejects.toMatchObject({ mayBeDone: true })
-  await world.until(counter.add(1))
-  expect(await world.until(counter.value())).toBe(102n)
+  await expect(world.until(queue.put("b"))).rejects.toMatchObject({ mayBeDone: true })
+  await world.until(queue.put("c"))
+  expect(await world.until(queue.size())).toBe(3)
+})
+
+/** The receipts that a stranger can read. */
+const openReceipts = async (stranger: zk.Client): Promise<readonly string[]> => {
+  const paths = (await stranger.getChildren("/_receipts")).children.map((name) => `/_receipts/${name}`)
+  const found = await Promise.allSettled(paths.map((one) => stranger.getData(one)))
+  return paths.filter((_, index) => found[index]?.status === "fulfilled")
+}
+
+const changes: Readonly<Record<string, (client: zk.Client) => Promise<unknown>>> = {
+  add: (client) => zk.counter(client, "/app").add(1),
+  put: (client) => zk.queue(client, "/app").put("x"),
+  take: (client) => zk.queue(client, "/app").take(),
+}
+
+describe.each(Object.entries(changes))("after another client has protected the recipe, %s", (name, change) => {
+  const protectedLater = async () => {
+    const { world, owner, clientOf } = await appWith(zk.openAcl)
+    const [client, stranger] = [await clientOf("app"), await clientOf()]
+    if (name === "take") for (const data of ["a", "b"]) await world.until(owner.multi([zk.queue(owner, "/app").putPart(data)]))
+    await world.until(change(client))
+    const [receipt = ""] = await world.until(openReceipts(stranger))
+    await world.until(owner.setACL("/app", [user("app")]))
+    return { world, client, stranger, receipt }
+  }
+
+  it("closes its receipt", async () => {
+    const { world, client, stranger } = await protectedLater()
+    // `put` reads nothing before its transaction.
+    if (name === "put") await world.until(change(client))
+    await world.until(change(client))
+    expect(await world.until(openReceipts(stranger))).toEqual([])
+  })
+
+  it("works although a stranger has restricted the open receipt", async () => {
+    const { world, client, stranger, receipt } = await protectedLater()
+    await world.until(stranger.setACL(receipt, zk.readOnlyAcl))
+    await world.until(change(client))
+    expect(await world.until(openReceipts(stranger))).toEqual([])
+  })
+})
+
+it("a counter with an unchanged ACL reads it only once", async () => {
+  const { world, owner } = await appWith([user("app")])
+  const known = async () => {
+    await world.until(zk.counter(owner, "/app").add(1))
+    return inheritanceIn(owner)?.privacies.get("/app")
+  }
+  const first = await known()
+  expect(first).toBeDefined()
+  expect(await known()).toBe(first)
 })

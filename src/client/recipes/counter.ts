@@ -5,6 +5,7 @@
 import type { AskOptions, Options } from "../ask.ts"
 import { withJson } from "../client.ts"
 import { BadArguments, BadVersion, NoNode } from "../error.ts"
+import { dropOutdated, inheritanceIn } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { repeatIf, retryOnLoss } from "../repeat.ts"
 import { below, keepNode } from "./parents.ts"
@@ -37,6 +38,7 @@ type Change = (before: bigint) => bigint
 export const counter = (client: TransactionClient, path: string): Counter => {
   const read = async (options: Options = {}): Promise<{ readonly value: bigint; readonly version: number; readonly isEmpty: boolean }> => {
     const { data, stat } = await client.getData(path, options)
+    dropOutdated(inheritanceIn(client)?.privacies, path, stat)
     const text = data.toString() || "0"
     if (!digits.test(text))
       throw new BadArguments({

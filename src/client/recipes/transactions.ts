@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto"
 import { permission } from "../../request/prepare/access.ts"
 import { type Acl, openAcl, readOnlyAcl } from "../../store/tree/acl.ts"
 import { type Ask, type AskOptions, checkPath, type Options } from "../ask.ts"
-import { type Client, isRecoverable } from "../client.ts"
+import { type Client, isRecoverable, type Stat, statOf } from "../client.ts"
 import { sleep, unlessAborted } from "../clock.ts"
 import {
   BadArguments,
@@ -21,7 +21,7 @@ import {
   Unimplemented,
 } from "../error.ts"
 import { isClientError, withDetails } from "../failure.ts"
-import { everything, inheritanceIn, isMasked, type Privacy, usage, worldPermsOf } from "../inheritance.ts"
+import { everything, inheritanceIn, isMasked, type KnownPrivacy, type Privacy, usage, worldPermsOf } from "../inheritance.ts"
 import type { TransactionPart } from "../operations.ts"
 import { childOf, parentOf, upwards } from "../protocol/path.ts"
 import { isReplyLost, repeatIf, retryOnLoss } from "../repeat.ts"
@@ -61,26 +61,31 @@ const privaciesMax = 1000
 const folderName = "_receipts"
 
 /** The list of the nearest existing node at or above `path`, as far as the client sees it. */
-const aclAt = async (ask: Ask, path: string): Promise<readonly Acl[]> => {
+const aclAt = async (ask: Ask, path: string): Promise<{ readonly acl: readonly Acl[]; readonly stat?: Stat }> => {
   try {
-    return (await retryOnLoss(() => ask({ _tag: "getACL", path }))).acl
+    const { acl, stat } = await retryOnLoss(() => ask({ _tag: "getACL", path }))
+    return { acl, stat: statOf(stat) }
   } catch (error) {
-    if (error instanceof NoNode) return path === "/" ? openAcl : aclAt(ask, parentOf(path))
-    if (error instanceof NoAuth) return []
+    if (error instanceof NoNode) return path === "/" ? { acl: openAcl } : aclAt(ask, parentOf(path))
+    if (error instanceof NoAuth) return { acl: [] }
     throw error
   }
 }
 
-const privacyOf = async (client: TransactionClient, path: string): Promise<Privacy | undefined> => {
+const privacyOf = async (client: TransactionClient, path: string): Promise<KnownPrivacy> => {
   const inheritance = inheritanceIn(client)
-  const acl = inheritance === undefined ? openAcl : await aclAt(inheritance.ask, path)
-  if (worldPermsOf(acl) === everything) return undefined
+  const { acl, stat } = inheritance === undefined ? { acl: openAcl } : await aclAt(inheritance.ask, path)
+  if (worldPermsOf(acl) === everything) return { privacy: undefined, stat }
   const writers = acl.flatMap((entry) =>
     isMasked(entry) || (entry.perms & usage & ~permission.read) === 0 ? [] : { ...entry, perms: usage },
   )
   // Without a known writer, only a client that bypasses lists gets a receipt.
-  return { acl: writers.length > 0 ? writers : readOnlyAcl }
+  return { privacy: { acl: writers.length > 0 ? writers : readOnlyAcl }, stat }
 }
+
+/** True if a client that may not change the recipe could have access to the receipt. */
+const isTooOpen = ({ users }: Receipt, privacy: Privacy | undefined): boolean =>
+  privacy !== undefined && users !== onlyThisClient && users !== JSON.stringify(privacy.acl)
 
 /**
  * Creates a receipt with this list. A list on the receipt is not enough, because the folder's list decides who may replace it. So the receipt has its
@@ -135,7 +140,7 @@ const createReceipt = async (client: TransactionClient, receipts: Receipts, path
   return createIn(childOf(path, folderName))
 }
 
-/** True if the receipt is open, but another client has protected its recipe since the first use. */
+/** True if another client has restricted the recipe, so that the receipt is too open. */
 type IsForgeable = () => Promise<boolean>
 
 /** True if the last transaction of a receipt was executed, false if not; undefined if that cannot be determined. */
@@ -161,6 +166,12 @@ const wasExecuted = async (
 
 /** Deletes a receipt in the background. */
 const discard = (client: TransactionClient, path: string): void => void client.multi([{ _tag: "delete", path }]).catch(() => undefined)
+
+/** Makes the next transaction create a new node. */
+const abandon = (client: TransactionClient, receipt: Receipt): void => {
+  if (receipt.path !== undefined) discard(client, receipt.path)
+  receipt.path = undefined
+}
 
 /** The number of attempts to revert a transaction, apart from those whose connection is lost. The receipt can exist after its session seems to have ended. */
 const undoMax = 3
@@ -256,7 +267,7 @@ export const transactOnce = async (
   const partsOf = typeof parts === "function" ? parts : () => parts
   const receipts = receiptsOf(client)
   const receipt = receipts.free.pop() ?? { path: undefined, number: 0 }
-  const privacies = inheritanceIn(client)?.privacies ?? new Map<string, Privacy | undefined>()
+  const privacies = inheritanceIn(client)?.privacies ?? new Map<string, KnownPrivacy>()
   const create = async (privacy: Privacy | undefined): Promise<string> => {
     const creation = createReceipt(client, receipts, path, privacy)
     try {
@@ -270,23 +281,26 @@ export const transactOnce = async (
     }
   }
   const isForgeable: IsForgeable = async () => {
-    if (receipt.users !== undefined || (await privacyOf(client, path)) === undefined) return false
+    if (receipt.users === onlyThisClient || !isTooOpen(receipt, (await privacyOf(client, path)).privacy)) return false
     privacies.delete(path)
     return true
   }
   try {
-    // The folder of the receipts is shared, so it can be more open than the recipe.
-    const privacy = privacies.has(path) ? privacies.get(path) : await unlessAborted(signal, privacyOf(client, path))
-    if (privacies.size >= privaciesMax) privacies.clear()
-    privacies.set(path, privacy)
-    const isTooOpen = privacy !== undefined && receipt.users !== onlyThisClient && receipt.users !== JSON.stringify(privacy.acl)
-    if (isTooOpen && receipt.path !== undefined) {
-      discard(client, receipt.path)
-      receipt.path = undefined
-    }
     while (true) {
+      // The folder of the receipts is shared, so it can be more open than the recipe.
+      const known = privacies.get(path) ?? (await unlessAborted(signal, privacyOf(client, path)))
+      if (privacies.size >= privaciesMax) privacies.clear()
+      privacies.set(path, known)
+      if (isTooOpen(receipt, known.privacy)) abandon(client, receipt)
       signal?.throwIfAborted()
-      if (await attempt(client, receipt, receipt.path ?? (await create(privacy)), partsOf, options, isForgeable)) return
+      const reused = receipt.path
+      try {
+        if (await attempt(client, receipt, reused ?? (await create(known.privacy)), partsOf, options, isForgeable)) return
+      } catch (error) {
+        // A stranger has restricted an open receipt. A new one is not replaced, because its successor would get the same list.
+        if (!(error instanceof NoAuth && reused !== undefined && error.path === reused)) throw error
+        abandon(client, receipt)
+      }
     }
   } catch (error) {
     if (!(error instanceof QuotaExceeded && options.removes === true)) throw error
