@@ -54,8 +54,8 @@ export const appliedOf = (parts: Parts, hasClients: () => boolean): ((result: Ap
   return (result: Applied): void => {
     // A server that has ended its role still applies the rest of its log.
     if (!hasClients()) return
-    const { bytes, txn } = result
-    const { body, failed } = txn
+    const { txn } = result
+    const { body } = txn
     sendEvents(watching, result)
     if (body.type === txnType.closeSession) auditDeletions(dependencies, result)
     if (ordersTransactions(role)) {
@@ -63,7 +63,7 @@ export const appliedOf = (parts: Parts, hasClients: () => boolean): ((result: Ap
       answerLearnerSyncs(ordering)
     }
     const session = sessionOf(txn)
-    countChanges(counters.writeTraffic, bytes, body, failed)
+    countChanges(counters.writeTraffic, result)
     if (body.type === txnType.createSession) addSession(sessions, session, body.timeOut)
     else {
       const ends = body.type === txnType.closeSession

@@ -13,8 +13,8 @@ import type { ServerStatus } from "./server-status.ts"
 
 export type BackupCommand = "snapshot" | "restore"
 
-/** True if a caller may read the node at this path. A missing node may have been private. */
-export type MayRead = (path: string) => boolean
+/** True if a caller may read the node at this path, or a node with this ACL. A missing node may have been private. */
+export type MayRead = (node: string | ParsedAcl) => boolean
 
 export type Callers = {
   /** True if the header Authorization proves an identity. */
@@ -120,10 +120,12 @@ export const callersOf = (
   const obstacleFor = (command: BackupCommand, identities: readonly Identity[]): string | undefined =>
     portObstacle(identities) ?? (isOpenTo(command, identities) ? undefined : "ACLs protect some nodes")
 
-  const clientReadRights: Callers["clientReadRights"] = (identities) => (path) => {
+  const clientReadRights: Callers["clientReadRights"] = (identities) => (node) => {
+    if (lacksLogin(identities)) return false
+    if (typeof node !== "string") return gives(node, [permission.read], identities)
     const { tree } = replica()
-    const node = findText(tree, path)
-    return !lacksLogin(identities) && node !== Row.none && gives(parsedAclAt(tree, node), [permission.read], identities)
+    const row = findText(tree, node)
+    return row !== Row.none && gives(parsedAclAt(tree, row), [permission.read], identities)
   }
 
   return {

@@ -1,6 +1,6 @@
 /** Collects the current values of all metrics: from the service for clients, the tree, and the registry in metrics.ts. */
 import { isUnderRepair } from "../../protocol/extensions/repair/state.ts"
-import { type Latency, noLatency } from "../../service/statistics/counters.ts"
+import { type Latency, noLatency, readableSizes } from "../../service/statistics/counters.ts"
 import { countedBytes, usedPercent } from "../../store/tree/pool.ts"
 import { quotaTotals } from "../../store/tree/quota.ts"
 import { countsOf } from "../../store/tree/reading.ts"
@@ -179,6 +179,8 @@ export const measurementsOf = (status: ServerStatus, mayRead: MayRead): Measurem
   ])
   const shown = <A>(byName: ReadonlyMap<string, A>): ReadonlyMap<string, A> =>
     new Map(mayRead("/") ? [...byName].filter(([name]) => mayRead(`/${name}`)) : [])
+  const traffic = ({ byName }: typeof readTraffic) =>
+    new Map(Array.from(shown(byName), ([name, child]) => [name, { sizes: readableSizes(child, mayRead) }]))
   return {
     gauges: gaugeNames.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]] as const])),
     keyedGauges: [...quotaValues(status, mayRead), ["early_commit_blocked", early.reasons]],
@@ -187,8 +189,8 @@ export const measurementsOf = (status: ServerStatus, mayRead: MayRead): Measurem
     closed: new Map([...service.counters.closed, ...Object.entries(closed).filter(([, count]) => count > 0)]),
     summaries: summaryNames.map((name) => [name, measured.get(name) ?? noLatency()]),
     traffic: [
-      ["read_per_namespace", shown(readTraffic.byName)],
-      ["write_per_namespace", shown(writeTraffic.byName)],
+      ["read_per_namespace", traffic(readTraffic)],
+      ["write_per_namespace", traffic(writeTraffic)],
     ],
   }
 }

@@ -18,6 +18,7 @@ import {
   descendantsAt,
   findPath,
   findText,
+  parsedAclAt,
   pathTextAt,
   writeChildrenAt,
   writeDataAt,
@@ -134,7 +135,7 @@ const answerPathRead = (
   if ((type === opCode.getChildren || type === opCode.getChildren2) && !makeRoomForList(requests, writer, tree, row))
     return answerError(requests, connection, tree, xid, errorCode.marshallingError)
   writeNode(writer, tree, row, type)
-  countTraffic(requests.counters.readTraffic, reader.bytes, from, to, writer.at - begin)
+  countTraffic(requests.counters.readTraffic, reader.bytes, from, to, writer.at - begin, parsedAclAt(tree, row))
   send(requests.output, connection)
   // Only a successful request sets a watch, except for exists on a missing node. No change can be
   // applied between the answer and this line, so the watch does not miss one.
@@ -205,7 +206,7 @@ const writeMultiRead = (
     if (err === errorCode.ok) {
       writeNode(writer, tree, row, opCode[_tag])
       const bytes = encodeUtf8(path)
-      countTraffic(requests.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin)
+      countTraffic(requests.counters.readTraffic, bytes, 0, bytes.length, writer.at - begin, parsedAclAt(tree, row))
     } else writeInt(writer, err)
   }
   writePartsEnd(writer)

@@ -3,7 +3,10 @@
  * (Apache: ServerStats, ServerCnxn.) Times are in milliseconds; wall-clock times count from 1970.
  */
 import { type Sizes, usualSizes } from "../../base/sizes.ts"
+import { permission } from "../../request/prepare/access.ts"
 import { opCode } from "../../request/request.ts"
+import type { ParsedAcl } from "../../store/tree/acl-cache.ts"
+import type { Applied } from "../../store/tree/apply.ts"
 import { txnType } from "../../store/tree/txn.ts"
 import { type Body, emptyBody, locateSub } from "../../store/tree/txn-layout.ts"
 import * as Jute from "../../wire/jute.ts"
@@ -22,8 +25,16 @@ export type Latency = {
   readonly recent: Float64Array | undefined
 }
 
-/** A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there. */
-type ChildTraffic = { readonly name: Uint8Array; readonly sizes: Latency }
+/**
+ * A child of the root: its name as bytes, and the sizes of the reads or changes of the nodes there.
+ * `sizes` covers the nodes that everybody may read. The others are counted by their ACL, because
+ * the client port hides their sizes and versions.
+ */
+type ChildTraffic = {
+  readonly name: Uint8Array
+  readonly sizes: Latency
+  readonly restricted: { acl: ParsedAcl; readonly sizes: Latency }[]
+}
 
 /**
  * The sizes of reads or changes by child of the root. `byHash` has the last used child for each
@@ -196,11 +207,62 @@ const isAt = ({ name }: ChildTraffic, bytes: Uint8Array, from: number, to: numbe
   return true
 }
 
+/** Limits of the ACLs that a child keeps, because they stay in memory after their nodes are deleted. */
+const keptAcls = { countMax: 4, entriesMax: 8, idLengthMax: 128 }
+
+/** Stands for all ACLs beyond these limits. It permits nothing, so only operators see their traffic. */
+const otherAcls: ParsedAcl = { list: null, worldPerms: 0 }
+
+const isSameAcl = ({ list: one }: ParsedAcl, { list: other }: ParsedAcl): boolean =>
+  one?.length === other?.length &&
+  (one ?? []).every(
+    ({ perms, scheme, id }, at) => id === other?.[at]?.id && scheme === other[at].scheme && perms === other[at].perms,
+  )
+
+const isSmall = ({ list }: ParsedAcl): boolean =>
+  list !== null && list.length <= keptAcls.entriesMax && list.every(({ id }) => id.length <= keptAcls.idLengthMax)
+
+const restrictedSizes = (child: ChildTraffic, acl: ParsedAcl): Latency => {
+  const { restricted } = child
+  for (const group of restricted) if (group.acl === acl) return group.sizes
+  // The tree parses a list again if no node has used it for a while.
+  for (const group of restricted)
+    if (group.acl !== otherAcls && isSameAcl(group.acl, acl)) {
+      group.acl = acl
+      return group.sizes
+    }
+  if (acl !== otherAcls && (restricted.length >= keptAcls.countMax || !isSmall(acl)))
+    return restrictedSizes(child, otherAcls)
+  const sizes = noLatency()
+  restricted.push({ acl, sizes })
+  return sizes
+}
+
+/** Adds up a child's traffic at the nodes that a caller could read when they were accessed. */
+export const readableSizes = ({ sizes, restricted }: ChildTraffic, mayRead: (acl: ParsedAcl) => boolean): Latency => {
+  const sum = { ...sizes }
+  for (const { acl, sizes: more } of restricted) {
+    if (!mayRead(acl)) continue
+    sum.min = sum.count === 0 ? more.min : Math.min(sum.min, more.min)
+    sum.max = Math.max(sum.max, more.max)
+    sum.total += more.total
+    sum.count += more.count
+  }
+  return sum
+}
+
 /**
  * Counts an access to the path in these bytes. The root itself does not count.
  * (Apache: DataTree.updateReadStat, updateWriteStat.)
  */
-export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, to: number, size: number): void => {
+export const countTraffic = (
+  traffic: Traffic,
+  bytes: Uint8Array,
+  from: number,
+  to: number,
+  size: number,
+  acl: ParsedAcl,
+): void => {
   let end = from + 1
   let hash = 0
   for (; end < to && bytes[end] !== slash; end += 1) hash = (31 * hash + (bytes[end] as number)) & (hashes - 1)
@@ -214,39 +276,47 @@ export const countTraffic = (traffic: Traffic, bytes: Uint8Array, from: number, 
     child = traffic.byName.get(name)
     if (child === undefined) {
       if (traffic.byName.size >= traffic.childrenMax) return
-      child = { name: bytes.slice(from + 1, end), sizes: noLatency() }
+      child = { name: bytes.slice(from + 1, end), sizes: noLatency(), restricted: [] }
       traffic.byName.set(name, child)
     }
     traffic.byHash[hash] = child
   }
-  countLatency(child.sizes, size + to - from)
+  countLatency((acl.worldPerms & permission.read) === 0 ? restrictedSizes(child, acl) : child.sizes, size + to - from)
 }
 
-const countChange = (traffic: Traffic, bytes: Uint8Array, { type, pathFrom, pathTo, dataFrom, dataTo }: Body): void => {
+/** Counts an operation if it has made the change at `index`. Returns the index of the next change. */
+const countChange = (traffic: Traffic, { bytes, changes, changeCount }: Applied, index: number, body: Body): number => {
+  const { type, pathFrom, pathTo, dataFrom, dataTo } = body
+  const change = index < changeCount ? changes[index] : undefined
+  if (change?.pathFrom !== pathFrom) return index
   switch (type) {
     case txnType.create:
     case txnType.create2:
     case txnType.createContainer:
     case txnType.createTTL:
     case txnType.setData:
-      return countTraffic(traffic, bytes, pathFrom, pathTo, dataFrom === -1 ? 0 : dataTo - dataFrom)
+      countTraffic(traffic, bytes, pathFrom, pathTo, dataFrom === -1 ? 0 : dataTo - dataFrom, change.acl)
+      return index + 1
     case txnType.delete:
     case txnType.deleteContainer:
-      return countTraffic(traffic, bytes, pathFrom, pathTo, 0)
+      countTraffic(traffic, bytes, pathFrom, pathTo, 0, change.acl)
+      return index + 1
     default:
+      return index
   }
 }
 
 const part = emptyBody()
 
-/** Counts the changes of a transaction. `failed` is true for a multi without effect. */
-export const countChanges = (traffic: Traffic, bytes: Uint8Array, body: Body, failed: boolean): void => {
-  if (body.type !== txnType.multi) return countChange(traffic, bytes, body)
+/** Counts the changes of a transaction. */
+export const countChanges = (traffic: Traffic, applied: Applied): void => {
+  const { body, failed } = applied.txn
+  if (body.type !== txnType.multi) return void countChange(traffic, applied, 0, body)
   if (failed) return
-  const reader = Jute.readerOf(bytes, body.listFrom)
-  for (let left = body.listCount; left > 0; left -= 1) {
+  const reader = Jute.readerOf(applied.bytes, body.listFrom)
+  for (let left = body.listCount, index = 0; left > 0; left -= 1) {
     locateSub(reader, part)
-    countChange(traffic, bytes, part)
+    index = countChange(traffic, applied, index, part)
   }
 }
 

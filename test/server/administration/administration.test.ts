@@ -284,7 +284,8 @@ it.each([
 ])("metrics name top-level nodes only for callers who may list them: %s", async (_, id, lines, expected) => {
   const counters = noCounters()
   counters.quotaErrors.set("hidden", 1)
-  for (const { byName } of [counters.readTraffic, counters.writeTraffic]) byName.set("hidden", { sizes: noLatency() } as never)
+  for (const { byName } of [counters.readTraffic, counters.writeTraffic])
+    byName.set("hidden", { name: new Uint8Array(), sizes: noLatency(), restricted: [] })
   const status = standIn({ lines: ["clientPortAddress=0.0.0.0", ...lines], service: { counters } })
   const header = { clientId: 0n, cxid: 0, zxid: { epoch: 1, counter: 1 }, time: 0n }
   const txn = { _tag: "setACL", path: "/", acl: [{ perms: 1, scheme: id === "anyone" ? "world" : "ip", id }], version: 1 } as const
@@ -305,7 +306,8 @@ it.each([
 
 it("metrics show neither the traffic of a closed node nor a closed quota, also with a password at the metrics port", async () => {
   const counters = noCounters()
-  for (const name of ["closed", "open", "deleted"]) counters.writeTraffic.byName.set(name, { sizes: noLatency() } as never)
+  for (const name of ["closed", "open", "deleted"])
+    counters.writeTraffic.byName.set(name, { name: new Uint8Array(), sizes: noLatency(), restricted: [] })
   const status = standIn({
     lines: ["clientPortAddress=0.0.0.0", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4="],
     service: { counters },
