@@ -50,6 +50,14 @@ const depthMax = 32
 const isDeep = (value: unknown, depth: number): boolean =>
   typeof value === "object" && value !== null && (depth === 0 || Object.values(value).some((part) => isDeep(part, depth - 1)))
 
+const keyCount = (value: unknown): number =>
+  typeof value === "object" && value !== null
+    ? Object.values(value).reduce<number>((sum, part) => sum + keyCount(part), Array.isArray(value) ? 0 : Object.keys(value).length)
+    : 0
+
+/** The number of keys in valid JSON: outside strings, each key has one colon. */
+const writtenKeyCount = (text: string): number => text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[^":]+/g, "").length
+
 /** Parses a line of JSON. @throws TraceError for an invalid one */
 export const jsonIn = (file: string, { number, text, isComplete }: Line): unknown => {
   let value: unknown
@@ -61,5 +69,7 @@ export const jsonIn = (file: string, { number, text, isComplete }: Line): unknow
     throw new TraceError(file, number, `every line must be a JSON object, but this is ${shown}`)
   }
   if (isDeep(value, depthMax)) throw new TraceError(file, number, `lists and objects are nested more than ${depthMax} levels deep`)
+  // JSON.parse keeps only the last value of a key, so the others would not be checked.
+  if (writtenKeyCount(text) > keyCount(value)) throw new TraceError(file, number, "an object has the same key twice")
   return value
 }

@@ -1,7 +1,7 @@
 // An unreadable trace leads to a single error message with the file, the line and the expected content.
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { TraceError } from "../../properties/traces/lines.ts"
+import { jsonIn, TraceError } from "../../properties/traces/lines.ts"
 import { opened, type Loose, newcomer, textOf } from "./traces.ts"
 
 const refusal = (text: string): string => {
@@ -32,6 +32,15 @@ it("a trace may end with empty lines", () => {
   expect([...opened(`${textOf(newcomer())}\n \r\n`).events()]).toEqual([...opened(textOf(newcomer())).events()])
 })
 
+it("no text in a key or a value counts as a repeated key", () => {
+  const text = fc.string({ unit: fc.constantFrom('"', ":", "\\", "{", "a") })
+  fc.assert(
+    fc.property(fc.object({ key: text, values: [text, fc.constant(null)], maxDepth: 3 }), (value) => {
+      expect(jsonIn("t.ndjson", { number: 1, text: JSON.stringify(value), isComplete: true })).toEqual(value)
+    }),
+  )
+})
+
 describe("an invalid trace file is refused", () => {
   it("if it contains only a header", () => {
     expect(refusal(textOf([newcomer()[0]]))).toBe("t.ndjson:1: the trace ends with its header; events are expected after it")
@@ -52,6 +61,9 @@ describe("an invalid trace file is refused", () => {
       `${textOf(newcomer().slice(0, 1))}{"server":2,"action":${"[".repeat(5000)}${"]".repeat(5000)}}\n`,
       "t.ndjson:2: lists and objects are nested more than 32 levels deep",
     ],
+    [textOf(newcomer()).replace("{", '{"protocol":"zab",'), "t.ndjson:1: an object has the same key twice"],
+    [textOf(newcomer()).replace("\n{", '\n{"\\u0073erver" : 9,'), "t.ndjson:2: an object has the same key twice"],
+    [textOf(newcomer()).replace('{"id":', '{"id":7,"id":'), "t.ndjson:1: an object has the same key twice"],
     [`${textOf(newcomer())}\n{}\n`, "t.ndjson:21: every line must be a JSON object, but this is an empty line"],
   ])("%#", (text, message) => {
     expect(refusal(text)).toBe(message)
