@@ -1,7 +1,8 @@
 /** Loads a subject that is a JavaScript module. Its exports are the parts. */
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
-import { isObject } from "effect/Predicate"
+import { hasProperty, isObject } from "effect/Predicate"
+import { suggestion } from "../../../src/base/typos.ts"
 import { partNames, type PartName } from "../../../src/protocol/subject.ts"
 import { UsageError } from "../options.ts"
 import { type CheckedPart, checkedPart, type RawPart } from "./checked-part.ts"
@@ -29,6 +30,17 @@ const partIn = (file: string, name: PartName, part: unknown, running: RunningCal
   return checkedPart(file, name, raw, declared)
 }
 
+/** Refuses a part under an unknown name, because the other parts would pass without it. @throws UsageError */
+const refuseUnknownParts = (file: string, all: Readonly<Record<string, unknown>>): void => {
+  const parts = partNames.map((name) => all[name])
+  for (const [name, value] of Object.entries(all)) {
+    if (!isPart(value) || partNames.includes(name as PartName) || (name === "default" && parts.includes(value))) continue
+    const meant = suggestion(name, partNames)
+    const remedy = meant === null ? `name it ${partNames.join(" or ")}, or do not export it` : `did you mean ${meant}?`
+    throw new UsageError(`${file}: the export ${name} has the functions start and step, but is no known part; ${remedy}`)
+  }
+}
+
 /** Loads a module, and returns its parts. @throws UsageError if it cannot be loaded, or provides no part */
 export const openModule = async (file: string): Promise<OpenSubject> => {
   const path = resolve(file)
@@ -43,9 +55,10 @@ export const openModule = async (file: string): Promise<OpenSubject> => {
   }
   // A CommonJS module has its exports in `default`, unless Node.js recognises their names.
   const all = isObject(exported["default"]) ? { ...exported["default"], ...exported } : exported
+  refuseUnknownParts(file, all)
   const named = partNames.filter((name) => all[name] !== undefined)
   // Beside another part, an export `log` is often a helper, such as a logger.
-  const found = named.filter((name) => name !== "log" || named.length === 1 || isPart(all[name]))
+  const found = named.filter((name) => name !== "log" || named.length === 1 || hasProperty(all[name], "step"))
   if (found.length === 0) throw new UsageError(`${file} exports none of the parts ${partNames.join(", ")}; see docs/implementations.md`)
   const running = new RunningCalls(file)
   try {

@@ -77,6 +77,11 @@ describe("a program as a subject", () => {
     ["lost.sh", "#!/missing/interpreter\n", "cannot be started"],
     ["empty.mjs", "export const cook = 1\n", "exports none of the parts"],
     ["broken.mjs", "export const election = {}\n", "must be an object with the functions start and step"],
+    ["typo.mjs", "export const election = { start() {}, step() {} }, folower = { ...election }\n", "did you mean follower?"],
+    ["typo.cjs", "const zab = { start() {}, step() {} }\nmodule.exports = { zab, voting: { ...zab } }\n", "the export voting has"],
+    ["log.mjs", "export const election = { start() {}, step() {} }, log = { strat() {}, step() {} }\n", "the export log must be"],
+    ["field.mjs", "export const election = { start() {}, step() {}, supportObservers: true }\n", "did you mean supportsObservers?"],
+    ["field.sh", '#!/bin/sh\nread -r line; echo \'{"parts":["log"],"supportsRead":true}\'\n', "did you mean supportsReads?"],
     ["syntax.mjs", "export const = 1\n", "cannot be loaded"],
   ])("is refused with a reason: %s", async (name, text, message) => {
     const file = join(mkdtempSync(join(tmpdir(), "zoocheck-bad-")), name)
