@@ -1,10 +1,10 @@
 /** Checks that no server reports less than it has reported before, unless it has announced a loss. (Spec: EpochFilesSane in module SyncProperties.) */
-import type { ServerId } from "../../base/ensemble.ts"
+import { type Ensemble, isQuorumOf, type ServerId } from "../../base/ensemble.ts"
 import { isWithoutVote, skippedEpochs } from "../../protocol/extensions/messages.ts"
-import { zxidText } from "../live/clients/history.ts"
+import { epochOf, zxidText } from "../live/clients/history.ts"
 import { type Problem, problem, problemExcept } from "./violation.ts"
 import type { Terms, TermsOptions } from "./terms.ts"
-import { isMarker } from "./zxids.ts"
+import { isMarker, markerOf } from "./zxids.ts"
 
 /** The facts that one server has reported, and must therefore have on its disk. */
 type Disk = {
@@ -31,6 +31,12 @@ export type Disks = Pick<
   readonly inherits: (epoch: number, zxid: number) => void
   /** The end of the history with which the leader of an epoch began, if it is known. */
   readonly inheritedBy: (epoch: number) => number | undefined
+  /** The problem of a leader that sends a transaction which it cannot have. */
+  readonly sends: Terms["sends"]
+  /** Servers may get transactions that the audit does not see. */
+  readonly missesTransactions: () => void
+  /** The last transaction before this epoch that a quorum has acknowledged in the epoch of its proposal, and still has; 0 if there is none. */
+  readonly loggedByQuorum: (ensemble: Ensemble, before: number) => number
   /** The epoch of a leader is established. */
   readonly establishes: (leader: ServerId, epoch: number) => void
 }
@@ -41,6 +47,11 @@ export const disksOf = ({ isObserved, accepts, onLoss }: TermsOptions): Disks =>
   const disks = new Map<ServerId, Disk>()
   /** A transaction that the leader of each epoch had before, as did every server that has adopted the epoch. */
   const inherited = new Map<number, number>()
+  /**
+   * The last epoch that each server has adopted, and the last transaction that leaders have sent to it, if the audit has seen all its packets
+   * since. This says nothing about later epochs, because a leader can log its own proposals without sending them.
+   */
+  const received = new Map<ServerId, { readonly epoch: number; last: number }>()
 
   const diskOf = (server: ServerId): Disk => {
     const known = disks.get(server)
@@ -53,6 +64,7 @@ export const disksOf = ({ isObserved, accepts, onLoss }: TermsOptions): Disks =>
     const disk = diskOf(server)
     disk.logged = 0
     disk.isReplaced = true
+    received.delete(server)
   }
   /** The problem of a server that has less than before. If the server has announced a loss, its earlier reports are forgotten instead. */
   const unlessLost = (server: ServerId, found: Problem | undefined, accepted: number): Problem | undefined => {
@@ -130,7 +142,29 @@ export const disksOf = ({ isObserved, accepts, onLoss }: TermsOptions): Disks =>
     },
     inherits: (epoch, zxid) => void inherited.set(epoch, Math.min(zxid, inherited.get(epoch) ?? zxid)),
     inheritedBy: (epoch) => inherited.get(epoch),
-    adopts: (learner, epoch, last) => {
+    sends: (leader, learner, zxid) => {
+      const ofLearner = received.get(learner)
+      if (ofLearner !== undefined) ofLearner.last = Math.max(ofLearner.last, zxid)
+      const own = received.get(leader)
+      // After a loss, an operator may have given the server other files.
+      if (own === undefined || zxid <= own.last || zxid >= markerOf(own.epoch + 1) || isMarker(zxid) || diskOf(leader).mayHaveLost)
+        return undefined
+      return unlessAccepted(
+        "proposal-known",
+        `it sends ${zxidText(zxid)}, but has followed the leader of epoch ${own.epoch}, and has received nothing after ${zxidText(own.last)}`,
+      )
+    },
+    missesTransactions: () => received.clear(),
+    loggedByQuorum: (ensemble, before) => {
+      const isKept = (server: ServerId, zxid: number): boolean => {
+        const { current, logged, mayHaveLost } = diskOf(server)
+        return isObserved(server) && !mayHaveLost && current === epochOf(zxid) && current === epochOf(logged) && logged >= zxid
+      }
+      const ends = [...disks.values()].map(({ logged }) => logged)
+      return Math.max(0, ...ends.filter((zxid) => zxid < markerOf(before) && isQuorumOf(ensemble, (server) => isKept(server, zxid))))
+    },
+    adopts: (learner, epoch, last, sent) => {
+      if (isObserved(learner)) received.set(learner, { epoch, last: sent })
       const disk = diskOf(learner)
       disk.current = Math.max(disk.current, epoch)
       // After a synchronization without transactions, the position is only the beginning of an epoch.

@@ -25,6 +25,8 @@ export type LearnerFacts = {
   readonly promises: (current: number) => Problem | undefined
   /** DIFF, TRUNC or SNAP. `reported` is the zxid of ACKEPOCH. */
   readonly getsHistory: (reported: number) => Problem | undefined
+  /** PROPOSAL, INFORM or SNAP. */
+  readonly getsTransaction: (zxid: number) => Problem | undefined
   readonly getsNewLeader: (epoch: number) => Problem | undefined
   readonly getsUptodate: () => Problem | undefined
   readonly getsCommit: (zxid: number) => Problem | undefined
@@ -56,6 +58,21 @@ const acknowledgementsOf = () => {
   }
 }
 
+/** The transactions that a synchronization must include. */
+type RequiredEnds = {
+  /** The leader's last commit before ACKEPOCH. Later ones can overtake the synchronization, because they use other connections. */
+  readonly committed: number
+  /** The last transaction of an earlier epoch that a quorum had before the synchronization changed this learner's log. */
+  readonly logged: number
+}
+
+/** The problem of a synchronization that ends too early. TRUNC alone shows none, because a leader can send the transactions again. */
+const earlyEnd = (end: number, { committed, logged }: RequiredEnds, accepts?: ReadonlySet<WireRule>): Problem | undefined => {
+  if (Math.max(committed, logged) <= end) return undefined
+  const reason = committed > end ? `it has committed ${zxidText(committed)}` : `a quorum has logged ${zxidText(logged)}`
+  return problemExcept(accepts)("committed-kept", `its history ends at ${zxidText(end)}, but ${reason}`)
+}
+
 /** Creates the facts about the learner of a new connection to `leader`. */
 export const learnerFactsOf = (leader: ServerId, terms: Terms, history: SentHistory, accepts?: ReadonlySet<WireRule>): LearnerFacts => {
   const unlessAccepted = problemExcept(accepts)
@@ -64,6 +81,7 @@ export const learnerFactsOf = (leader: ServerId, terms: Terms, history: SentHist
   let accepted = 0
   let term: Term | undefined
   let committedAtNewLeader = 0
+  const required = { committed: 0, logged: 0 }
   let hasAdopted = false
   const acks = acknowledgementsOf()
   /** True while the learner is under repair. Its answers then count for no quorum. */
@@ -114,7 +132,7 @@ export const learnerFactsOf = (leader: ServerId, terms: Terms, history: SentHist
     if (isMarker(zxid)) {
       if (term !== undefined && zxid === markerOf(term.epoch)) {
         // Observers need not have a log.
-        if (learner !== undefined && !hasAdopted) terms.adopts(learner, term.epoch, isObserver ? 0 : committedAtNewLeader)
+        if (learner !== undefined && !hasAdopted) terms.adopts(learner, term.epoch, isObserver ? 0 : committedAtNewLeader, history.end())
         if (learner !== undefined && isFiller) {
           isLost = false
           terms.returns(learner)
@@ -136,6 +154,7 @@ export const learnerFactsOf = (leader: ServerId, terms: Terms, history: SentHist
 
   const promises = (current: number): Problem | undefined => {
     const epoch = term?.epoch ?? 0
+    required.committed = term?.committed ?? 0
     const found =
       epoch < accepted
         ? unlessAccepted("epoch-accepted", `it promises epoch ${epoch}, but has promised epoch ${accepted} before`)
@@ -165,11 +184,16 @@ export const learnerFactsOf = (leader: ServerId, terms: Terms, history: SentHist
       return proposed.problem
     },
     promises,
-    getsHistory: (reported) => (term === undefined ? undefined : (removesEarlyCommit(reported) ?? terms.synchronizes(term, isFiller))),
+    getsHistory: (reported) => {
+      if (term === undefined) return undefined
+      required.logged = terms.loggedBefore(term.epoch)
+      return removesEarlyCommit(reported) ?? terms.synchronizes(term, isFiller)
+    },
+    getsTransaction: (zxid) => (learner === undefined ? undefined : terms.sends(leader, learner, zxid)),
     getsNewLeader: (epoch) => {
       committedAtNewLeader = history.committedEnd()
       if (epoch !== term?.epoch) return problem("one-leader", `NEWLEADER has epoch ${epoch}, but LEADERINFO had epoch ${term?.epoch}`)
-      return terms.leads(term, history.end())
+      return terms.leads(term, history.end()) ?? earlyEnd(history.end(), required, accepts)
     },
     getsUptodate: () => {
       freshAfter = history.end()

@@ -114,7 +114,8 @@ export const quorumConnection = (
       "txn" in packet && packet.txn.zxid.epoch > epoch
         ? unlessAccepted("packet-legal", `the leader of epoch ${epoch} sends a transaction of epoch ${packet.txn.zxid.epoch}`)
         : undefined
-    if (early !== undefined) return early
+    const invalid = early ?? ("txn" in packet ? learner.getsTransaction(numberOf(packet.txn.zxid)) : undefined)
+    if (invalid !== undefined) return invalid
     switch (packet._tag) {
       case "FOLLOWERINFO":
       case "OBSERVERINFO":
@@ -130,7 +131,9 @@ export const quorumConnection = (
       case "TRUNC":
       case "SNAP": {
         const reported = history.end()
-        return history.begins(packet._tag, numberOf(packet.zxid)) ?? learner.getsHistory(reported)
+        const zxid = numberOf(packet.zxid)
+        const found = history.begins(packet._tag, zxid) ?? learner.getsHistory(reported)
+        return found ?? (packet._tag === "SNAP" ? learner.getsTransaction(zxid) : undefined)
       }
       case "PING": {
         const counter = side === "leader" ? noticeIn(packet) : undefined

@@ -90,8 +90,12 @@ export type Terms = {
   readonly synchronizes: (term: Term, isFiller?: boolean) => Problem | undefined
   /** The leader has sent its history up to `last`, and NEWLEADER. */
   readonly leads: (term: Term, last: number) => Problem | undefined
-  /** The learner has the leader's history up to `last` on its disk. */
-  readonly adopts: (learner: ServerId, epoch: number, last: number) => void
+  /** The learner has the leader's history up to `last` on its disk, and nothing after `sent`. */
+  readonly adopts: (learner: ServerId, epoch: number, last: number, sent: number) => void
+  /** The leader sends a transaction, or a snapshot that ends with it. */
+  readonly sends: (leader: ServerId, learner: ServerId, zxid: number) => Problem | undefined
+  /** The last transaction of an earlier epoch that a quorum still has, with or without a COMMIT; 0 if none is known. */
+  readonly loggedBefore: (epoch: number) => number
   /** The leader lets a learner serve clients. */
   readonly establishes: (term: Term) => Problem | undefined
   /** The leader commits a transaction. */
@@ -222,6 +226,9 @@ export const termsOf = (options: TermsOptions): Terms => {
       return undefined
     },
     adopts: disks.adopts,
+    // After a membership change, servers can have addresses that bypass the audit.
+    sends: (leader, learner, zxid) => (ensemble === undefined ? undefined : disks.sends(leader, learner, zxid)),
+    loggedBefore: (epoch) => (ensemble === undefined ? 0 : disks.loggedByQuorum(ensemble, epoch)),
     establishes: (term) => {
       const found = quorumProblem(term, (server) => term.adopted.has(server), `acknowledged NEWLEADER of epoch ${term.epoch}`)
       if (found !== undefined || term.isEstablished) return found
@@ -273,7 +280,8 @@ export const termsOf = (options: TermsOptions): Terms => {
       const lost: Unobserved = { learner, isClosed: false }
       learnersOf(leader).unobserved.add(lost)
       // The leader may truncate the log of this learner.
-      if (learner !== undefined) disks.truncates(learner)
+      if (learner === undefined) disks.missesTransactions()
+      else disks.truncates(learner)
       return () => {
         lost.isClosed = true
       }

@@ -23,9 +23,17 @@ export const wireRules = {
   },
   "epoch-quorum": { guarantee: "a leader goes on to the next phase only after a quorum has answered", property: "EstablishedIsAdopted" },
   "one-leader": { guarantee: "an epoch has one leader", property: "OneLeaderPerEpoch" },
-  "committed-kept": { guarantee: "a new leader has all committed transactions", property: "LeaderIsComplete" },
+  "committed-kept": {
+    guarantee:
+      "a new leader has all transactions that were committed, or logged by a quorum. A synchronization includes the leader's own commits",
+    property: "LeaderIsComplete",
+  },
   "logged-kept": { guarantee: "a server keeps what it has acknowledged", property: "AdvertisedIsDurable" },
   "proposal-gap": { guarantee: "transactions arrive without gaps", property: "NoGaps" },
+  "proposal-known": {
+    guarantee: "a leader sends no transaction of an earlier epoch that it has neither proposed nor received",
+    property: "Integrity",
+  },
   "content-equal": { guarantee: "a transaction has the same content on all connections", property: "EqualZxidEqualTree" },
   "commit-order": { guarantee: "a leader commits the oldest proposal first", property: "PacketsAreLegal" },
   "commit-quorum": { guarantee: "a leader commits a transaction only after a quorum has acknowledged it", property: "CommittedIsDurable" },

@@ -51,7 +51,69 @@ const repairing = [
 /** Server 1 has lost its disk, and promises epoch 2 to server 2. */
 const lostPromises = [other.info(0), other.epoch(2), other.promise(0, empty)]
 
+/** The leader of epoch 2 begins to synchronize server 1, which has the first transaction. */
+const nextLeader = (leader: number): readonly Line[] => joining(leader, 1, 2, { epoch: 1, counter: 1 }).slice(0, 3)
+
+/** Both followers have logged a transaction, which nobody has committed. */
+const logged: readonly Line[] = [...proposed, first.ack(1, 1), second.ack(1, 1)]
+const truncated = ({ leads }: typeof first): Line => leads({ _tag: "TRUNC", zxid: empty })
+
+/** Server 1 returns to its leader with the first transaction. */
+const returning: readonly Line[] = [first.info(1), first.epoch(1), first.promise(-1, { epoch: 1, counter: 1 })]
+
 const correct: Readonly<Record<string, readonly (Line | Vote)[]>> = {
+  "a transaction that the leader has only logged in its earlier epoch": [
+    ...committed,
+    ...nextLeader(3),
+    first.diff(1, 2),
+    first.proposal(1, 2),
+  ],
+  "a transaction from before the recording": [...nextLeader(2), other.diff(1, 2), other.proposal(1, 2)],
+  "a transaction that the leader has received, but not acknowledged": [
+    ...committed,
+    second.proposal(1, 2),
+    ...nextLeader(2),
+    other.diff(1, 2),
+    other.proposal(1, 2),
+  ],
+  "a transaction from other files, after an announced loss": [
+    ...committed,
+    { voter: 2, zxid: uninitialized },
+    { voter: 2, zxid: { epoch: 1, counter: 2 } },
+    ...nextLeader(2),
+    other.diff(1, 2),
+    other.proposal(1, 2),
+  ],
+  "the truncation of a transaction that one follower has logged": [
+    ...proposed,
+    first.ack(1, 1),
+    ...nextLeader(2),
+    truncated(other),
+    other.newLeader(2),
+  ],
+  "the loss of a transaction that a quorum had only until its own leader truncated it": [
+    ...logged,
+    ...returning,
+    truncated(first),
+    ...joining(3, 1, 2, empty),
+  ],
+  // Apache ZooKeeper truncates to the last transaction that it has applied.
+  "a truncated commit that the leader sends again": [
+    ...committed,
+    ...returning,
+    truncated(first),
+    first.proposal(1, 1),
+    first.commit(1, 1),
+    first.newLeader(1),
+  ],
+  "a commit that overtakes the synchronization of another learner": [
+    ...proposed,
+    second.ack(1, 1),
+    ...returning,
+    second.commit(1, 1),
+    truncated(first),
+    first.newLeader(1),
+  ],
   "a server that returns after the loss of its disk": [...repairing, second.ack(1, 2), first.commit(1, 2), first.ack(1, 2)],
   "a server that loses its logs": [...committed, withoutVote, first.info(1), first.epoch(1), first.promise(-1, { epoch: 1, counter: 0 })],
   "a lost server that votes again, without a quorum of intact ones": [
@@ -140,6 +202,7 @@ const correct: Readonly<Record<string, readonly (Line | Vote)[]>> = {
   // A learner truncates its log before it writes the epoch of the new leader.
   "a learner that has lost transactions of its last epoch in an unfinished synchronization": [
     ...start,
+    second.proposal(1, 1),
     other.info(1),
     other.epoch(2),
     other.promise(1, empty),
@@ -232,6 +295,14 @@ const wrong: readonly (readonly [rule: keyof typeof wireRules, name: string, lin
     [...joining(3, 1, 1, empty), other.info(1), other.epoch(1), other.promise(-1, empty), other.diff(0, 0), other.newLeader(1)],
   ],
   ["committed-kept", "a leader without the last transaction", [...committed, ...joining(2, 3, 2, empty).slice(0, 5)]],
+  ["committed-kept", "a TRUNC of the leader's own commit", [...committed, ...returning, truncated(first), first.newLeader(1)]],
+  ["committed-kept", "a TRUNC of what a quorum has logged", [...logged, ...nextLeader(2), truncated(other), other.newLeader(2)]],
+  ["proposal-known", "a DIFF with an invented transaction", [...committed, ...nextLeader(2), other.diff(1, 2), other.proposal(1, 2)]],
+  [
+    "proposal-known",
+    "a SNAP with an invented transaction",
+    [...committed, ...nextLeader(2), other.leads({ _tag: "SNAP", zxid: { epoch: 1, counter: 2 } })],
+  ],
   ["logged-kept", "a learner without its last transaction", [...committed, ...successor(0).slice(0, 3)]],
   ["proposal-gap", "a missing transaction", [...start, first.proposal(1, 2)]],
   ["proposal-gap", "a repeated transaction", [...committed, first.proposal(1, 1)]],
@@ -323,6 +394,21 @@ describe("the checks of packets between servers", () => {
       return rules
     }
     expect([violationsWith(false), violationsWith(true)]).toEqual([["logged-kept"], []])
+  })
+
+  it.each(["nothing", "a bypass", "lost packets", "an unknown connection"])("know what a leader has received, after %s", (gap) => {
+    const rules: string[] = []
+    const onViolation = ({ rule }: WireViolation): void => void rules.push(rule)
+    const checker = wireChecker({ ensemble: majority([1, 2, 3]), isObserved: () => true, onViolation })
+    const connections = new Map([1, 2].map((learner) => [learner, checker.quorum(3)]))
+    for (const { learner, isFromLearner, packet } of committed) connections.get(learner)?.read(isFromLearner, encodePacket(packet), 0)
+    if (gap === "a bypass") checker.forget(2)
+    if (gap === "lost packets") connections.get(2)?.lost()
+    if (gap === "an unknown connection") checker.quorum(3).lost()
+    const next = checker.quorum(2)
+    for (const { isFromLearner, packet } of [...nextLeader(2), other.diff(1, 2), other.proposal(1, 2)])
+      next.read(isFromLearner, encodePacket(packet), 0)
+    expect(rules).toEqual(gap === "nothing" ? ["proposal-known"] : [])
   })
 
   it("find a DIFF that skips the committed end of an epoch", () => {

@@ -23,7 +23,7 @@ export type WireChecksOptions = {
 }
 
 const allRules = Object.keys(wireRules) as readonly WireRule[]
-const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-decreases"]
+const diskRules: readonly WireRule[] = ["logged-kept", "committed-kept", "epoch-decreases", "proposal-known"]
 const lossRules: readonly WireRule[] = ["logged-kept", "epoch-decreases", "epoch-history"]
 
 /** Creates the checks of one run. */
