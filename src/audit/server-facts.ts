@@ -26,6 +26,7 @@ import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/r
 import { nodeCount } from "../store/tree/content.ts"
 import { ephemeralPathsOf, hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { fingerprintOf } from "./tree-fingerprint.ts"
+import { readLastCommit } from "./last-commit.ts"
 import { type LogsFacts, readLogs } from "./log-facts.ts"
 import { type DigestFacts, readSnapshots, type SnapshotFacts } from "./snapshot-facts.ts"
 import { type ApacheRelease, apacheReleases, apacheStart, type EpochFacts, findHidden, type Hidden, type Start } from "./start.ts"
@@ -81,6 +82,8 @@ export type ServerFacts = {
   readonly writtenBy: "zoocheck" | "Apache"
   /** True if dataDir has a record of the newest log. So a version of zoocheck that repairs servers has used the files last. */
   readonly isRecorded: boolean
+  /** The transaction in the file `last-commit`; undefined without a valid record. */
+  readonly lastCommit: Zxid.Zxid | undefined
   /** Files left over from interrupted writes. */
   readonly leftOver: readonly string[]
   readonly isMember: boolean
@@ -173,6 +176,8 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
  */
 export function* readServer(names: FileNames, isMember?: boolean): FileReading<ServerFacts> {
   const isInEnsemble = isMember ?? ["acceptedEpoch", "currentEpoch"].some((name) => names.data.names.includes(name))
+  // A running server goes on committing, so the record must be read before the logs.
+  const lastCommit = yield* readLastCommit(names)
   const logNames = logsIn(names.log.names)
   const logs = yield* readLogs(logNames)
   const { snapshots, digests } = yield* readSnapshots(snapshotsIn(names.data.names), logNames, treeReplica())
@@ -196,6 +201,7 @@ export function* readServer(names: FileNames, isMember?: boolean): FileReading<S
     starts: { ...starts, ...(Object.fromEntries(apache) as Record<ApacheRelease, Start>) },
     writtenBy: (newest?.end.mark.isOwn ?? isRecorded) ? "zoocheck" : "Apache",
     isRecorded,
+    lastCommit,
     leftOver: names.data.names.filter((name) => isTemporary(name) || unfinishedReplacements([name]).length > 0),
   }
 }

@@ -1,4 +1,5 @@
 /** The prediction and the advice for servers of this version of zoocheck that have lost files. */
+import { crc32 } from "node:zlib"
 import { describe, expect, it } from "vitest"
 import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/worlds/disk/files.ts"
 import { collect } from "../../src/audit/collect.ts"
@@ -173,6 +174,31 @@ it("restored servers elect a leader without a repair", async () => {
   const report = await audited([1, 2, 3].map((id) => member(id, withoutEpochs)))
   expect(report).toMatchObject({ verdict: "consistent", shortage: null, leaders: { zoocheck: 3 } })
   expect(report.servers.filter(({ awaitsRepair }) => awaitsRepair)).toEqual([])
+})
+
+describe("without the newest log and its record", () => {
+  const shortened =
+    (commit: string, { voters = "2-3-4", checksum = crc32(`${commit} 2 3`) } = {}): Change =>
+    (files) =>
+      withFiles(ofApache(withoutNewestLog(files)), {
+        [`voters-${voters}`]: new Uint8Array(),
+        "last-commit": text(`${`${commit} 2 3 ${checksum}`.padEnd(63)}\n`),
+      })
+  const lost = shortened("0x200000005")
+
+  it.each<[string, readonly Change[], boolean]>([
+    ["all servers", [lost, lost, lost], true],
+    ["two of three servers", [lost, shortened("0x200000009")], true],
+    ["one server, which may have had a power loss", [lost], false],
+    ["two of five servers", [1, 2].map(() => shortened("0x200000005", { voters: "1-2-3-4-5" })), false],
+    ["one server, beside an earlier copy of another", [lost, shortened("0x100000031")], false],
+    ["servers with torn records", [1, 2].map(() => shortened("0x200000005", { checksum: 1 })), false],
+    ["servers that have recorded only a new epoch", [1, 2].map(() => shortened("0x200000000")), false],
+  ])("the last commits are compared with the logs of %s", async (_, changes, isLost) => {
+    // The newest log of server 1 has another name.
+    const report = await audited(changes.map((change, at) => member(at + 2, change)))
+    expect(problemsIn(report)).toEqual(isLost ? ["commit-lost"] : [])
+  })
 })
 
 describe("a single directory without its newest log", () => {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { expect, it, onTestFinished, vi } from "vitest"
+import { auditData } from "../../src/audit/index.ts"
 import { connect } from "../../src/client/index.ts"
 import { ensemble } from "../../src/testing/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
@@ -94,6 +95,18 @@ it.each([[["old"]], [["later", "old"]]])(
     expect(saved.map((name) => readFileSync(join(folderOf(leader), name)).includes("/new"))).toEqual([true])
   },
 )
+
+it("the audit notices by the last commits that all servers have lost their logs and the records of them", async () => {
+  const { servers, leader, through, folderOf } = await started()
+  const { stat } = await through(leader, (client) => client.create("/new"))
+  const folders = [1, 2, 3].map(folderOf)
+  const recorded = (folder: string): bigint => BigInt(readFileSync(join(folder, "last-commit"), "utf8").split(" ")[0]!)
+  for (const folder of folders) await expect.poll(() => recorded(folder), patiently).toBeGreaterThanOrEqual(stat.czxid)
+  await Promise.all([1, 2, 3].map((id) => servers.kill(id)))
+  expect((await auditData(folders)).verdict).toBe("consistent")
+  for (const folder of folders) for (const name of readdirSync(folder)) if (/^(?:log\.|newest-log-)/.test(name)) rmSync(join(folder, name))
+  expect((await auditData(folders)).findings[0]).toMatchObject({ rule: "commit-lost", severity: "error" })
+})
 
 it("a stop waits for the record of the last commit", async () => {
   const { leader, through, folderOf } = await started()
