@@ -59,7 +59,13 @@ const uses: Readonly<Record<string, (client: zk.Client) => Promise<unknown>>> = 
   counter: (client) => zk.counter(client, path).add(1),
   addPart: async (client) => client.multi([await zk.counter(client, "/app/a").addPart(1)]),
   putPart: (client) => client.multi([zk.queue(client, "/app").putPart("x")]),
+  "a taken element": async (client) =>
+    zk
+      .queue(client, path)
+      .put("x")
+      .then(() => zk.queue(client, path).take()),
   "a leased task": leased,
+  "a finished task": async (client) => (await leased(client)).done(),
   "a released task": async (client) => (await leased(client)).release(),
 }
 
@@ -69,6 +75,17 @@ describe.each(Object.entries(uses))("%s", (_, use) => {
     const { world, owner, listsBelow } = await appWith(acl)
     await world.until(use(owner))
     expect(await listsBelow("/app")).toEqual([acl])
+  })
+
+  it("shows a stranger's recursive watch none of its nodes, not even those within a transaction", async () => {
+    const { world, owner, clientOf } = await appWith([user("app")])
+    const stranger = await clientOf()
+    const seen: string[] = []
+    await world.until(stranger.watch("/", (event) => void seen.push(event.path), { recursive: true }))
+    await world.until(use(owner))
+    await world.until(stranger.create("/open"))
+    // The folder of the receipts is public, and names no recipe.
+    expect(seen.filter((node) => !/^\/_receipts(\/new)?$/.test(node))).toEqual(["/open"])
   })
 
   it("creates nothing if the hash of another user is hidden", async () => {

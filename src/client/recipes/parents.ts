@@ -134,7 +134,7 @@ export const provideContainer = async (client: Creator, path: string, above?: Pr
     path,
     (acl) => [
       { _tag: "create", path, container: true, acl: marked(acl) },
-      { _tag: "create", path: child },
+      { _tag: "create", path: child, acl },
       { _tag: "delete", path: child },
     ],
     above,

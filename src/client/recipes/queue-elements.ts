@@ -122,7 +122,7 @@ export const takeFrom =
     // The claim fails if another client works on the element. It follows the deletion, so that it fits into a quota.
     const parts = [
       deletionOf(element),
-      { _tag: "create", path: claim, ephemeral: true } as const,
+      { _tag: "create", path: claim, ephemeral: true, ...access } as const,
       deletionOf(claim),
       ...sameQueue(path, stat),
     ]
