@@ -1,5 +1,6 @@
 /** Standalone servers in this process, with real files and ports. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { get } from "node:http"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -61,6 +62,22 @@ const start = async ({ file }: Configured): Promise<Running> => {
 }
 
 describe("a standalone server", () => {
+  it.each([
+    [{ host: "page.example" }, 403],
+    [{ host: "page.example", "x-forwarded-for": "192.0.2.1" }, 403],
+    [{ host: "localhost" }, 200],
+    [{ host: "localhost", "x-forwarded-for": "192.0.2.1" }, 200],
+  ])("gives no web page a backup of an open tree, because it is no client: %j gets %i", async (headers, status) => {
+    const configured = await configure(["clientPortAddress=0.0.0.0"])
+    await start(configured)
+    const answered = new Promise((resolve) =>
+      get(`${configured.admin}/commands/snapshot`, { headers: { ...headers, authorization: "digest any:body" } }, (answer) =>
+        answer.resume().on("end", () => resolve(answer.statusCode)),
+      ),
+    )
+    expect(await answered).toBe(status)
+  })
+
   it("finds and counts a damaged log while it runs, and restarts with all its data", async () => {
     const configured = await configure(["scrub.intervalMs=5", "preAllocSize=8"])
     const { stop } = await start(configured)

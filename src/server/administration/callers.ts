@@ -9,6 +9,7 @@ import * as Row from "../../store/tree/row.ts"
 import { type Address, isLoopback } from "../../wire/address.ts"
 import { accessSettingsOf, authenticationOf, identitiesOf } from "../client-port/authentication.ts"
 import type { HttpRequest } from "./http-port.ts"
+import { localAddresses } from "./local-requests.ts"
 import type { ServerStatus } from "./server-status.ts"
 
 export type BackupCommand = "snapshot" | "restore"
@@ -28,9 +29,6 @@ export type Callers = {
   /** The reason why the caller may not read or replace the whole tree; undefined if it may. */
   readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
 }
-
-/** Other loopback addresses do not count, because the proxy of a service mesh forwards remote callers from one of them. */
-const localAddresses: ReadonlySet<string> = new Set(["127.0.0.1", "0:0:0:0:0:0:0:1"])
 
 const allPermissions = Object.values(permission)
 
@@ -144,7 +142,10 @@ export const callersOf = (
     },
     backupRefusal: (command, request) => {
       const identities = identitiesIn(request)
-      const obstacle = isOperator(identities) ? undefined : obstacleFor(command, identities)
+      if (isOperator(identities)) return undefined
+      // A web page cannot use the client port, however open the tree is.
+      if (request.mayBeRebound === true) return `Not authorized: the request names another host; use localhost, or ${asOperator}`
+      const obstacle = obstacleFor(command, identities)
       return obstacle && `Not authorized: ${obstacle}; ${asOperator}`
     },
   }

@@ -18,7 +18,7 @@ import { jobOf, type TimeSlices, timeSlicesOf } from "../../platform/time-slices
 import { readSystem, type Services } from "../system/services.ts"
 import type { ServerSizes } from "../system/sizes.ts"
 import type { System } from "../system/system.ts"
-import { callerAddress, mayBeCrossOrigin } from "./local-requests.ts"
+import { callerAddress, localAddresses, mayBeCrossOrigin, namesOtherHost } from "./local-requests.ts"
 import { type PacedConnection, pacedConnection } from "./paced-connection.ts"
 
 /** An HTTP response. */
@@ -144,6 +144,8 @@ export type HttpRequest = {
   readonly address: string
   /** True if a web page of another origin may have sent the request through a browser on this machine. */
   readonly isCrossOrigin?: boolean
+  /** True if such a page may have sent it by DNS rebinding. The page can then set most headers, and read the answer. */
+  readonly mayBeRebound?: boolean
   /** The caller's certificate, if the client port would accept it too. */
   readonly certificate: X509Certificate | undefined
   /** The body in the parts in which it has arrived. Joining a gigabyte would block the server. */
@@ -278,6 +280,7 @@ const httpConnections = (
       authorization,
       address: callerAddress(peer, request.headers, ownNames),
       isCrossOrigin: isLoopback(peer) && mayBeCrossOrigin(request.headers),
+      mayBeRebound: localAddresses.has(peer) && namesOtherHost(request.headers, ownNames),
       certificate,
       body: [],
     } as const

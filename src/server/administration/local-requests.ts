@@ -6,6 +6,9 @@ import { isLoopback } from "../../wire/address.ts"
 /** The address of such a caller. */
 export const unknownAddress = "0.0.0.0"
 
+/** Other loopback addresses do not count, because the proxy of a service mesh forwards remote callers from one of them. */
+export const localAddresses: ReadonlySet<string> = new Set(["127.0.0.1", "0:0:0:0:0:0:0:1"])
+
 /** The headers that reverse proxies add. Their values prove nothing, because the caller can send them too. */
 const proxyHeaders = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-real-ip"]
 
@@ -21,12 +24,12 @@ const nameIn = (host: string): string => normalized(URL.parse(`http://${host}`)?
 const isOwn = (name: string, ownNames: readonly string[]): boolean =>
   isIP(name) !== 0 || loopbackNames.test(name) || (name !== "" && ownNames.some((own) => normalized(own) === name))
 
+export const namesOtherHost = ({ host = "" }: IncomingHttpHeaders, ownNames: () => readonly string[]): boolean =>
+  host !== "" && !isOwn(nameIn(host), ownNames())
+
 /** The address that decides a caller's rights. */
-export const callerAddress = (peer: string, headers: IncomingHttpHeaders, ownNames: () => readonly string[]): string => {
-  if (!isLoopback(peer)) return peer
-  const { host = "" } = headers
-  return proxyHeaders.some((name) => name in headers) || (host !== "" && !isOwn(nameIn(host), ownNames())) ? unknownAddress : peer
-}
+export const callerAddress = (peer: string, headers: IncomingHttpHeaders, ownNames: () => readonly string[]): string =>
+  isLoopback(peer) && (proxyHeaders.some((name) => name in headers) || namesOtherHost(headers, ownNames)) ? unknownAddress : peer
 
 /** True if a page of another origin may have made a browser send this request. */
 export const mayBeCrossOrigin = ({ host = "", origin, "sec-fetch-site": site, "user-agent": agent }: IncomingHttpHeaders): boolean => {
