@@ -20,8 +20,9 @@ export type DifferentTree = {
   readonly since: Zxid.Zxid | undefined
 }
 
-/** The comparison of the trees after the transaction `at`. The numbers are positions in `Facts.servers`. */
+/** The comparison of the trees. The numbers are positions in `Facts.servers`. */
 export type CommonState = {
+  /** The transaction after which the trees differ. If they are equal, a transaction that all compared servers have reached. */
   readonly at: Zxid.Zxid
   readonly compared: readonly number[]
   /**
@@ -64,10 +65,17 @@ export type Shared = (one: number, other: number) => Zxid.Zxid
 /** Servers whose trees can be compared after the transaction `at`. */
 type Comparable = { readonly at: Zxid.Zxid; readonly servers: readonly ComparedServer[] }
 
+/** The servers that the groups compare with a server, directly or through other servers. */
+const linkedWith = (server: ComparedServer, groups: readonly Comparable[]): ReadonlySet<ComparedServer> => {
+  const linked = new Set([server])
+  for (const one of linked) for (const { servers } of groups) if (servers.includes(one)) for (const other of servers) linked.add(other)
+  return linked
+}
+
 /**
  * Finds the groups of servers to compare, each after the last transaction for which this is possible. The first group is the largest one.
  * It does not contain a server that is far behind if the others have only newer snapshots. If it contains such a server, a second group can
- * compare the others after a newer transaction.
+ * compare the others after a newer transaction. Further groups link the remaining servers, for example through the only old snapshot.
  */
 const groupsOf = (servers: readonly ComparedServer[], shared: Shared): readonly Comparable[] => {
   const groups = servers
@@ -81,14 +89,23 @@ const groupsOf = (servers: readonly ComparedServer[], shared: Shared): readonly 
     )
     .filter((group) => group.servers.length > 1 && !Zxid.equal(group.at, Zxid.zero))
   const largest = groups.toSorted((a, b) => b.servers.length - a.servers.length || Zxid.compare(b.at, a.at))[0]
-  const newest = groups.toSorted((a, b) => Zxid.compare(b.at, a.at) || b.servers.length - a.servers.length)[0]
+  const newestFirst = groups.toSorted((a, b) => Zxid.compare(b.at, a.at) || b.servers.length - a.servers.length)
+  const [newest] = newestFirst
   if (largest === undefined || newest === undefined) return []
   // Equal trees stay equal if the same transactions are applied to them. So a second comparison is useful only if a server has a newer
   // snapshot.
   const isLater = newest.servers.some(({ server }) =>
     server.facts.snapshots.some(({ state, label }) => state === "usable" && Zxid.compare(label, largest.at) > 0),
   )
-  return isLater && newest !== largest ? [largest, newest] : [largest]
+  const chosen = isLater && newest !== largest ? [largest, newest] : [largest]
+  for (const group of newestFirst) {
+    const sizeOf = (one: ComparedServer): number => linkedWith(one, chosen).size
+    // In a tie, the first server counts as right, so it must be the one that agrees with the most others.
+    const ordered = group.servers.toSorted((a, b) => sizeOf(b) - sizeOf(a))
+    const linked = linkedWith(ordered[0]!, chosen)
+    if (ordered.some((one) => !linked.has(one))) chosen.push({ at: group.at, servers: ordered })
+  }
+  return chosen
 }
 
 /** The fingerprint of a server's tree after a transaction; undefined if the tree cannot be recovered. */
@@ -137,16 +154,15 @@ export const compareStates = async (servers: readonly Server[], shared: Shared):
     readable.filter(({ position }) => !Zxid.equal(shared(position, position), Zxid.zero)),
     shared,
   )
-  const skipped = readable.filter((one) => !groups.some((group) => group.servers.includes(one))).map(({ position }) => position)
-  const stateOf = (group: Comparable, different: readonly DifferentTree[]): CommonState => ({
-    at: group.at,
-    compared: group.servers.map(({ position }) => position),
-    skipped,
-    different,
-  })
+  const first = groups[0]?.servers[0]
+  if (first === undefined) return undefined
+  const linked = linkedWith(first, groups)
+  const compared = readable.filter((one) => linked.has(one)).map(({ position }) => position)
+  const skipped = readable.filter((one) => !linked.has(one)).map(({ position }) => position)
   for (const group of groups) {
     const different = await differencesIn(group)
-    if (different.length > 0) return stateOf(group, different)
+    if (different.length > 0) return { at: group.at, compared, skipped, different }
   }
-  return groups[0] && stateOf(groups[0], [])
+  const reached = groups.filter((group) => group.servers.some((one) => linked.has(one))).map(({ at }) => at)
+  return { at: reached.toSorted(Zxid.compare)[0]!, compared, skipped, different: [] }
 }

@@ -174,7 +174,9 @@ export const summaryOf = (facts: Facts, findings: readonly Finding[]): string =>
   }
   if (error !== undefined) return errorSummary(facts, [error, ...errors])
   const upTo = isAlone ? servers[0]?.facts.state?.last : common?.at
-  const consistency = upTo === undefined ? "consistent" : `consistent up to ${Zxid.format(upTo)}`
+  const skipped = (common?.skipped ?? []).flatMap((at) => (servers[at]?.facts.state?.isEmpty === true ? [] : (ids[at] ?? [])))
+  const exception = skipped.length === 0 ? "" : ` (${serverList(skipped)} could not be compared)`
+  const consistency = upTo === undefined ? "consistent" : `consistent up to ${Zxid.format(upTo)}${exception}`
   if (first?.severity === "warning")
     return `The files are ${consistency}, with ${counted(findings.filter(({ severity }) => severity === "warning").length, "warning")}: ${placeText(facts, first)}${first.what}.${repair === undefined ? "" : ` ${repair}`}`
   if (repair !== undefined && !isAlone) return repair

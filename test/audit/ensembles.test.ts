@@ -45,6 +45,24 @@ describe("the comparison of trees", () => {
     expect(ofRule(report, "server-behind")).toMatchObject([{ server: 1 }])
   })
 
+  it("compares a server that is far behind with the only one that has an old snapshot", async () => {
+    const audited = (files: Files, third = whole) =>
+      auditedFiles({ id: 3, files: third }, { id: 2, files: purged(whole) }, { id: 1, files })
+    const report = await audited(behind(10))
+    expect([report.summary, ofRule(report, "server-behind")]).toEqual([expect.stringContaining("consistent up to 0x10000000a,"), []])
+    expect((await audited(behind(10), purged(whole))).summary).toContain("up to 0x200000018 (server 1 could not be compared),")
+    const other = withFiles(behind(10), { "snapshot.0": snapshotOf([encoded(0, { _tag: "createSession", timeOut: 1000 })]) })
+    // The server that agrees with no other is the wrong one, in any order.
+    const reversed = await auditedFiles({ id: 1, files: other }, { id: 2, files: purged(whole) }, { id: 3, files: whole })
+    for (const one of [await audited(other), reversed]) expect(ofRule(one, "trees-differ")).toMatchObject([{ server: 1 }])
+  })
+
+  it("links a group of old servers with the newer ones", async () => {
+    const all = [behind(10), behind(12), whole, purged(whole), purged(whole), purged(whole)]
+    const report = await auditedFiles(...all.map((files, at) => ({ id: at + 1, files })))
+    expect(report.facts.common).toMatchObject({ at: { epoch: 1, counter: 10 }, skipped: [], different: [] })
+  })
+
   it("skips a new server without data", async () => {
     const report = await auditedFiles({ id: 1, files: whole }, { id: 2, files: new Map() }, { id: 3, files: whole })
     expect(report.summary).toBe("The 3 servers are consistent up to 0x200000018, and can start; server 3 would lead.")
