@@ -16,6 +16,8 @@ export type ConfigurationFacts = {
   readonly ensemble: Ensemble | undefined
   /** The first problem in the file. */
   readonly problem: string | undefined
+  /** The reason why a member refuses its `myid` with this file, and the remedy. */
+  readonly idProblem?: { readonly wrong: string; readonly right: string } | undefined
 }
 
 /** The files of a server, on a disk or in memory. */

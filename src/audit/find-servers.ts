@@ -4,7 +4,8 @@ import { dirname, join, resolve } from "node:path"
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
 import { nodeFiles } from "../platform/files.ts"
 import { readBytes, readNamed, textOf } from "../platform/small-files.ts"
-import { isMembershipKey, membersIn, readMembership } from "../server/config/membership.ts"
+import { readMyId as readOwnLine } from "../server/config/data-folders.ts"
+import { isMembershipKey, type Membership, membersIn, readMembership } from "../server/config/membership.ts"
 import { parseProperties } from "../server/config/properties.ts"
 import type { Problem } from "../server/config/settings-reader.ts"
 import { readInParts } from "../server/disk/file-reading.ts"
@@ -73,6 +74,14 @@ type Configured = Found & {
   readonly configuration: ConfigurationFacts
 }
 
+/** Checks `myid` as a member does at its start. A file that only the audit cannot read is no problem. */
+const idProblemIn = (dataDir: string, membership: Membership): Problem | undefined => {
+  const path = join(dataDir, "myid")
+  const found = readBytes(path, nodeSystem)
+  if ("wrong" in found && !found.isAbsent) return undefined
+  return readOwnLine({ path, text: "wrong" in found ? null : textOf(found) }, membership).problems[0]
+}
+
 /** Reads the folders and the members from a zoo.cfg. Ignores all other keys, so that it accepts the file of any release. */
 const readConfiguration = (path: string, logPath: string | undefined): Configured => {
   const found = readBytes(path, nodeSystem)
@@ -89,6 +98,7 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
       : membersIn(dynamicFile, readNamed, problems)
   const { membership, problems: more } = readMembership(members)
   const [problem] = [...problems, ...more]
+  const needsId = (membership?.servers.length ?? 0) > (valueOf("standaloneEnabled")?.toLowerCase() === "false" ? 0 : 1)
   return {
     folders: foldersOf(dataDir, logPath ?? valueOf("dataLogDir") ?? dataDir),
     problem: undefined,
@@ -100,6 +110,7 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
       version: members.version,
       ensemble: problem === undefined ? membership?.ensemble : undefined,
       problem: problem === undefined ? undefined : `${problem.key === null ? "" : `${problem.key} `}${problem.wrong}`,
+      idProblem: needsId && membership !== undefined && problem === undefined ? idProblemIn(dataDir, membership) : undefined,
     },
   }
 }

@@ -12,10 +12,11 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const line = (id: number, role = "participant"): string => `server.${id}=127.0.0.1:4211${id}:4212${id}:${role};127.0.0.1:4111${id}`
 
 /** Audits a server whose last reconfiguration is 10000000a, with this dynamic file. Returns the rules that find something. */
-const rulesWith = async (version: string, lines: readonly string[] | undefined): Promise<readonly string[]> => {
+const rulesWith = async (version: string, lines: readonly string[] | undefined, id: string | null = "2"): Promise<readonly string[]> => {
   const data = join(folder, "data")
   mkdirSync(join(data, "version-2"), { recursive: true })
   for (const [name, bytes] of filesIn("ensemble-data/reconfig-node2")) writeFileSync(join(data, "version-2", name), bytes)
+  if (id !== null) writeFileSync(join(data, "myid"), id)
   const dynamic = join(folder, `zoo.cfg.dynamic.${version}`)
   if (lines !== undefined) writeFileSync(dynamic, lines.join("\n"))
   const configuration = join(folder, "zoo.cfg")
@@ -40,4 +41,12 @@ it("notes a file that is older or newer than the data", async () => {
 it("finds a missing and an invalid file", async () => {
   expect(await rulesWith("10000000a", undefined)).toEqual(["configuration-invalid"])
   expect(await rulesWith("10000000a", [line(1), "server.2=here"])).toEqual(["configuration-invalid"])
+})
+
+it.each(["4", "two", null])("finds that a member cannot start with the myid %s", async (id) => {
+  expect(await rulesWith("10000000a", [line(1), line(2)], id)).toEqual(["configuration-invalid"])
+})
+
+it("needs no myid for a single server, which runs standalone", async () => {
+  expect(await rulesWith("200000001", [line(1)], null)).not.toContain("configuration-invalid")
 })

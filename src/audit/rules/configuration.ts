@@ -3,6 +3,7 @@
  * reconfiguration.
  */
 import type { Ensemble } from "../../base/ensemble.ts"
+import { capitalized } from "../advice.ts"
 import { forEachServer, type Rule } from "../rule.ts"
 
 /** The members with their roles and weights. */
@@ -16,17 +17,20 @@ export const configurationRules: readonly Rule[] = [
     id: "configuration-invalid",
     severity: "error",
     property: "Restartable",
-    check: forEachServer((_, { configuration }) =>
-      configuration?.problem === undefined
-        ? []
-        : [
-            {
-              what: `${configuration.path}: ${configuration.problem}`,
-              consequence: "No server starts with this configuration.",
-              action: "Correct the file, or copy it from another server.",
-            },
-          ],
-    ),
+    check: forEachServer((_, { configuration }) => {
+      if (configuration?.idProblem !== undefined) {
+        const { wrong, right } = configuration.idProblem
+        return [{ file: "myid", what: wrong, consequence: "The server does not start.", action: `${capitalized(right)}.` }]
+      }
+      if (configuration?.problem === undefined) return []
+      return [
+        {
+          what: `${configuration.path}: ${configuration.problem}`,
+          consequence: "No server starts with this configuration.",
+          action: "Correct the file, or copy it from another server.",
+        },
+      ]
+    }),
   },
   {
     id: "configuration-differs",
