@@ -7,7 +7,7 @@ export type JepsenOperation = {
   readonly process: string
   /** The function, such as `read`. */
   readonly f: string
-  /** The value of the completion, or of the invocation if there is no completion. */
+  /** The value of a successful completion, or else of the invocation. */
   readonly value: Edn
   /** The positions of the invocation and of the completion in the history. Infinite if the result is unknown. */
   readonly from: number
@@ -58,6 +58,8 @@ export const readOperations = (path: string, text: string): readonly JepsenOpera
     if (type === ":invoke") {
       if (before !== undefined)
         throw new NotAudited(`${path}:${line}: process ${process} begins an operation before the end of the one in line ${before.line}`)
+      if ([":write", ":cas", ":add"].includes(f) && !map.fields.has(":value"))
+        throw new NotAudited(`${path}:${line}: the invocation of ${f} has no :value; record the written data there`)
       outstanding.set(process, operations.length)
       const to = Number.POSITIVE_INFINITY
       operations.push({ process, f: f.replace(/^:/, ""), value, from: position, to, hasFailed: false, invoked: value, line })
@@ -66,7 +68,10 @@ export const readOperations = (path: string, text: string): readonly JepsenOpera
     if (index === undefined || before === undefined || `:${before.f}` !== f)
       throw new NotAudited(`${path}:${line}: process ${process} has no outstanding operation with :f ${f}`)
     outstanding.delete(process)
-    if (type !== ":info") operations[index] = { ...before, value, to: position, hasFailed: type === ":fail" }
+    // A failure often has its error as the value.
+    const hasResult = type === ":ok" && (map.fields.has(":value") || f === ":read")
+    if (type !== ":info")
+      operations[index] = { ...before, value: hasResult ? value : before.value, to: position, hasFailed: type === ":fail" }
   }
   if (operations.length === 0) throw new NotAudited(`${path} has no operations`)
   return operations

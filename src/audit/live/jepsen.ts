@@ -19,12 +19,24 @@ const unchanged = "nil"
 const readAtEnd = "end the test with a read, and retry it until it succeeds"
 
 /** Divides operations on several objects (`jepsen.independent`), whose values are `[key value]`. Reads show this: they begin with `[key nil]`. */
-const byKey = (operations: readonly JepsenOperation[]): ReadonlyMap<string, readonly JepsenOperation[]> => {
+const byKey = (path: string, operations: readonly JepsenOperation[]): ReadonlyMap<string, readonly JepsenOperation[]> => {
   const isIndependent = operations.some(({ f, invoked }) => f === "read" && pair(invoked)?.[1] === unchanged)
-  if (!isIndependent) return new Map([["", operations]])
+  const keyed = (value: Edn): readonly [Edn, Edn] | undefined => (isIndependent ? pair(value) : ["", value])
   const divided = new Map<string, JepsenOperation[]>()
   for (const operation of operations) {
-    const [key, value] = pair(operation.value) ?? [unchanged, operation.value]
+    const { f, line, process } = operation
+    const refusal = (remedy: string): NotAudited => {
+      const [first, last] = [operation.invoked, operation.value].map((one) => textOf(one).slice(0, 40))
+      const values = first === last ? `has the :value ${first}` : `begins with the :value ${first}, but ends with ${last}`
+      return new NotAudited(`${path}:${line}: the :${f} of process ${process} ${values}; ${remedy}`)
+    }
+    const [invoked, completed] = [keyed(operation.invoked), keyed(operation.value)]
+    if (invoked === undefined || completed === undefined || textOf(invoked[0]) !== textOf(completed[0]))
+      throw refusal("with independent keys, record [key value] with the same key in the invocation and the completion")
+    const [key, value] = completed
+    // Otherwise the server's response would decide what the client has written. An invocation with nil leaves the choice to the client.
+    if (f !== "read" && invoked[1] !== unchanged && textOf(invoked[1]) !== textOf(value))
+      throw refusal("repeat the value of the invocation in the completion")
     const some = divided.get(textOf(key)) ?? []
     divided.set(textOf(key), some)
     some.push({ ...operation, value })
@@ -43,6 +55,8 @@ const hasSucceeded = ({ to, hasFailed }: JepsenOperation): boolean => !hasFailed
  */
 const checkedIn = (all: readonly JepsenOperation[]): number => {
   const succeeded = all.filter(hasSucceeded)
+  // A register begins with nil, so no read reveals the loss of such writes.
+  if (succeeded.every(({ f, value }) => f === "read" || value === unchanged)) return 0
   const writtenAt = succeeded.reduce((first, { f, to }) => (f === "read" ? first : Math.min(first, to)), Number.POSITIVE_INFINITY)
   const checked = new Set<JepsenOperation>()
   let unread: JepsenOperation[] = []
@@ -157,7 +171,7 @@ export const judgeJepsen = (path: string, operations: readonly JepsenOperation[]
       `${path}:${other?.line}: :f :${other?.f} cannot be checked; a history can have :read, :write and :cas, or :add and :read`,
     )
   }
-  const objects = byKey(operations)
+  const objects = byKey(path, operations)
   const results = Array.from(objects, ([key, some]) => {
     const name = `the ${isSet ? "set" : "register"}${key === "" ? "" : ` ${key}`}`
     return isSet ? judgeSet(path, name, some) : judgeRegister(path, name, some, steps)

@@ -207,6 +207,7 @@ describe("a history without violations", () => {
       "undecided",
       [...additions, ...wholeSet, ...done("ok", "add", 120), ...done("fail", "add", 120)],
     ],
+    ["only writes of nil", "undecided", each(() => [...done("ok", "write", "nil"), ...done("ok", "read", "nil")])],
     ["only failed writes", "undecided", each((value) => done("fail", "write", value))],
     ["only failed reads", "undecided", each((value) => [...done("ok", "write", value), ...done("fail", "read", "nil")])],
     ["reads only before the writes", "undecided", [...each(() => done("ok", "read", "nil")), ...writes]],
@@ -239,6 +240,32 @@ describe("a history without violations", () => {
 })
 
 describe("an invalid history", () => {
+  const afterRead = (read: string, f: string, invoked: string, completed: string, type = "ok") =>
+    problem(lines([1, "invoke", "read", read], [0, "invoke", f, invoked], [0, type, f, completed]).join("\n"))
+
+  it.each([
+    ["nil", "write", "1", "0", "repeat the value"],
+    ["nil", "write", "1", "nil", "repeat the value"],
+    ["nil", "cas", "[1 2]", "[1 1]", "repeat the value"],
+    ["nil", "add", "1", "0", "repeat the value"],
+    ["[1 nil]", "write", "[1 2]", "[1 3]", "repeat the value"],
+    ["[1 nil]", "read", "[1 nil]", "nil", "the same key"],
+    ["[1 nil]", "read", "[1 nil]", "[2 5]", "the same key"],
+    ["[1 nil]", "write", "5", "5", "the same key"],
+  ])("with reads of %s is refused if a %s of %s ends with %s", async (read, f, invoked, completed, remedy) => {
+    expect(await afterRead(read, f, invoked, completed)).toMatch(new RegExp(`^:2: the :${f} of process 0 .*${remedy}`))
+  })
+
+  it("differs from one whose failures have errors as values, or whose clients choose the values", async () => {
+    for (const type of ["fail", "info"]) expect(await afterRead("[1 nil]", "cas", "[1 [2 3]]", ":timeout", type)).toBe("no error")
+    expect(await afterRead("nil", "add", "nil", "7")).toBe("no error")
+  })
+
+  it("is refused if a write has no :value, which only its completion may omit", async () => {
+    expect(await problem(stale.join("\n").replaceAll(":value", ":val"))).toMatch(/^:1: the invocation of :write has no :value/)
+    expect(await violated(stale.slice(0, 7).with(1, "{:process 0, :type :ok, :f :write}").join("\n"))).toEqual([])
+  })
+
   it("is refused with the line and the cause", async () => {
     expect(await problem(`${stale.join("\n")}\n{:process 0`)).toBe(":10: the map that begins here has no end")
     expect(await problem(stale.slice(1).join("\n"))).toBe(":1: process 0 has no outstanding operation with :f :write")
