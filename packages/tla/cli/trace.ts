@@ -114,7 +114,7 @@ const followTrace = (checker: TraceChecker, lines: readonly TraceLine[], isJson:
       throw new UsageError(`${line.place}: ${error.message}`)
     }
   }
-  if (!checker.hasObserved) throw new UsageError("no line names an action or a variable, so nothing was checked")
+  if (!checker.hasObserved) throw new UsageError("no line names an action or has the value of a variable, so nothing was checked")
   const unchecked = checker.uncheckedProperties
   const accepted = `The specification allows the trace of ${lines.length} ${lines.length === 1 ? "line" : "lines"}.`
   output.write(

@@ -15,6 +15,9 @@ const stepTo = (key: Value): string => (key instanceof StringValue && /^[A-Za-z_
 
 const isObject = (data: unknown): data is { readonly [key: string]: unknown } => typeof data === "object" && data !== null
 
+/** False for data that consists only of objects, because the keys that an object lacks can have any value. */
+export const hasValue = (logged: unknown): boolean => !isObject(logged) || Array.isArray(logged) || Object.values(logged).some(hasValue)
+
 /**
  * The differences between logged data and a value. An array equals a sequence, or a set with the same elements in any order. An object equals
  * a record or a function; keys that it lacks can have any value. A string equals a string or a model value.

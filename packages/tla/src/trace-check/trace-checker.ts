@@ -6,7 +6,7 @@ import { checkFor, holds, type Check } from "../explore/checks.ts"
 import { Model } from "../model/model.ts"
 import { toText } from "../value/text.ts"
 import type { Value } from "../value/value.ts"
-import { differencesBetween, type Difference } from "./comparison.ts"
+import { differencesBetween, type Difference, hasValue } from "./comparison.ts"
 import { observationOf, type Observation } from "./observation.ts"
 
 type State = readonly Value[]
@@ -74,7 +74,7 @@ export class TraceChecker {
     return this.#possible?.length ?? 0
   }
 
-  /** True if a line has named an action, a parameter or a variable. Other lines fit every specification. */
+  /** True if a line has named an action, or has a value of a parameter or a variable. Other lines fit every specification. */
   get hasObserved(): boolean {
     return this.#hasObserved
   }
@@ -111,7 +111,7 @@ export class TraceChecker {
       return { kind, invariant: Model.nameOf(check.name), before: this.#text(state), nearest: null, enabled: [] }
     }
     this.#possible = fitting
-    this.#hasObserved ||= observation.action !== null || Object.keys({ ...observation.parameters, ...observation.state }).length > 0
+    this.#hasObserved ||= observation.action !== null || hasValue(observation.parameters) || hasValue(observation.state)
     return null
   }
 

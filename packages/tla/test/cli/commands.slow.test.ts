@@ -71,6 +71,18 @@ describe("zoocheck tla trace", () => {
     expect(JSON.parse((await zoocheckTla([...words, "--json"])).stdout)).toMatchObject({ unchecked: ["Never"] })
   })
 
+  it("refuses a trace that has only empty objects", async () => {
+    const path = (name: string) => join(folder, name)
+    writeFileSync(path("Nested.tla"), "---- MODULE Nested ----\nVARIABLE x\nInit == x = [a |-> [b |-> {}]]\nNext == x' = x\n====")
+    writeFileSync(path("Nested.cfg"), "INIT Init NEXT Next")
+    const run = (lines: string) => {
+      writeFileSync(path("nested.jsonl"), lines)
+      return zoocheckTla(["trace", path("Nested.tla"), path("nested.jsonl")])
+    }
+    expect(await run('{"x": {}}\n{"x": {"a": {}}}')).toMatchObject({ code: 1, stderr: expect.stringContaining("nothing was checked") })
+    expect((await run('{"x": {"a": {"b": []}}}')).code).toBe(0)
+  })
+
   it("names the line that is not JSON", async () => {
     const { code, stderr } = await follow('{"hour": 0}\n{hour: 3}\n')
     expect([code, stderr]).toEqual([1, expect.stringMatching(/\.jsonl:2: this is not valid JSON/)])
