@@ -68,6 +68,13 @@ describe("a derived configuration", () => {
     ["CONSTANTS\n  N <- Many\n  Op <- Wrong", "CONSTANTS N <- Many M <- Small Op <- Wrong INVARIANTS A B SYMMETRY Same"],
     ["INVARIANT C\nPROPERTY P", "CONSTANTS N = {1, 2} M <- Small INVARIANTS C SYMMETRY Same PROPERTIES P"],
     ["WITHOUT M A SYMMETRY", "CONSTANTS N = {1, 2} INVARIANTS B"],
+    ["CONSTANT N = 1\n  INVARIANT C", "CONSTANTS N = 1 M <- Small INVARIANTS C SYMMETRY Same"],
+    ["CONSTANT K = 1 N = {3,\n 4} INVARIANT C PROPERTY P", "CONSTANTS N = {3, 4} M <- Small K = 1 INVARIANTS C SYMMETRY Same PROPERTIES P"],
+    [
+      'CONSTANT K = "a INIT b" L = 1\n K = {"} VIEW = "}',
+      'CONSTANTS N = {1, 2} M <- Small K = {"} VIEW = "} L = 1 INVARIANTS A B SYMMETRY Same',
+    ],
+    ["WITHOUT SYMMETRY A\n  PROPERTY P", "CONSTANTS N = {1, 2} M <- Small INVARIANTS B PROPERTIES P"],
   ])("changes its base: %j", (changes, complete) => {
     expect(derived(`EXTENDS base.cfg\n${changes}\n`)).toBe(complete)
   })
@@ -77,6 +84,8 @@ describe("a derived configuration", () => {
     ["EXTENDS missing.cfg", "missing.cfg"],
     ["EXTENDS derived.cfg", "is derived itself"],
     ["EXTENDS base.cfg\nWITHOUT C", "base.cfg has no C"],
+    ["INVARIENT C\nEXTENDS base.cfg", "begins with INVARIENT, which is no keyword"],
+    ["EXTENDS base.cfg\nWITHOUT M INVARIANT B", "put it on a new line"],
   ])("is refused: %j", (text, message) => {
     expect(() => derived(text)).toThrow(message)
   })

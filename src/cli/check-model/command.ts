@@ -19,7 +19,7 @@ import { type EditEffect, effectGaps, effectLines, examineEdit, replacementGaps 
 import { flags, type Input, ownManifest } from "./flags.ts"
 import { withCheckedBounds } from "./guarantees.ts"
 import { idleActions } from "./idle-actions.ts"
-import { differencesInCounts, differencesInVerdict, judge } from "./judge.ts"
+import { differencesInCounts, differencesInVerdict, emptyChecks, judge } from "./judge.ts"
 import { parseManifest, type Model } from "./manifest.ts"
 import { outcomesPage } from "./page.ts"
 import { report } from "./report.ts"
@@ -28,7 +28,7 @@ import { refutingModels, scopeOf } from "./scope.ts"
 import { isAssigned, reproduceCommand, selectModels, unknownNames } from "./selection.ts"
 import { jsonLine } from "./table.ts"
 import { renewCounts } from "./update.ts"
-import { checkedBy, derivedConfiguration } from "../spec/configuration.ts"
+import { checkedBy, configurationText, derivedConfiguration } from "../spec/configuration.ts"
 import { editedCopies, hasCopies, refreshCopies } from "../spec/copies.ts"
 import { styleOf } from "../report/layout.ts"
 
@@ -214,6 +214,7 @@ export const checkModel = Effect.fnUntraced(function* (input: Input): Effect.fn.
   }
 
   const gaps = unassigned(isNamed ? chosen : [], ready)
+  gaps.push(...emptyChecks(outcomes, ({ config }) => configurationText(join(specDirectory, config))))
   let effect: EditEffect | undefined
   const embedded = ready.find(({ name }) => name === "embedded")
   if (edit !== undefined && embedded !== undefined && judge(outcomes, true).verdict === "holds") {

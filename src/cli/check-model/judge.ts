@@ -4,9 +4,10 @@
  * the run is undecided.
  */
 import type { RunResult } from "../../../packages/tla/report/run-result.ts"
-import { isAboutWeakProperty } from "../../../packages/tla/report/weak-properties.ts"
+import { constantFormulaIn, isAboutUnusedValue, isAboutWeakProperty } from "../../../packages/tla/report/weak-properties.ts"
 import { type Verdict, verdictOf } from "../../base/verdict.ts"
 import type { EngineName } from "../engines/engine.ts"
+import { checksNothing } from "../spec/configuration.ts"
 import type { Model } from "./manifest.ts"
 
 /** The result of one engine for one model. */
@@ -88,6 +89,16 @@ export const disagreements = (outcomes: readonly Outcome[]): readonly string[] =
   return problems
 }
 
+/** Describes the models that hold because they check nothing in their states. `textOf` returns a model's complete configuration. */
+export const emptyChecks = (outcomes: readonly Outcome[], textOf: (model: Model) => string): readonly string[] =>
+  outcomes.flatMap((outcome) => {
+    const { verdict, distinct, warnings } = outcome.result
+    const isConstant = (name: string): boolean => warnings.some((warning) => constantFormulaIn(warning) === name)
+    return verdict === "holds" && distinct > 0 && checksNothing(textOf(outcome.model), isConstant)
+      ? [`${labelOf(outcome)}: no state can violate this model; list an invariant or a property that refers to a variable`]
+      : []
+  })
+
 /** The result of the whole run. */
 export type Judgement = {
   readonly verdict: Verdict
@@ -119,9 +130,9 @@ export const judge = (outcomes: readonly Outcome[], acceptsCounts = false, gaps:
   const empty = outcomes
     .filter(({ model, result }) => result.verdict === "holds" && result.distinct === 0 && model.expected.distinct !== 0)
     .map((outcome) => `${labelOf(outcome)}: the model has no state`)
-  const weak = outcomes
-    .filter(({ result }) => result.verdict === "holds")
-    .flatMap((outcome) => outcome.result.warnings.filter(isAboutWeakProperty).map((warning) => `${labelOf(outcome)}: ${warning}`))
+  const weak = described(({ result: { verdict, warnings } }) =>
+    warnings.filter((warning) => isAboutUnusedValue(warning) || (verdict === "holds" && isAboutWeakProperty(warning))),
+  )
   const missed = [...unchecked, ...empty, ...nothing]
   const verdict = verdictOf({ violations: unexpected.length + (acceptsCounts ? 0 : changed.length), gaps: [...missed, ...weak, ...gaps] })
   return { verdict, changed, unexpected, unchecked: missed, gaps: [...weak, ...gaps] }

@@ -414,6 +414,21 @@ it("check:model is undecided if no model takes an action", () => {
   })
 })
 
+it.each([
+  ["MaxWrites = 2", "MaxWrites = 2 MaxWrite = 3", "no module declares 'MaxWrite'"],
+  ["INVARIANT Small", "", "no state can violate"],
+  ["INVARIANT Small", "INVARIANT Constant", "no state can violate"],
+  ["INVARIANT Small", "PROPERTY Constant", "no state can violate"],
+  ["INVARIANT Small", "INVARIANT Small Constant", "All as expected"],
+])("check:model needs a configuration that takes effect: %s becomes %s", (from, to, message) => {
+  const { check, edit } = repository()
+  edit(String.raw`Write \/ Crash`, "Write")
+  edit("====", "Constant == MaxWrites > 0\n====")
+  edit(from, to, "counter.cfg")
+  const { code, stdout } = check("--model counter")
+  expect([code, stdout]).toEqual([message === "All as expected" ? 0 : 2, expect.stringContaining(message)])
+})
+
 it("a search that the specification ends early is not finished", () => {
   const { path, json, edit } = repository()
   edit("x <= MaxWrites", 'x = 1 => TLCSet("exit", TRUE)')

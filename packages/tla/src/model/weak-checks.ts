@@ -8,7 +8,7 @@ import type { FormulaBuilder } from "./formulas.ts"
 /** A list of names for a message. */
 const listed = (names: readonly string[]): string => names.join(", ").replace(/, ([^,]*)$/, " and $1")
 
-/** Warns if a property is only checked in the initial states, or if the SPECIFICATION already assumes it. */
+/** Warns if a property is only checked in the initial states, if it is constant, or if the SPECIFICATION already assumes it. */
 export const weakProperty = (
   { name, at }: Identifier,
   parts: readonly Part[],
@@ -19,6 +19,9 @@ export const weakProperty = (
   const readsState = parts.some(({ formula: { expr, env } }) => usage.of(expr, env).current !== 0n)
   if (readsState && parts.every(({ kind }) => kind === "initially"))
     return warn(`has no temporal operator, so it is only checked in the initial states. To check all states, give it under INVARIANT`)
+  const isConstant = ({ kind, formula: { expr, env } }: Part): boolean =>
+    (kind === "initially" || kind === "always") && !usage.of(expr, env).impure
+  if (!readsState && parts.every(isConstant)) return warn("refers to no variable. To check constants, use ASSUME")
   if (parts.length > 0 && parts.every(({ formula }) => fairness.some(({ expr }) => expr === formula.expr)))
     return warn("is a part of the SPECIFICATION, so it is assumed, and no behaviour can violate it")
   return []
