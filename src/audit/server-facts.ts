@@ -23,10 +23,10 @@ import { numberBytesMax, type NumberRead, readEpoch } from "../store/storage/num
 import { type Epochs, recoveryRules } from "../store/storage/recovery-rules.ts"
 import { coveredGap, recordNamesIn, type Recovered, recovery } from "../store/storage/recovery.ts"
 import { type ReplayedTree, type Replica, treeReplica } from "../store/storage/replica.ts"
+import { type CommitRecord, readCommitRecord, withLostEnd } from "../store/storage/commit-record.ts"
 import { nodeCount } from "../store/tree/content.ts"
 import { ephemeralPathsOf, hasAlwaysBeenEmpty } from "../store/tree/reading.ts"
 import { fingerprintOf } from "./tree-fingerprint.ts"
-import { readLastCommit } from "./last-commit.ts"
 import { type LogsFacts, readLogs } from "./log-facts.ts"
 import { type DigestFacts, readSnapshots, type SnapshotFacts } from "./snapshot-facts.ts"
 import { type ApacheRelease, apacheReleases, apacheStart, type EpochFacts, findHidden, type Hidden, type Start } from "./start.ts"
@@ -82,8 +82,8 @@ export type ServerFacts = {
   readonly writtenBy: "zoocheck" | "Apache"
   /** True if dataDir has a record of the newest log. So a version of zoocheck that repairs servers has used the files last. */
   readonly isRecorded: boolean
-  /** The transaction in the file `last-commit`; undefined without a valid record. */
-  readonly lastCommit: Zxid.Zxid | undefined
+  /** A clause if the file `last-commit` shows that the log has lost its end. */
+  readonly lostEnd: string | undefined
   /** Files left over from interrupted writes. */
   readonly leftOver: readonly string[]
   readonly isMember: boolean
@@ -145,18 +145,19 @@ const withoutRecords = ({ data, log }: FileNames): FileNames => {
 }
 
 /** Predicts the start of zoocheck: runs its recovery without writing to the files. */
-function* zoocheckStart(names: FileNames, isMember: boolean) {
+function* zoocheckStart(names: FileNames, isMember: boolean, record: CommitRecord | undefined) {
   let state: StateFacts | undefined
   const replica = reporting(treeReplica(), (found) => {
     state = stateOf(found, { epoch: found.tree.zxidHigh, counter: found.tree.zxidLow >>> 0 })
   })
   const settings = { window: 0, alone: !isMember, rules: recoveryRules }
-  const found = yield* recovery(names, replica, settings)
+  const inFiles = yield* recovery(names, replica, settings)
+  const found = isMember ? withLostEnd(inFiles, record) : inFiles
   const [first] = recordsIn(names.data.names)
   // Earlier versions do not notice a missing newest log. For a standalone server, it looks like any other refusal.
   const mayLackLog = first !== undefined && (found._tag === "Refused" ? !isMember : found.loss?.missing !== undefined)
   const hasGap = found._tag === "Refused" && found.what === coveredGap
-  const earlier = mayLackLog || hasGap ? yield* recovery(withoutRecords(names), replica, settings) : found
+  const earlier = mayLackLog || hasGap ? yield* recovery(withoutRecords(names), replica, settings) : inFiles
   const defect = certainDefect(found)
   const kind = isMember && defect?.isMistake !== true ? lossOf(found) : undefined
   const { last, epochs, loss } = usableData(found, usualSizes)
@@ -164,6 +165,7 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
   return {
     starts: { zoocheck: defect === undefined ? startAfter(found) : refusedStart(defect), "earlier zoocheck": startAfter(earlier) },
     loss: kind && { kind, last, epochs, mayBeRestored: mayBeRestored(found), epochDefect: loss?.epochDefect },
+    lostEnd: loss?.lostEnd,
     missingLog:
       defect !== undefined && !hasGap && first !== undefined && earlier._tag === "Recovered" ? { refusal: defect, first } : undefined,
     state: state === undefined || earlier._tag === "Refused" ? state : { ...state, last: earlier.last },
@@ -177,11 +179,11 @@ function* zoocheckStart(names: FileNames, isMember: boolean) {
 export function* readServer(names: FileNames, isMember?: boolean): FileReading<ServerFacts> {
   const isInEnsemble = isMember ?? ["acceptedEpoch", "currentEpoch"].some((name) => names.data.names.includes(name))
   // A running server goes on committing, so the record must be read before the logs.
-  const lastCommit = yield* readLastCommit(names)
+  const record = yield* readCommitRecord(names)
   const logNames = logsIn(names.log.names)
   const logs = yield* readLogs(logNames)
   const { snapshots, digests } = yield* readSnapshots(snapshotsIn(names.data.names), logNames, treeReplica())
-  const { starts, digests: differing, ...verdict } = yield* zoocheckStart(names, isInEnsemble)
+  const { starts, digests: differing, ...verdict } = yield* zoocheckStart(names, isInEnsemble, record)
   const hidden = yield* findHidden(names, snapshots)
   // A running server writes acceptedEpoch, then currentEpoch, and then transactions of this epoch. The audit reads in the opposite order,
   // so it never reads an epoch that is older than what it has already read.
@@ -201,7 +203,6 @@ export function* readServer(names: FileNames, isMember?: boolean): FileReading<S
     starts: { ...starts, ...(Object.fromEntries(apache) as Record<ApacheRelease, Start>) },
     writtenBy: (newest?.end.mark.isOwn ?? isRecorded) ? "zoocheck" : "Apache",
     isRecorded,
-    lastCommit,
     leftOver: names.data.names.filter((name) => isTemporary(name) || unfinishedReplacements([name]).length > 0),
   }
 }

@@ -1,7 +1,8 @@
 /** The prediction and the advice for servers of this version of zoocheck that have lost files. */
-import { crc32 } from "node:zlib"
 import { describe, expect, it } from "vitest"
 import { audited, type Files, flipped, logs, sourceOf, text, withFiles } from "../../properties/worlds/disk/files.ts"
+import type { Zxid } from "../../src/base/zxid.ts"
+import { commitRecordText } from "../../src/store/storage/commit-record.ts"
 import { collect } from "../../src/audit/collect.ts"
 import type { Source } from "../../src/audit/data-folders.ts"
 import { reportLines } from "../../src/audit/output/report-text.ts"
@@ -177,27 +178,18 @@ it("restored servers elect a leader without a repair", async () => {
 })
 
 describe("without the newest log and its record", () => {
-  const shortened =
-    (commit: string, { voters = "2-3-4", checksum = crc32(`${commit} 2 3`) } = {}): Change =>
-    (files) =>
-      withFiles(ofApache(withoutNewestLog(files)), {
-        [`voters-${voters}`]: new Uint8Array(),
-        "last-commit": text(`${`${commit} 2 3 ${checksum}`.padEnd(63)}\n`),
-      })
-  const lost = shortened("0x200000005")
+  const recordOf = (logged: Zxid): string =>
+    commitRecordText({ commit: { zxid: { epoch: 2, counter: 5 }, epoch: 2, leader: 3 }, logged, isCopy: false })
 
-  it.each<[string, readonly Change[], boolean]>([
-    ["all servers", [lost, lost, lost], true],
-    ["two of three servers", [lost, shortened("0x200000009")], true],
-    ["one server, which may have had a power loss", [lost], false],
-    ["two of five servers", [1, 2].map(() => shortened("0x200000005", { voters: "1-2-3-4-5" })), false],
-    ["one server, beside an earlier copy of another", [lost, shortened("0x100000031")], false],
-    ["servers with torn records", [1, 2].map(() => shortened("0x200000005", { checksum: 1 })), false],
-    ["servers that have recorded only a new epoch", [1, 2].map(() => shortened("0x200000000")), false],
-  ])("the last commits are compared with the logs of %s", async (_, changes, isLost) => {
+  it.each([
+    ["a logged commit", recordOf({ epoch: 2, counter: 4 }), ["commit-lost"]],
+    ["a commit that was applied before its flush", recordOf({ epoch: 1, counter: 1 }), []],
+    ["only a new epoch", recordOf({ epoch: 2, counter: 0 }), []],
+    ["a torn text", recordOf({ epoch: 2, counter: 4 }).replace("5", "6"), []],
+  ])("the log is compared with a last-commit that has %s", async (_, record, problems) => {
     // The newest log of server 1 has another name.
-    const report = await audited(changes.map((change, at) => member(at + 2, change)))
-    expect(problemsIn(report)).toEqual(isLost ? ["commit-lost"] : [])
+    const report = await audited([member(2, (files) => withFiles(ofApache(withoutNewestLog(files)), { "last-commit": text(record) }))])
+    expect(problemsIn(report)).toEqual(problems)
   })
 })
 

@@ -9,7 +9,6 @@ import { lacksLogFolder } from "../data-folders.ts"
 import { canElectWithout, emptyServers, withAllAcknowledged } from "../election.ts"
 import type { Facts } from "../facts.ts"
 import { historyOf } from "../history-comparison.ts"
-import { commitRecordName, lostCommit } from "../last-commit.ts"
 import { absentMembers, areMembersKnown, ensemblesOf } from "../members.ts"
 import { type Problem, replaceOutsider, type Rule, serverList } from "../rule.ts"
 import { isCut } from "./logs.ts"
@@ -223,24 +222,6 @@ export const ensembleRules: readonly Rule[] = [
           action: replaceOutsider,
         }
       }),
-  },
-  {
-    id: "commit-lost",
-    severity: "error",
-    property: "CommittedIsDurable",
-    check: (facts) => {
-      const lost = lostCommit(facts)
-      if (lost === undefined) return []
-      const zxid = Zxid.format(lost.zxid)
-      return [
-        {
-          zxid,
-          what: `the data of ${serverList(lost.ids)} ends before ${zxid}, although the file ${commitRecordName} shows that it was committed`,
-          consequence: "No quorum has this transaction any more, so the servers can elect a leader that lacks acknowledged transactions.",
-          action: `Bring the newest logs back, or copy version-2 from a server that has them. If you have restored older data on purpose, delete ${commitRecordName} in version-2 of dataDir.`,
-        },
-      ]
-    },
   },
   {
     id: "acknowledged-lost",

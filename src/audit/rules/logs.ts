@@ -1,6 +1,7 @@
 /** Rules for transaction logs. */
 import { counted } from "../../base/plural.ts"
 import * as Zxid from "../../base/zxid.ts"
+import { commitRecordName } from "../../store/storage/commit-record.ts"
 import { logName } from "../../store/storage/directory.ts"
 import { adjacent, isNextInEpoch } from "../../store/storage/log-entry.ts"
 import { capitalized, newData, repairOr } from "../advice.ts"
@@ -295,6 +296,24 @@ export const logRules: readonly Rule[] = [
         },
       ]
     }),
+  },
+  {
+    id: "commit-lost",
+    severity: "error",
+    property: "AckedIsDurable",
+    remedy: "replace",
+    check: forEachServer((server) =>
+      server.lostEnd === undefined
+        ? []
+        : [
+            {
+              file: commitRecordName,
+              what: server.lostEnd,
+              consequence: "zoocheck does not let the server vote. Apache ZooKeeper and zoocheck 0.5.0 start without these transactions.",
+              action: `Check dataLogDir and its volume, and bring the logs back if you can. ${repairOr(server, replaceData)}`,
+            },
+          ],
+    ),
   },
   {
     id: "log-order",

@@ -95,7 +95,7 @@ const lossIn = (folders: Folders, found: Found): Repair["found"] => {
   if (defect !== undefined) return { loss, why: defectIn(folders, defect) }
   const { last, loss: signs } = usableData(found, usualSizes)
   const usual = Zxid.equal(last, Zxid.zero) ? "there is no data" : "no epoch file shows that an ensemble has written this data"
-  return { loss, why: `${folders.data}: ${signs?.epochDefect ?? usual}` }
+  return { loss, why: `${folders.data}: ${signs?.epochDefect ?? signs?.lostEnd ?? usual}` }
 }
 
 const warningFor = (folders: Folders, defect: Refusal, isDamaged: boolean): string => {

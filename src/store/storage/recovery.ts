@@ -18,7 +18,7 @@
  *
  * Some losses leave files that look correct, so no server can detect them alone:
  *
- * - a newest log that is missing together with its record, and a lost or zeroed last batch;
+ * - a newest log that is missing together with its record, and a lost or zeroed last batch, unless `last-commit` has them (commit-record.ts);
  * - a gap that the snapshot covers, if the records of the log and of the epochs are missing as well;
  * - a missing snapshot that is ahead of all logs, if an older one exists;
  * - a currentEpoch that has changed to a higher number, up to acceptedEpoch;
@@ -118,6 +118,8 @@ export type LossSigns = {
   /** The defects of the epoch files, as a clause. Undefined if both are missing, or show that the server has never promised an epoch. */
   readonly epochDefect: string | undefined
   readonly hasEpochFiles: boolean
+  /** A clause if the log has lost its end; see commit-record.ts. */
+  readonly lostEnd?: string
 }
 
 /** The recovered data of a server. */

@@ -1,23 +1,16 @@
 /**
- * The record of the last commit. After a restart, nothing else tells committed transactions from an uncommitted tail. It needs no sync,
- * because an outdated record proves less, but nothing wrong. It is overwritten in place, because a file that changes its name would make a
- * copy of the running server's folder fail. (Spec: Record in module Discarding.)
- *
- * It also says whether the tree is an unconfirmed copy, which must not become a witness by a restart; see src/protocol/extensions/digests.
+ * Keeps the file `last-commit` current; see src/store/storage/commit-record.ts. It is overwritten in place, because a file that changes its name
+ * would make a copy of the running server's folder fail.
  */
 import { join } from "node:path"
-import { crc32 } from "node:zlib"
 import * as Effect from "effect/Effect"
 import * as Zxid from "../../../base/zxid.ts"
 import { privateMode } from "../../../platform/files.ts"
 import { type KnownCommit, lastCommitOf } from "../../../protocol/extensions/repair/state.ts"
-import type { Recovered } from "../../../protocol/server/state.ts"
+import type { Recovered, State } from "../../../protocol/server/state.ts"
+import { type CommitRecord, commitRecordIn, commitRecordName, commitRecordText, lacksLogged } from "../../../store/storage/commit-record.ts"
 import type { Inbox } from "../../inputs/inbox.ts"
 import { Files, SystemClock } from "../../system/services.ts"
-
-const name = "last-commit"
-
-const copyMark = " copy"
 
 /** The pause between two renewals, in ms. */
 const renewEveryMs = 1000
@@ -25,33 +18,32 @@ const renewEveryMs = 1000
 /** A hung disk must not keep the process. */
 const closingMs = 2000
 
-/** All texts have the same length, so that each one covers the former one. */
-const textOf = (commit: KnownCommit | undefined, isCopy = false): string => {
-  const fields = commit === undefined ? "" : `${Zxid.format(commit.zxid)} ${commit.epoch} ${commit.leader}${isCopy ? copyMark : ""}`
-  return `${`${fields} ${crc32(fields)}`.padEnd(63)}\n`
-}
+const earlier = (one: Zxid.Zxid, other: Zxid.Zxid): Zxid.Zxid => (Zxid.compare(one, other) <= 0 ? one : other)
 
 /** A server with a loss may have other data than the record is about. A power loss can leave a log that ends before the commit. */
-const commitIn = (text: string, { loss, lastZxid }: Recovered): KnownCommit | undefined => {
-  const [digits = "", epoch, leader] = text.split(" ")
-  const zxid = Zxid.parse(digits)
-  const commit = zxid && { zxid, epoch: Number(epoch), leader: Number(leader) }
-  if (commit === undefined || textOf(commit, text.includes(copyMark)) !== text || loss !== undefined) return undefined
-  return Zxid.compare(commit.zxid, lastZxid) <= 0 ? commit : { ...commit, zxid: lastZxid }
+const commitIn = (record: CommitRecord | undefined, { loss, lastZxid }: Recovered): KnownCommit | undefined =>
+  record === undefined || loss !== undefined ? undefined : { ...record.commit, zxid: earlier(record.commit.zxid, lastZxid) }
+
+const recordOf = (state: State): CommitRecord | undefined => {
+  const commit = lastCommitOf(state)
+  return commit && { commit, logged: earlier(commit.zxid, state.zab.lastLogged), isCopy: state.copyAgreesWith !== undefined }
 }
 
 /** Reads the record, and keeps it current until the scope closes. `renew` must be called in each new epoch, whose history can lack the commit. */
 export const openCommitRecord = Effect.fnUntraced(function* (folder: string, recovered: Recovered, inbox: Inbox) {
   const { promises } = yield* Files
   const clock = yield* SystemClock
-  const file = join(folder, name)
+  const file = join(folder, commitRecordName)
   // The record is only a precaution. The log and the snapshots report a failing disk.
-  let written = yield* Effect.promise(() => promises.readFile(file, "utf8").catch(() => textOf(undefined)))
-  written = written.slice(0, textOf(undefined).length)
-  const recorded = { knownCommit: commitIn(written, recovered), hasCopiedTree: written.includes(copyMark) }
+  let written = yield* Effect.promise(() => promises.readFile(file, "utf8").catch(() => commitRecordText(undefined)))
+  written = written.slice(0, commitRecordText(undefined).length)
+  const found = commitRecordIn(written)
+  const recorded = { knownCommit: commitIn(found, recovered), hasCopiedTree: written.includes(" copy") }
+  // Until the repair, nothing else shows the next start that the log has lost its end.
+  const showsLoss = ({ repair, zab }: State): boolean => repair !== undefined && lacksLogged(found, zab.lastLogged)
 
   const renew = async (): Promise<void> => {
-    const text = inbox.hasStarted() ? textOf(lastCommitOf(inbox.state()), inbox.state().copyAgreesWith !== undefined) : written
+    const text = inbox.hasStarted() && !showsLoss(inbox.state()) ? commitRecordText(recordOf(inbox.state())) : written
     if (text === written) return
     const handle = await promises.open(file, "r+").catch(() => promises.open(file, "wx+", privateMode))
     await handle.write(Buffer.from(text), 0, text.length, 0).finally(() => handle.close())
