@@ -39,9 +39,11 @@ const isLastResort = (view: View, id: ServerId): boolean => {
   const { state } = view
   const { zab } = state
   if (zab.role !== "LOOKING") return zab.role === "FOLLOWING" && zab.leader === id
-  if (beatsInState(state) <= omittedBeats || view.files() !== "intact") return false
+  if (beatsInState(state) <= omittedBeats || configurationWith(state, id) === undefined) return false
+  // A server without its files may lack the ID. The guards of data let it follow an established leader only if a quorum names it.
+  if (view.files() !== "intact") return view.epochOf(id) > 0
   const ensembleId = ensembleIdOf(state, id) ?? noId
-  return ensembleId !== noId && ensembleId === view.ensembleId() && configurationWith(state, id) !== undefined
+  return ensembleId !== noId && ensembleId === view.ensembleId()
 }
 
 /**

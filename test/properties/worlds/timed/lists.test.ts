@@ -221,6 +221,22 @@ it.each([
   },
 )
 
+it("an emptied server with the new lines follows the server that is being replaced", () => {
+  const ensemble = new Ensemble({ voters: 4 })
+  const replaced = [1, 2, 4]
+  const written = [txn(1, 1), txn(1, 2)]
+  ensemble.list(three, [3])
+  ensemble.list(replaced, replaced)
+  ensemble.give(intact(written.slice(0, 1), three), 2, 4)
+  ensemble.give(intact(written, three), 3)
+  ensemble.start(2, 3, 4)
+  ensemble.run(4000)
+  expect(ensemble.leaders()).toEqual([3])
+  ensemble.startWith(emptied, 1)
+  ensemble.run(6000)
+  expect(ensemble.serving(written)).toEqual(four)
+})
+
 it("a removed server that still runs does not win an election that the others can hold", () => {
   const ensemble = Ensemble.founded(4)
   ensemble.kill(1, 2, 3, 4)
