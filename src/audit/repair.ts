@@ -1,5 +1,6 @@
 /** Predicts which servers of zoocheck are under repair after a start of all servers, and whether the others are a quorum. */
 import { type Ensemble, isVoter } from "../base/ensemble.ts"
+import { compareHistories } from "../base/history.ts"
 import * as Zxid from "../base/zxid.ts"
 import { areAllRestored, fillersAmong } from "../protocol/extensions/repair/shortage.ts"
 import { atStart, isUnderRepair } from "../protocol/extensions/repair/state.ts"
@@ -91,13 +92,22 @@ type Starting = ReturnType<typeof startingIn>[number]
 
 const idsOf = (some: readonly Starting[]): readonly number[] => some.map(({ own }) => own.leader).toSorted((a, b) => a - b)
 
+/** True if an observer can have later writes than these voters. */
+const awaitsObserver = (facts: Audited, ensemble: Ensemble, voters: readonly Starting[]): boolean =>
+  ensemble.members.some(({ id, role }) => {
+    if (role !== "observer") return false
+    const observer = startingIn(facts).find(({ own }) => own.leader === id)
+    return observer === undefined || voters.every(({ own }) => compareHistories(observer.first, own) > 0)
+  })
+
 const shortageOf = (facts: Audited, ensemble: Ensemble, intact: readonly Starting[], lost: readonly Starting[]): Shortage => {
   const present = idsOf([...intact, ...lost])
   const missing = ensemble.members.flatMap(({ id }) => (isVoter(ensemble, id) && !present.includes(id) ? [id] : []))
   // If a directory has no myid, only the number of the members shows that one of them was not audited.
   const areAllAudited = areIdsKnown(facts) || (storedMembers(facts)?.members.length ?? 0) <= facts.servers.length
   const isRestore = areAllRestored([...intact, ...lost].map(({ restored }) => restored))
-  const endsByItself = missing.length === 0 && areAllAudited && (isRestore || lost.every(({ loss }) => loss !== "certain"))
+  const hidesNothing = lost.every(({ loss }) => loss !== "certain") && !awaitsObserver(facts, ensemble, [...intact, ...lost])
+  const endsByItself = missing.length === 0 && areAllAudited && (isRestore || hidesNothing)
   const byData = lost.toSorted((a, b) => Zxid.compare(b.own.zxid, a.own.zxid))
   const suffices = (count: number): boolean => areQuorum(ensemble, idsOf([...intact, ...byData.slice(0, count)]))
   const needed = byData.slice(0, byData.findIndex((_, index) => suffices(index + 1)) + 1)

@@ -16,7 +16,10 @@ CONSTANTS
     Faults,                     \* the possible results of a fault; see FilesAfter
     MaxFaults, MaxWrites
 
-Server == FirstVoters \cup LastVoters
+\* A model can add servers that never vote.
+Observers == {}
+
+Server == FirstVoters \cup LastVoters \cup Observers
 
 NoId == 0
 Own == 1
@@ -96,6 +99,10 @@ NothingIsHidden(v) == LooksRestored(v) \/ \A t \in DOMAIN v : ~v[t].isCertain
 \* A server votes only for this history or a newer one after it has given up, because its server can fail before the election.
 Newest(v) == Max({v[t].history : t \in DOMAIN v})
 
+\* An observer can have the last copy of a write. `others` has the files of all present servers.
+NoObserverIsAhead(v, others) ==
+    LooksRestored(v) \/ \A o \in Observers : o \in DOMAIN others /\ others[o].history <= Newest(v)
+
 \* An empty server usually starts anew for a backup; see module StartingAnew. Until it has, it would win with a later epoch.
 NoEmptyTreeWins(v) ==
     (\E t \in InState(v, {"lost"}) : v[t].isBackup /\ ~v[t].isEmpty) =>
@@ -166,6 +173,7 @@ Reconfigure(s) ==
 \* Several servers can give up before they hear of each other.
 GiveUp(servers, present) ==
     /\ \A s \in servers : MayGiveUp(ViewOf(present \cap configured[s]), configured[s])
+    /\ \A s \in servers : NoObserverIsAhead(ViewOf(present \cap configured[s]), ViewOf(present))
     /\ files' = [s \in Server |-> IF s \in servers THEN [files[s] EXCEPT !.state = "unproven", !.isCertain = FALSE] ELSE files[s]]
     /\ atLeast' = [s \in Server |-> IF s \in servers THEN Newest(ViewOf(present \cap configured[s])) ELSE atLeast[s]]
     /\ UNCHANGED <<hidden, configured, behind, faults, hasDropped>>

@@ -23,6 +23,9 @@ TrustsOwnList(v, voters) == voters \subseteq DOMAIN v
 \* For NothingIsHidden: a server gives up damaged files without an operator.
 GivesUpDamaged(v) == TRUE
 
+\* For NoObserverIsAhead: only the voters count.
+IgnoresObservers(v, others) == TRUE
+
 \* For NoEmptyTreeWins: only the epochs count, as in Apache ZooKeeper.
 GivesUpForEmptyTree(v) == TRUE
 =============================================================================

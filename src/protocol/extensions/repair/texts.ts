@@ -1,7 +1,7 @@
 /** The lines of the log about a repair. */
-import { type ServerId, votersOf } from "../../../base/ensemble.ts"
+import { isVoter, type ServerId, votersOf } from "../../../base/ensemble.ts"
 import * as Zxid from "../../../base/zxid.ts"
-import { peerOf } from "../peers.ts"
+import { isMember, peerOf } from "../peers.ts"
 import { shortageOf } from "./shortage.ts"
 import { isUnderRepair, type State, type View } from "./state.ts"
 
@@ -21,19 +21,20 @@ export const shortageText = (view: View): string | undefined => {
   const shortage = shortageOf(view)
   if (shortage?.fillers.length !== 0) return undefined
   const { missing, lost, best } = shortage
-  const running = missing.filter((id) => peerOf(view.state.peers, id).connection === "open")
-  const absent = missing.filter((id) => !running.includes(id))
+  const { ensemble } = view.state.election.settings
+  const absent = missing.filter((id) => peerOf(view.state.peers, id).connection !== "open")
+  const observing = missing.filter((id) => !absent.includes(id) && isMember(view.state, id) && !isVoter(ensemble, id))
+  const running = missing.filter((id) => !absent.includes(id) && !observing.includes(id))
   const clause = (ids: readonly ServerId[], one: string, several: string): readonly string[] =>
     ids.length === 0 ? [] : [`${serversText(ids)} ${ids.length === 1 ? one : several}`]
   const who = [
     ...clause(lost, "is under repair", "are under repair"),
     ...clause(absent, "is missing", "are missing"),
     ...clause(running, "runs, but takes no part in this election", "run, but take no part in this election"),
+    ...clause(observing, "is an observer with later writes", "are observers with later writes"),
   ].join(", and ")
   const { wouldLoseBackup = false } = shortage
-  const voting = votersOf(view.state.election.settings.ensemble).filter(
-    (id) => !lost.includes(id) && !missing.includes(id),
-  )
+  const voting = votersOf(ensemble).filter((id) => !lost.includes(id) && !missing.includes(id))
   const empty = wouldLoseBackup ? voting.filter((id) => view.originOf(id)?.isEmpty === true) : []
   const danger = `the empty tree of ${serversText(empty)} would replace the restored data`
   if (empty.length > 0 && missing.length === 0)
@@ -49,6 +50,7 @@ export const shortageText = (view: View): string | undefined => {
     ...(running.length === 0
       ? []
       : [`start ${serversText(running)} again with the server lines and the data of this ensemble`]),
+    ...(observing.length === 0 ? [] : [`copy version-2 of the newest observer to ${serversText(lost)}`]),
   ].join(" and ")
   const without = missing.length === 0 ? "the lost files" : missing.length === 1 ? "it" : "them"
   return `too few intact servers exist for a quorum: ${who}; without ${without}, ${loss}; ${remedy}, or accept this with \`zkServer.sh continue\` on ${serversText(lost)}`

@@ -13,6 +13,43 @@ const [three, four, five] = [
 const older = [txn(1, 1)]
 const written = [...older, txn(1, 2)]
 
+describe("with an observer", () => {
+  /** Server 1 is behind, and the other voters have lost their files. */
+  const shortOfVoters = (volumes = [intact(older, three), emptied, emptied]): Ensemble => {
+    const ensemble = new Ensemble({ observers: 1 })
+    for (const [at, volume] of volumes.entries()) ensemble.startWith(volume, at + 1)
+    return ensemble
+  }
+
+  it.each([true, false])("the voters do not give up the writes that only the observer has; it runs: %s", (runs) => {
+    const ensemble = shortOfVoters()
+    ensemble.give(intact(written, three), 4)
+    if (runs) ensemble.start(4)
+    ensemble.run(6000)
+    expect([ensemble.leaders(), ensemble.awaitingOperator()]).toEqual([[], expect.arrayContaining([2, 3])])
+    ensemble.continue(2)
+    ensemble.run()
+    expect(ensemble.leaders()).toEqual([1])
+  })
+
+  it.each([
+    ["the same writes", intact(older, three)],
+    ["no files", emptied],
+  ])("the voters need no operator if the observer has %s", (_, volume) => {
+    const ensemble = shortOfVoters()
+    ensemble.startWith(volume, 4)
+    ensemble.run(6000)
+    expect(ensemble.serving(older)).toEqual(four)
+  })
+
+  it("a backup that all voters have needs no operator", () => {
+    const restored: Volume = { disk: diskWith(older), loss: { verdict: "certain" }, mayBeRestored: true }
+    const ensemble = shortOfVoters([restored, restored, restored])
+    ensemble.run(6000)
+    expect(ensemble.serving(older)).toEqual(three)
+  })
+})
+
 describe("files that are no common backup", () => {
   /** A restore leaves the record of a later log behind, and so does the loss of the newest log. */
   const withoutLastLog = (log: typeof written): Volume => ({ disk: diskWith(log), loss: { verdict: "certain" }, mayBeRestored: true })
