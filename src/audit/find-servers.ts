@@ -8,6 +8,7 @@ import { readMyId as readOwnLine } from "../server/config/data-folders.ts"
 import { isMembershipKey, type Membership, membersIn, readMembership } from "../server/config/membership.ts"
 import { parseProperties } from "../server/config/properties.ts"
 import type { Problem } from "../server/config/settings-reader.ts"
+import { kindOf } from "../server/config/zoo-cfg.ts"
 import { readInParts } from "../server/disk/file-reading.ts"
 import type { Folders } from "../server/disk/file-steps.ts"
 import { foldersOf, namesIn } from "../server/disk/folders.ts"
@@ -97,8 +98,8 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
       ? { file: path, version: 0n, entries: entries.filter(({ key }) => isMembershipKey(key)) }
       : membersIn(dynamicFile, readNamed, problems)
   const { membership, problems: more } = readMembership(members)
-  const [problem] = [...problems, ...more]
-  const needsId = (membership?.servers.length ?? 0) > (valueOf("standaloneEnabled")?.toLowerCase() === "false" ? 0 : 1)
+  const kind = membership && kindOf(membership, valueOf("standaloneEnabled")?.toLowerCase() !== "false")
+  const [problem] = [...problems, ...more, ...(kind?._tag === "Refused" ? [{ key: "server.N", wrong: kind.wrong }] : [])]
   return {
     folders: foldersOf(dataDir, logPath ?? valueOf("dataLogDir") ?? dataDir),
     problem: undefined,
@@ -110,7 +111,8 @@ const readConfiguration = (path: string, logPath: string | undefined): Configure
       version: members.version,
       ensemble: problem === undefined ? membership?.ensemble : undefined,
       problem: problem === undefined ? undefined : `${problem.key === null ? "" : `${problem.key} `}${problem.wrong}`,
-      idProblem: needsId && membership !== undefined && problem === undefined ? idProblemIn(dataDir, membership) : undefined,
+      idProblem:
+        kind?._tag === "Ensemble" && membership !== undefined && problem === undefined ? idProblemIn(dataDir, membership) : undefined,
     },
   }
 }

@@ -12,7 +12,12 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const line = (id: number, role = "participant"): string => `server.${id}=127.0.0.1:4211${id}:4212${id}:${role};127.0.0.1:4111${id}`
 
 /** Audits a server whose last reconfiguration is 10000000a, with this dynamic file. Returns the rules that find something. */
-const rulesWith = async (version: string, lines: readonly string[] | undefined, id: string | null = "2"): Promise<readonly string[]> => {
+const rulesWith = async (
+  version: string,
+  lines: readonly string[] | undefined,
+  id: string | null = "2",
+  more = "",
+): Promise<readonly string[]> => {
   const data = join(folder, "data")
   mkdirSync(join(data, "version-2"), { recursive: true })
   for (const [name, bytes] of filesIn("ensemble-data/reconfig-node2")) writeFileSync(join(data, "version-2", name), bytes)
@@ -20,7 +25,7 @@ const rulesWith = async (version: string, lines: readonly string[] | undefined, 
   const dynamic = join(folder, `zoo.cfg.dynamic.${version}`)
   if (lines !== undefined) writeFileSync(dynamic, lines.join("\n"))
   const configuration = join(folder, "zoo.cfg")
-  writeFileSync(configuration, `dataDir=${data}\ndynamicConfigFile=${dynamic}\n`)
+  writeFileSync(configuration, `dataDir=${data}\ndynamicConfigFile=${dynamic}\n${more}`)
   return (await auditData([configuration])).findings.map(({ rule }) => rule)
 }
 
@@ -30,7 +35,7 @@ it("accepts the configuration of the last reconfiguration", async () => {
 
 it("finds other members or roles in a file of the same version", async () => {
   expect(await rulesWith("10000000a", [line(1), line(2), line(3)])).toEqual(["configuration-differs"])
-  expect(await rulesWith("10000000a", [line(1), line(2, "observer")])).toEqual(["configuration-differs"])
+  expect(await rulesWith("10000000a", [line(1), line(2, "observer")], "2", "standaloneEnabled=false")).toEqual(["configuration-differs"])
 })
 
 it("notes a file that is older or newer than the data", async () => {
@@ -49,4 +54,8 @@ it.each(["4", "two", null])("finds that a member cannot start with the myid %s",
 
 it("needs no myid for a single server, which runs standalone", async () => {
   expect(await rulesWith("200000001", [line(1)], null)).not.toContain("configuration-invalid")
+})
+
+it("finds that no server starts with one participant and an observer", async () => {
+  expect(await rulesWith("200000001", [line(1), line(2, "observer")])).toEqual(["configuration-invalid"])
 })

@@ -351,7 +351,7 @@ type Kind =
   | { readonly _tag: "Ensemble"; readonly warning: string | null }
   | { readonly _tag: "Refused"; readonly wrong: string; readonly right: string }
 
-const kindOf = ({ ensemble, servers }: Membership, standaloneEnabled: boolean): Kind => {
+export const kindOf = ({ ensemble, servers }: Membership, standaloneEnabled: boolean): Kind => {
   const participants = ensemble.voters.length
   const ensembleOf = (warning: string | null): Kind => ({ _tag: "Ensemble", warning })
   if (participants === 0) {
