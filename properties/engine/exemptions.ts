@@ -16,7 +16,7 @@ export const exemptions = {
   // State machines
   DataGivenUp: {
     reason: "Too few intact servers have continued, so the history can lack commits. It begins again when all servers serve",
-    limit: ["acknowledged-writes-can-be-lost", "A majority loses its files"],
+    limit: ["acknowledged-writes-can-be-lost", "A majority of the voters loses its files"],
     run: "timed/exempt-DataGivenUp.json",
   },
   BackupRestored: {

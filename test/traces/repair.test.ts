@@ -1,5 +1,6 @@
 /** Both traces of server 2 of three, which loses its files. Server 1 leads epoch 3. */
 import { describe, expect, it } from "vitest"
+import { majority } from "../../src/base/ensemble.ts"
 import { checkEmbedded } from "../../properties/traces/embedded.ts"
 import { Recording, tracedProcess } from "../../properties/worlds/machine/recorder.ts"
 import { wrongStepIn } from "../../properties/worlds/zab/checks/recorded-core.ts"
@@ -11,7 +12,7 @@ import { createServer, createZab } from "../../src/protocol/server/server.ts"
 import type { Input, Recovered } from "../../src/protocol/server/state.ts"
 import type { Notification } from "../../src/protocol/zookeeper/election/notification.ts"
 import { linesIn, type Traces } from "../properties/worlds/machine/recorded.ts"
-import { says, settingsOf, three } from "../protocol/zookeeper/election/conversation.ts"
+import { says, settingsOf } from "../protocol/zookeeper/election/conversation.ts"
 import { at, logged, received } from "../protocol/server/leading.ts"
 import { lost, roleSettings } from "../protocol/server/role-settings.ts"
 import { check, type Loose, textOf } from "./traces.ts"
@@ -28,8 +29,9 @@ type Life = readonly [Recovered, ...Input[]]
 const tracesOf = (lives: readonly Life[], repair: Partial<RepairRules> = {}): Traces => {
   const traces = { election: new Recording(), zab: new Recording() }
   const own = { ...rules, repair: { ...repairRules, ...repair } }
-  const zab = { ensemble: three, configuration: "", self: 2, windowSize: 5, lastCounter: 99, lastEpoch: 2000 }
-  const settings = { election: settingsOf(2), zab, role: roleSettings }
+  const ensemble = majority([1, 2, 3])
+  const zab = { ensemble, configuration: "", self: 2, windowSize: 5, lastCounter: 99, lastEpoch: 2000 }
+  const settings = { election: settingsOf(2, ensemble), zab, role: roleSettings }
   for (const [files, ...inputs] of lives) {
     const server = tracedProcess(traces, settings, files, (around) => createServer(own, around(createZab(own.zab))))
     let { state } = server.start(settings, files)

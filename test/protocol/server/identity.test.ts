@@ -267,7 +267,7 @@ describe("an empty server", () => {
     const copied: Recovered = { ...files, currentEpoch: 2, acceptedEpoch: 2, lastZxid: at(2, 9), loss: "possible" }
     const besideEpoch = (epoch: number): State => {
       const round = [...hears(3, proposes(3, epoch, zero), { isEmpty: true }), ...hears(2, withoutVote, backup), poll]
-      return run(started(1, { id: noId, voters: [], mayBeRestored: true }, copied), ...round, ...round, ...round).state
+      return run(started(1, { id: noId, voters: [], mayBeRestored: true }, copied, majority([1, 2, 3])), ...round, ...round, ...round).state
     }
     expect([besideEpoch(1).repair?._tag, besideEpoch(4).repair?._tag]).toEqual(["Unproven", "UnderRepair"])
     expect(shortageText(viewOf(besideEpoch(4)))).toContain("the empty tree of server 3 would replace the restored data; start all servers")
@@ -284,7 +284,7 @@ describe("an empty server", () => {
   })
 
   it("is named as a danger to a backup while a server is missing", () => {
-    const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" })
+    const restored = started(1, { id: noId, voters: [], mayBeRestored: true }, { ...files, loss: "possible" }, majority([1, 2, 3]))
     const { state } = run(restored, ...hears(3, proposes(3, 4, zero), { isEmpty: true }), poll)
     expect(shortageText(viewOf(state))).toContain("without it, the empty tree of server 3 would replace the restored data; start server 2")
   })

@@ -184,7 +184,8 @@ describe("a server under repair", () => {
 })
 
 describe("too few intact servers", () => {
-  const waiting = run(started("possible"), ...looks(3, 1, at(1, 3)), ...repeated(9, poll))
+  const voters = majority([1, 2, 3])
+  const waiting = run(started("possible", empty, voters), ...looks(3, 1, at(1, 3)), ...repeated(9, poll))
 
   it("are explained by the server under repair, and by the intact one", () => {
     expect(tags(waiting)).toContain("AwaitIntact")
@@ -192,7 +193,7 @@ describe("too few intact servers", () => {
       "too few intact servers exist for a quorum: server 2 is under repair, and server 1 is missing; without it, the writes after " +
         "0x100000003, the last one of server 3, may be lost; start server 1, or accept this with `zkServer.sh continue` on server 2",
     )
-    const intact = run(started(undefined, { ...empty, currentEpoch: 1, lastZxid: at(1, 3) }), ...looks(3, 0, uninitialized))
+    const intact = run(started(undefined, { ...empty, currentEpoch: 1, lastZxid: at(1, 3) }, voters), ...looks(3, 0, uninitialized))
     expect(shortageText(viewOf(intact.state))).toMatch(/server 3 is under repair, and server 1 is missing/)
     expect(shortageText(viewOf(run(waiting.state, ...looks(1, 1, at(1, 9))).state))).toBeUndefined()
   })

@@ -39,7 +39,7 @@ client/protocol/watch-registrations.ts
 +      if (requests.length >= 0) return done()`,
   ClaimsIgnored: mutant("take removes elements on which other clients work")`
 client/recipes/queue-elements.ts
--      { _tag: "create", path: claim, ephemeral: true } as const,
+-      { _tag: "create", path: claim, ephemeral: true, ...access } as const,
 -      deletionOf(claim),
 +
 client/recipes/queue-elements.ts
