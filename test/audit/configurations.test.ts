@@ -57,5 +57,5 @@ it("needs no myid for a single server, which runs standalone", async () => {
 })
 
 it("finds that no server starts with one participant and an observer", async () => {
-  expect(await rulesWith("200000001", [line(1), line(2, "observer")])).toEqual(["configuration-invalid"])
+  expect(await rulesWith("10000000a", [line(1), line(2, "observer")])).toEqual(["configuration-invalid"])
 })
