@@ -152,7 +152,8 @@ function* zoocheckStart(names: FileNames, isMember: boolean, record: CommitRecor
   })
   const settings = { window: 0, alone: !isMember, rules: recoveryRules }
   const inFiles = yield* recovery(names, replica, settings)
-  const found = isMember ? withLostEnd(inFiles, record) : inFiles
+  const whole = inFiles._tag === "Recovered" ? (inFiles.torn ?? inFiles) : inFiles
+  const found = isMember ? withLostEnd(whole, record) : whole
   const [first] = recordsIn(names.data.names)
   // Earlier versions do not notice a missing newest log. For a standalone server, it looks like any other refusal.
   const mayLackLog = first !== undefined && (found._tag === "Refused" ? !isMember : found.loss?.missing !== undefined)

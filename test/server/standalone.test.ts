@@ -18,6 +18,7 @@ import { emptySnapshot } from "../../src/protocol/zookeeper/zab/learner.ts"
 import { nodeLayer } from "../../src/server/system/services.ts"
 import { nodeSystem } from "../../src/server/system/system.ts"
 import { passwordOf } from "../../src/service/registry/password.ts"
+import { filesIn } from "../store/storage/recorded-directories.ts"
 import { folder } from "./running.ts"
 
 const closers: (() => Promise<void>)[] = []
@@ -36,7 +37,7 @@ const configure = async (lines: readonly string[], encoding: BufferEncoding = "u
   const all = [
     `dataDir=${dataDir}`,
     `clientPort=${clientPort}`,
-    "clientPortAddress=127.0.0.1",
+    ...(lines.includes("clientPortAddress=0.0.0.0") ? [] : ["clientPortAddress=127.0.0.1"]),
     `admin.serverPort=${adminPort}`,
     "admin.serverAddress=127.0.0.1",
     ...lines,
@@ -62,6 +63,21 @@ const start = async ({ file }: Configured): Promise<Running> => {
 }
 
 describe("a standalone server", () => {
+  it("serves a snapshot with parts of transactions only on request", async () => {
+    const withSnapshot = async (lines: readonly string[]): Promise<Configured> => {
+      const configured = await configure(lines)
+      const name = "snapshot.2728.gz"
+      mkdirSync(join(configured.dataDir, "version-2"))
+      writeFileSync(join(configured.dataDir, "version-2", name), filesIn("fuzzy-data").get(name)!)
+      return configured
+    }
+    await expect(start(await withSnapshot([]))).rejects.toThrow(/only some of the changes up to 0x2bb2.*snapshot.trust.empty=true/)
+    const trusting = await withSnapshot(["snapshot.trust.empty=true"])
+    await start(trusting)
+    await using client = await connect(trusting.clients)
+    expect((await client.getChildren("/")).children.length).toBeGreaterThan(1)
+  })
+
   it.each([
     [{ host: "page.example" }, 403],
     [{ host: "page.example", "x-forwarded-for": "192.0.2.1" }, 403],

@@ -67,6 +67,7 @@ export const recoverFolders = async (
 
   for (const folder of [folders.data, folders.log]) makeFolder(folder, system.files)
   let onDisk = await recover()
+  if (onDisk._tag === "Recovered" && !trustsEmpty) onDisk = onDisk.torn ?? onDisk
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
   const keeping = { ...restoring, system, folders, waits, disk, names }

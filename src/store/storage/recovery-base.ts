@@ -165,6 +165,16 @@ function* fromSnapshot<S>(
 /** True if the state can contain parts of transactions that are not in the log. */
 export const isPartial = ({ reach, last }: Pick<Base<never>, "reach" | "last">): boolean => Zxid.compare(reach, last) > 0
 
+/** Refuses such a state, because it may never have existed. */
+export const tornSnapshot = (base: Pick<Base<never>, "reach" | "last" | "snapshot">): Refusal | undefined =>
+  base.snapshot === undefined || !isPartial(base)
+    ? undefined
+    : refused(
+        inData(base.snapshot.name),
+        `the snapshot contains only some of the changes up to ${Zxid.format(base.reach)}, and the logs end with ${Zxid.format(base.last)}`,
+        "copy the later logs too, or set snapshot.trust.empty=true for one start to accept incomplete transactions",
+      )
+
 /**
  * The reason why a recovered state may lack transactions of a snapshot that was not used, as a clause; undefined if the state contains them
  * all. `label` is the zxid in the name of this snapshot.

@@ -53,7 +53,7 @@ import { type FileStep, inData, inLog } from "./file-step.ts"
 import { missingLog, newestLogOf, recordName, recordsIn } from "./log-record.ts"
 import { scanEntries } from "./log-scan.ts"
 import { numberBytesMax, readEpoch } from "./number-file.ts"
-import { isPartial, newestBase, refused } from "./recovery-base.ts"
+import { isPartial, newestBase, refused, tornSnapshot } from "./recovery-base.ts"
 import { type Epochs, type EpochsOnDisk, type RecoveryRules, recoveryRules } from "./recovery-rules.ts"
 import { recoverySteps } from "./recovery-steps.ts"
 import type { Note } from "./replay.ts"
@@ -142,6 +142,8 @@ export type Recovered<S> = {
   readonly newestLog: Zxid.Zxid | undefined
   /** Undefined for a standalone server, and for a member whose files prove that it has forgotten nothing. */
   readonly loss: LossSigns | undefined
+  /** The refusal for a backup that has parts of transactions, and no logs or leader that complete them. An operator can accept it. */
+  readonly torn?: Refusal | undefined
   /** Problems that did not prevent the recovery. */
   readonly notes: readonly Note[]
   /**
@@ -316,6 +318,7 @@ function* fromFiles<S>(
     epochs: missing === undefined ? epochs : { ...epochs, current: Math.min(epochs.current, Math.max(0, last.epoch)) },
     newestLog,
     loss: isIntact ? undefined : { missing, epochDefect: defect, hasEpochFiles },
+    torn: settings.alone || !hasEpochFiles ? tornSnapshot(base) : undefined,
     notes: [
       ...base.notes,
       ...(missing !== undefined && settings.alone
