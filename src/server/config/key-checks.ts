@@ -1,5 +1,6 @@
 /** Reports keys and Java properties that have no effect. If one of them asks for a protection, the server does not start. */
 import { shown } from "../../base/printable.ts"
+import { isLoopback } from "../../wire/address.ts"
 import { isOpenByDefault, isOpening, isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
 import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
 
@@ -35,7 +36,8 @@ export const checkOverrides = (all: readonly (readonly [string, Setting])[], set
     const loss = strictness(key, given) - strictness(key, last)
     // Images and templates append lines that replace a value, or open a port. The key stores in Java flags can be meant for clients.
     const isReplaced = isOn(given) && isOn(last) && given.value.toLowerCase() !== last.value.toLowerCase() && !key.includes("Store.")
-    const isLost = given.line === null ? loss > 0 || (loss === 0 && isReplaced) : loss > 0 && !isOpening(key)
+    const isLostInFile = (loss > 0 && !isOpening(key)) || (isLoopback(given.value) && !isLoopback(last.value))
+    const isLost = given.line === null ? loss > 0 || (loss === 0 && isReplaced) : isLostInFile
     if (isLost) refuse(given, `is overridden by ${last.file}${last.line === null ? "" : `:${last.line}`}`, "remove one of the two settings")
   }
 }

@@ -336,7 +336,7 @@ export const supportOf = (key: string): KeySupport | null => {
 
 const protectionWords =
   /\b(?:ssl|m?tls|https|x509|cert(?:ificate)?s?|(?:key|trust) ?store|crl|ocsp|revocation|fips|unification|secur(?:e|ity)|sasl|kerberos|krb5|jaas|login|auth(?:enti\w+|oriz\w+)?|acls?|super ?user|(?:white|allow) ?list)\b/
-const accessKeys = /^(?:(?:admin|4lw|enforce|audit)\.|clientPortAddress$|metricsProvider\.httpHost$)/
+const accessKeys = /^(?:(?:admin|4lw|enforce|audit)\.|clientPortAddress$|metricsProvider\.(?:httpHost|host|address)$)/
 const tuningKeys = /timeout|interval|threads|debug|^admin\.(?:serverPort|commandURL)$/i
 /** Keys of Kafka's brokers, which guides also put into zoo.cfg. They ask nothing of a server. */
 const kafkaKeys = /^(?:set\.acl|ssl\.client\.enable)$/

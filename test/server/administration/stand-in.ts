@@ -93,7 +93,7 @@ export const configOf = (id: number, dataDir: string, lines: readonly string[] =
     "tickTime=2000",
     `dataDir=${dataDir}`,
     `clientPort=${41_610 + id}`,
-    "clientPortAddress=127.0.0.1",
+    ...(lines.some((line) => line.startsWith("clientPortAddress=")) ? [] : ["clientPortAddress=127.0.0.1"]),
     "4lw.commands.whitelist=*",
   ]
   const text = [...usual, ...(id === 0 ? [] : members), ...lines].join("\n")
