@@ -30,6 +30,8 @@ export type Callers = {
   readonly backupRefusal: (command: BackupCommand, request: HttpRequest) => string | undefined
 }
 
+export const membersPath = "/zookeeper/config"
+
 const allPermissions = Object.values(permission)
 
 /** The permissions with which a client gets the same as a snapshot shows of a node. Only ADMIN reveals password hashes. */
@@ -100,7 +102,7 @@ export const callersOf = (
   /** True if the caller, as a client, could do the same to every node. Looks at the distinct lists, which are far fewer than the nodes. */
   const isOpenTo = (command: BackupCommand, identities: readonly Identity[]): boolean => {
     const { tree } = replica()
-    const ofMembers = tree.table.rows[findText(tree, "/zookeeper/config") + Row.acl]
+    const ofMembers = tree.table.rows[findText(tree, membersPath) + Row.acl]
     const ofRoot = tree.table.rows[tree.root + Row.acl]
     for (const index of usedIndexes(tree.acls)) {
       // No client may write the node with the members, and a restore leaves it as it is.
@@ -126,6 +128,11 @@ export const callersOf = (
     return row !== Row.none && gives(parsedAclAt(tree, row), [permission.read], identities)
   }
 
+  const opens = (word: string, request: HttpRequest): boolean => {
+    const words = settings.administration.fourLetterWords
+    return localAddresses.has(request.address) || words === "all" || words.has(word)
+  }
+
   return {
     isAuthenticated: (request) => ofHeader(request).length > 0,
     isOperator: (request) => isOperator(identitiesIn(request)),
@@ -133,11 +140,13 @@ export const callersOf = (
     readRights: (request) => {
       const identities = identitiesIn(request)
       if (isOperator(identities)) return () => true
-      return portObstacle(identities) === undefined ? clientReadRights(identities) : () => false
+      const isClient = portObstacle(identities) === undefined && request.mayBeRebound !== true
+      const mayRead = isClient ? clientReadRights(identities) : () => false
+      // The command `configuration` shows the members, too.
+      return opens("conf", request) ? (node) => node === membersPath || mayRead(node) : mayRead
     },
     wordRefusal: (word, request) => {
-      const words = settings.administration.fourLetterWords
-      if (localAddresses.has(request.address) || words === "all" || words.has(word) || isOperator(identitiesIn(request))) return undefined
+      if (opens(word, request) || isOperator(identitiesIn(request))) return undefined
       return `Not authorized: call from 127.0.0.1, add ${word} to 4lw.commands.whitelist, or ${asOperator}`
     },
     backupRefusal: (command, request) => {

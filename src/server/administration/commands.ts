@@ -5,7 +5,7 @@ import { countsOf } from "../../store/tree/reading.ts"
 import { digestVersion } from "../../store/tree/txn.ts"
 import { type Address, formatAddress } from "../../wire/address.ts"
 import type { ServerLine } from "../config/server-line.ts"
-import type { MayRead } from "./callers.ts"
+import { type MayRead, membersPath } from "./callers.ts"
 import { environment } from "./environment.ts"
 import { decimal, type FieldValue, type Json, jsonPieces, longList, longObject } from "./json.ts"
 import { loadReport } from "./load-report.ts"
@@ -140,6 +140,8 @@ type Command = {
   readonly word?: string
   /** The part of the answer that everybody gets. */
   readonly runForAll?: (status: ServerStatus) => Answer
+  /** The fields with addresses of members, which a client gets only from the node `membersPath`. */
+  readonly addresses?: readonly string[]
   /** True if the answer needs current sizes of the data folders. */
   readonly measures?: true
 }
@@ -280,13 +282,13 @@ const commands: readonly Command[] = [
   },
   { names: ["is_read_only", "isro"], run: ({ service }) => ({ read_only: service.mode() === "read-only" }) },
   { names: ["last_snapshot", "lsnp"], run: lastSnapshot, measures: true },
-  { names: ["leader", "lead"], run: leaderOf },
+  { names: ["leader", "lead"], run: leaderOf, addresses: ["leader_ip"] },
   {
     names: ["monitor", "mntr"],
     run: (status, _, mayRead) => new Map(monitorEntries(status, mayRead)),
   },
   { names: ["observer_connection_stat_reset", "orst"], run: () => none },
-  { names: ["observers", "obsr"], run: observersOf },
+  { names: ["observers", "obsr"], run: observersOf, addresses: ["observers"] },
   {
     names: ["ruok"],
     run: (status) => {
@@ -317,7 +319,7 @@ const commands: readonly Command[] = [
     run: ({ system }) => new Map(Array.from(environment(system.machine)).sort(([one], [other]) => (one < other ? -1 : 1))),
     always: true,
   },
-  { names: ["voting_view"], run: membersOf },
+  { names: ["voting_view"], run: membersOf, addresses: ["current_config"] },
   {
     names: ["watch_summary", "wchs"],
     run: ({ service }) => {
@@ -335,7 +337,7 @@ const commands: readonly Command[] = [
     word: "wchp",
     run: ({ service }) => ({ path_to_session_ids: longObject(fieldsOf(service.watchesByPath())) }),
   },
-  { names: ["zabstate"], run: zabState, always: true },
+  { names: ["zabstate"], run: zabState, always: true, addresses: ["quorum_address", "election_address", "client_address"] },
 ]
 
 const byName = new Map(commands.flatMap((command) => command.names.map((name) => [name, command] as const)))
@@ -389,6 +391,7 @@ export function* runCommand(
   if (command.always !== true && !isServing(status)) return yield* refusalPieces(name, notServing)
   const answer = (isPublic ? command.runForAll?.(status) : undefined) ?? command.run(status, parameters, mayRead)
   const fields = new Map<string, FieldValue>(answer instanceof Map ? (answer as ReadonlyMap<string, FieldValue>) : Object.entries(answer))
+  for (const field of command.addresses ?? []) if (!mayRead(membersPath)) fields.delete(field)
   fields.set("command", command.names[0])
   if (!fields.has("error")) fields.set("error", null)
   yield* jsonPieces(longObject(fields))

@@ -101,6 +101,23 @@ describe("the AdminServer", () => {
     expect([remote.includes("node_count"), remote.includes("54321"), local.includes("54321")]).toEqual([true, false, true])
   })
 
+  it.each(["voting_view", "leader", "zabstate"])(
+    "shows the members' addresses in %s only to callers that can get them otherwise",
+    async (name) => {
+      const shows = async (lines: readonly string[], from: string): Promise<boolean> => {
+        const { admin } = await open(
+          { http, fourLetterWords: new Set() },
+          { lines: ["clientPortAddress=0.0.0.0", ...lines], id: 1, mode: "follower" },
+        )
+        return /"(?:leader_ip|election_address(?:es)?)"/.test(
+          await exchange(admin?.port ?? 0, `GET /commands/${name} HTTP/1.0\r\n\r\n`, from),
+        )
+      }
+      const login = ["enforce.auth.enabled=true", "enforce.auth.schemes=digest"]
+      expect([await shows([], "127.0.0.2"), await shows(login, "127.0.0.2"), await shows(login, loopback)]).toEqual([true, false, true])
+    },
+  )
+
   it.each(["X-Forwarded-For: 192.0.2.1", "Forwarded: for=192.0.2.1", "X-Real-IP: 192.0.2.1", "Via: 1.1 proxy", "X-Forwarded-Host: zoo"])(
     "does not take a caller behind a local proxy for a local one: %s",
     async (header) => {
