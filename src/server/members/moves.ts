@@ -57,12 +57,13 @@ const callableLine = (state: State, id: ServerId): ServerLine | undefined => {
   return line === undefined || isWildcard(line.host) || own.some((other) => sharesPort(line, other)) ? undefined : line
 }
 
-/** The election address that others report to a server without a leader: that of their leader, or of a server that its lines omit. */
+/** The election address that others report: that of a server that the own lines omit, or that of their leader if this server has none. */
 export const reportedAddress = (state: State, id: ServerId): Address | undefined => {
-  if (state.zab.role !== "LOOKING") return undefined
+  const isOmitted = !isMember(state, id)
+  if (state.zab.role !== "LOOKING" && !isOmitted) return undefined
   const follower = Object.values(state.peers).find(
     ({ connection, last }) => connection === "open" && last?.state === "FOLLOWING" && last.leader === id,
   )
-  const line = isMember(state, id) ? lineIn(state, follower?.last, id) : callableLine(state, id)
+  const line = isOmitted ? callableLine(state, id) : lineIn(state, follower?.last, id)
   return line && { host: line.host, port: line.electionPort }
 }

@@ -47,13 +47,13 @@ const isLastResort = (view: View, id: ServerId): boolean => {
 }
 
 /**
- * The voters in the lines of other servers that a server without a leader calls now. While one server replaces another by
- * restarts, neither has a line for the other, but the one with the newest history needs both.
+ * The voters in the lines of other servers that a server calls now, unless it follows. While one server replaces another by
+ * restarts, neither has a line for the other, but the one with the newest history needs both, and the other one must find it.
  */
 export const omittedVotersToCall = (state: State): readonly ServerId[] => {
   const { zab, members, peers, reader } = state
   const beats = beatsInState(state)
-  if (zab.role !== "LOOKING" || beats === 0 || beats % omittedBeats !== 0) return []
+  if (zab.role === "FOLLOWING" || beats === 0 || beats % omittedBeats !== 0) return []
   if (members !== undefined && !isInitial(members.last)) return []
   const listed = Object.values(peers).flatMap(({ connection, last }) => {
     const told = connection === "open" && last !== undefined ? reader?.inText(last.configuration) : undefined

@@ -221,6 +221,21 @@ it.each([
   },
 )
 
+it("the new server of a replacement finds the old one if that leads", () => {
+  const ensemble = new Ensemble({ voters: 4 })
+  const replaced = [1, 2, 4]
+  const written = [txn(1, 1), txn(1, 2)]
+  ensemble.list(three, [3])
+  ensemble.list(replaced, replaced)
+  ensemble.give(intact(written.slice(0, 1), three), 2, 4)
+  ensemble.give(intact(written, three), 3)
+  ensemble.start(2, 3)
+  ensemble.run(4000)
+  ensemble.start(4)
+  ensemble.run(6000)
+  expect(ensemble.serving(written)).toEqual([2, 3, 4])
+})
+
 it("an emptied server with the new lines follows the server that is being replaced", () => {
   const ensemble = new Ensemble({ voters: 4 })
   const replaced = [1, 2, 4]
