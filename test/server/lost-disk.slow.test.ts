@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { auditData } from "../../src/audit/index.ts"
 import { connect } from "../../src/client/index.ts"
+import { commitRecordText } from "../../src/store/storage/commit-record.ts"
 import { ensemble } from "../../src/testing/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
 
@@ -13,10 +14,10 @@ const script = fileURLToPath(new URL("../../bin/zkServer.sh", import.meta.url))
 const patiently = { timeout: 120_000, interval: 100 }
 
 /** A leader and two followers, all with the node /old. */
-const started = async () => {
+const started = async (config = {}) => {
   const root = mkdtempSync(join(tmpdir(), "zoocheck-lost-disk-"))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
-  const servers = await ensemble(3, { config: { dataDir: root }, startWithinMs: 120_000 })
+  const servers = await ensemble(3, { config: { ...config, dataDir: root }, startWithinMs: 120_000 })
   onTestFinished(servers.stop)
   const addressOf = (id: number): string => servers.servers[id - 1]?.connectString ?? ""
   const through = async <A>(id: number, action: (client: Awaited<ReturnType<typeof connect>>) => Promise<A>): Promise<A> => {
@@ -128,6 +129,17 @@ it("a follower whose log has lost its end does not elect a leader without it, ev
   await waits()
   await Promise.all([servers.start(leader), serving, starts])
   for (const id of [1, 2, 3]) expect(await nodesOn(id)).toEqual(["new", "old"])
+})
+
+it("a member that cannot be repaired refuses a log that has lost its end", async () => {
+  const { servers, victim, folderOf } = await started({ autoRepair: false })
+  await servers.kill(victim)
+  const zxid = { epoch: 1, counter: 1000 }
+  writeFileSync(
+    join(folderOf(victim), "last-commit"),
+    commitRecordText({ commit: { zxid, epoch: 1, leader: 1 }, logged: zxid, isCopy: false }),
+  )
+  await expect(servers.start(victim)).rejects.toThrow("although it has had the commit 0x1000003e8")
 })
 
 it("a stop waits for the record of the last commit", async () => {

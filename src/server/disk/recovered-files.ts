@@ -2,7 +2,7 @@
 import * as Zxid from "../../base/zxid.ts"
 import type { Recovered } from "../../protocol/server/state.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
-import { readCommitRecord, withLostEnd } from "../../store/storage/commit-record.ts"
+import { lostEndRefusal, readCommitRecord, withLostEnd } from "../../store/storage/commit-record.ts"
 import { type FileNames, type FileReading, logsIn, type Refusal, snapshotsIn, Unreadable } from "../../store/storage/directory.ts"
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
@@ -73,7 +73,9 @@ export const recoverFolders = async (
   const keeping = { ...restoring, system, folders, waits, disk, names }
   const members = onDisk._tag === "Refused" ? undefined : backupMembers && (await settleMembers(keeping, backupMembers, onDisk))
   if (members?.drops === true) onDisk = await read()
-  if (repairs && !alone) onDisk = withLostEnd(onDisk, await readFiles(readCommitRecord))
+  if (!alone) onDisk = withLostEnd(onDisk, await readFiles(readCommitRecord))
+  const lostEnd = onDisk._tag === "Recovered" ? onDisk.loss?.lostEnd : undefined
+  if (lostEnd !== undefined && !repairs) throw refusedFor(lostEndRefusal(lostEnd))
   // A refused recovery can leave a whole tree behind, and the leader's arrives soon.
   if (onDisk._tag === "Refused") system.machine.collectGarbage()
   const repair = repairOf({ folders, disk, names, read }, onDisk)

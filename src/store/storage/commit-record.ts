@@ -7,6 +7,7 @@ import * as Zxid from "../../base/zxid.ts"
 import { crcBegin, crcEnd, crcOfBytes } from "../tree/crc32.ts"
 import { fileInput, type FileNames, type FileReading, type Refusal, Unreadable } from "./directory.ts"
 import { inData } from "./file-step.ts"
+import { refused } from "./recovery-base.ts"
 import type { Recovered } from "./recovery.ts"
 
 export const commitRecordName = "last-commit"
@@ -56,6 +57,14 @@ export function* readCommitRecord({ data }: FileNames): FileReading<CommitRecord
 /** True if data that ends with `last` lacks a commit that it has had. The marker of an epoch is in no log. */
 export const lacksLogged = (record: CommitRecord | undefined, last: Zxid.Zxid): record is CommitRecord =>
   record !== undefined && !Zxid.isMarker(record.logged) && Zxid.compare(last, record.logged) < 0
+
+/** The refusal of a member that no other one can repair. */
+export const lostEndRefusal = (what: string): Refusal =>
+  refused(
+    inData(commitRecordName),
+    what,
+    `bring the logs back, and check dataLogDir and its volume; to accept the loss, delete ${commitRecordName} in version-2 of dataDir`,
+  )
 
 /** Reports the loss of a member whose files look complete, but end too early. It may lack the history of its currentEpoch, too. */
 export const withLostEnd = <S>(found: Recovered<S> | Refusal, record: CommitRecord | undefined): Recovered<S> | Refusal => {
