@@ -97,7 +97,8 @@ const awaitsObserver = (facts: Audited, ensemble: Ensemble, voters: readonly Sta
   ensemble.members.some(({ id, role }) => {
     if (role !== "observer") return false
     const observer = startingIn(facts).find(({ own }) => own.leader === id)
-    return observer === undefined || voters.every(({ own }) => compareHistories(observer.first, own) > 0)
+    if (observer === undefined) return voters.every(({ restored }) => restored === undefined)
+    return voters.every(({ own }) => compareHistories(observer.first, own) > 0)
   })
 
 const shortageOf = (facts: Audited, ensemble: Ensemble, intact: readonly Starting[], lost: readonly Starting[]): Shortage => {
@@ -106,8 +107,8 @@ const shortageOf = (facts: Audited, ensemble: Ensemble, intact: readonly Startin
   // If a directory has no myid, only the number of the members shows that one of them was not audited.
   const areAllAudited = areIdsKnown(facts) || (storedMembers(facts)?.members.length ?? 0) <= facts.servers.length
   const isRestore = areAllRestored([...intact, ...lost].map(({ restored }) => restored))
-  const hidesNothing = lost.every(({ loss }) => loss !== "certain") && !awaitsObserver(facts, ensemble, [...intact, ...lost])
-  const endsByItself = missing.length === 0 && areAllAudited && (isRestore || hidesNothing)
+  const hidesNothing = isRestore || lost.every(({ loss }) => loss !== "certain")
+  const endsByItself = missing.length === 0 && areAllAudited && hidesNothing && !awaitsObserver(facts, ensemble, [...intact, ...lost])
   const byData = lost.toSorted((a, b) => Zxid.compare(b.own.zxid, a.own.zxid))
   const suffices = (count: number): boolean => areQuorum(ensemble, idsOf([...intact, ...byData.slice(0, count)]))
   const needed = byData.slice(0, byData.findIndex((_, index) => suffices(index + 1)) + 1)

@@ -100,8 +100,10 @@ NothingIsHidden(v) == LooksRestored(v) \/ \A t \in DOMAIN v : ~v[t].isCertain
 Newest(v) == Max({v[t].history : t \in DOMAIN v})
 
 \* An observer can have the last copy of a write. `others` has the files of all present servers.
+\* A restore gives up later writes on purpose, so it does not wait for absent observers.
 NoObserverIsAhead(v, others) ==
-    LooksRestored(v) \/ \A o \in Observers : o \in DOMAIN others /\ others[o].history <= Newest(v)
+    \A o \in Observers :
+        IF o \in DOMAIN others THEN others[o].history <= Newest(v) ELSE \E t \in DOMAIN v : v[t].isBackup
 
 \* An empty server usually starts anew for a backup; see module StartingAnew. Until it has, it would win with a later epoch.
 NoEmptyTreeWins(v) ==

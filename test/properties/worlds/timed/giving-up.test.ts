@@ -42,11 +42,37 @@ describe("with an observer", () => {
     expect(ensemble.serving(older)).toEqual(four)
   })
 
-  it("a backup that all voters have needs no operator", () => {
-    const restored: Volume = { disk: diskWith(older), loss: { verdict: "certain" }, mayBeRestored: true }
+  const restored: Volume = { disk: diskWith(older), loss: { verdict: "certain" }, mayBeRestored: true }
+
+  it.each([
+    ["is down", undefined, three],
+    ["has an empty tree with a later epoch", intact([], three, 3), three],
+    ["has later writes", intact(written, three), []],
+  ])("voters with the same older data go on unless the observer shows more: it %s", (_, volume, serving) => {
     const ensemble = shortOfVoters([restored, restored, restored])
+    if (volume !== undefined) ensemble.startWith(volume, 4)
     ensemble.run(6000)
-    expect(ensemble.serving(older)).toEqual(three)
+    expect(ensemble.serving(older).filter((id) => id !== 4)).toEqual(serving)
+  })
+
+  it("the voters wait for an observer that still believes in its leader", () => {
+    const ensemble = Ensemble.founded(3, { observers: 1 })
+    ensemble.kill(1)
+    ensemble.write(3)
+    ensemble.cut([4], [3])
+    ensemble.startWith(emptied, 2, 3)
+    ensemble.start(1)
+    ensemble.run(6000)
+    expect(ensemble.leaders()).toEqual([])
+  })
+
+  it("emptied voters wait for an observer that only the lines of another voter have", () => {
+    const ensemble = new Ensemble({ observers: 1 })
+    ensemble.list(three, [2, 3])
+    ensemble.startWith(intact(older, three), 1)
+    ensemble.startWith(emptied, 2, 3)
+    ensemble.run(6000)
+    expect([ensemble.leaders(), ensemble.awaitingOperator()]).toEqual([[], expect.arrayContaining([2, 3])])
   })
 })
 
