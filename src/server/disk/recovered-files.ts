@@ -2,7 +2,7 @@
 import * as Zxid from "../../base/zxid.ts"
 import type { Recovered } from "../../protocol/server/state.ts"
 import type { Txn } from "../../protocol/zookeeper/zab/packet.ts"
-import { lostEndRefusal, readCommitRecord, withLostEnd } from "../../store/storage/commit-record.ts"
+import { type CommitRecord, lostEndRefusal, readCommitRecord, withLostEnd } from "../../store/storage/commit-record.ts"
 import { type FileNames, type FileReading, logsIn, type Refusal, snapshotsIn, Unreadable } from "../../store/storage/directory.ts"
 import { identityIn, recordIdentity } from "../../store/storage/identity-record.ts"
 import { type Recovered as Found, recovery } from "../../store/storage/recovery.ts"
@@ -55,25 +55,27 @@ export const recoverFolders = async (
 
   const refusedFor = (refusal: Refusal): FilesRefused => new FilesRefused(`${defectIn(folders, refusal)}; ${refusal.remedy}`)
   const rules = recoveryRulesOf({ trustsEmpty, firstCounter: sizes.protocol.firstCounter })
-  const recover = (): Promise<Found<ReplayedTree> | Refusal> =>
-    readFiles((files) =>
-      recovery(files, recoveringReplica(system), { rules, alone, window: windowSize, windowBytesMax: sizes.protocol.windowBytesMax }),
-    )
+  const recover = (files: FileNames): FileReading<Found<ReplayedTree> | Refusal> =>
+    recovery(files, recoveringReplica(system), { rules, alone, window: windowSize, windowBytesMax: sizes.protocol.windowBytesMax })
   const read = async (): Promise<Found<ReplayedTree>> => {
-    const found = await recover()
+    const found = await readFiles(recover)
     if (found._tag === "Refused") throw refusedFor(found)
     return found
   }
 
   for (const folder of [folders.data, folders.log]) makeFolder(folder, system.files)
-  let onDisk = await recover()
+  let record: CommitRecord | undefined
+  let onDisk = await readFiles(function* (files) {
+    if (!alone) record = yield* readCommitRecord(files)
+    return yield* recover(files)
+  })
   if (onDisk._tag === "Recovered" && !trustsEmpty) onDisk = onDisk.torn ?? onDisk
   const defect = certainDefect(onDisk)
   if (defect !== undefined && (alone || !repairs || defect.isMistake === true)) throw refusedFor(defect)
   const keeping = { ...restoring, system, folders, waits, disk, names }
   const members = onDisk._tag === "Refused" ? undefined : backupMembers && (await settleMembers(keeping, backupMembers, onDisk))
   if (members?.drops === true) onDisk = await read()
-  if (!alone) onDisk = withLostEnd(onDisk, await readFiles(readCommitRecord))
+  onDisk = withLostEnd(onDisk, record)
   const lostEnd = onDisk._tag === "Recovered" ? onDisk.loss?.lostEnd : undefined
   if (lostEnd !== undefined && !repairs) throw refusedFor(lostEndRefusal(lostEnd))
   // A refused recovery can leave a whole tree behind, and the leader's arrives soon.
