@@ -13,9 +13,9 @@ const onDisk = (dataDir: string): string | undefined => {
 }
 
 /**
- * Waits until all running servers have logged all transactions. A follower may apply a committed transaction before it has logged it.
+ * Waits until all running servers have logged all transactions. Returns the last one. A follower may apply a committed transaction before it has logged it.
  */
-export const untilLogged = async (ensemble: Ensemble): Promise<void> => {
+export const untilLogged = async (ensemble: Ensemble): Promise<string> => {
   const { zxid } = await ensemble.untilSame("all have the same")
   // Before the first transaction of an epoch, servers show its start, which no log contains.
   const isEpochStart = BigInt(zxid) % 2n ** 32n === 0n
@@ -23,6 +23,7 @@ export const untilLogged = async (ensemble: Ensemble): Promise<void> => {
     const logged = ensemble.running().map((id) => onDisk(ensemble.place(id).dataDir))
     return Promise.resolve(logged.every((one) => one !== undefined && one === (isEpochStart ? logged[0] : zxid)))
   })
+  return zxid
 }
 
 /** Checks that all servers have recovered the same data, and that all digests match. */
@@ -39,10 +40,11 @@ export const expectSame = (found: readonly Found[]): void => {
 
 /** Kills all servers when everything is logged, and checks that their data is equal. */
 export const endAll = async (ensemble: Ensemble): Promise<readonly Found[]> => {
-  await untilLogged(ensemble)
+  const logged = await untilLogged(ensemble)
   const ids = ensemble.running()
   await ensemble.kill(...ids)
   const found = ids.map((id) => recovered(ensemble.place(id).dataDir))
-  expectSame(found)
+  // The leader can have proposed a transaction of its own since, which changes no data.
+  expectSame(found.map((one) => (BigInt(one.last) > BigInt(logged) ? { ...one, last: logged } : one)))
   return found
 }
