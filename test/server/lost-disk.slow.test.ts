@@ -9,6 +9,7 @@ import { connect } from "../../src/client/index.ts"
 import { commitRecordText } from "../../src/store/storage/commit-record.ts"
 import { ensemble } from "../../src/testing/index.ts"
 import { startCommand } from "../cli/zk-server/process.ts"
+import { filesIn } from "../store/storage/recorded-directories.ts"
 
 const script = fileURLToPath(new URL("../../bin/zkServer.sh", import.meta.url))
 const patiently = { timeout: 120_000, interval: 100 }
@@ -140,6 +141,15 @@ it("a member that cannot be repaired refuses a log that has lost its end", async
     commitRecordText({ commit: { zxid, epoch: 1, leader: 1 }, logged: zxid, isCopy: false }),
   )
   await expect(servers.start(victim)).rejects.toThrow("although it has had the commit 0x1000003e8")
+})
+
+it("a member does not serve a snapshot with parts of transactions, although it has epoch files", async () => {
+  const { servers, victim, folderOf } = await started({ autoRepair: false })
+  await servers.kill(victim)
+  const folder = folderOf(victim)
+  for (const name of readdirSync(folder)) if (!name.endsWith("Epoch")) rmSync(join(folder, name))
+  writeFileSync(join(folder, "snapshot.2728.gz"), filesIn("fuzzy-data").get("snapshot.2728.gz")!)
+  await expect(servers.start(victim)).rejects.toThrow("only some of the changes up to 0x2bb2")
 })
 
 it("a stop waits for the record of the last commit", async () => {

@@ -142,7 +142,7 @@ export type Recovered<S> = {
   readonly newestLog: Zxid.Zxid | undefined
   /** Undefined for a standalone server, and for a member whose files prove that it has forgotten nothing. */
   readonly loss: LossSigns | undefined
-  /** The refusal for a backup that has parts of transactions, and no logs or leader that complete them. An operator can accept it. */
+  /** The refusal for a backup that has parts of transactions, and no logs that complete them. An operator can accept it. */
   readonly torn?: Refusal | undefined
   /** Problems that did not prevent the recovery. */
   readonly notes: readonly Note[]
@@ -318,7 +318,7 @@ function* fromFiles<S>(
     epochs: missing === undefined ? epochs : { ...epochs, current: Math.min(epochs.current, Math.max(0, last.epoch)) },
     newestLog,
     loss: isIntact ? undefined : { missing, epochDefect: defect, hasEpochFiles },
-    torn: settings.alone || !hasEpochFiles ? tornSnapshot(base) : undefined,
+    torn: tornSnapshot(base),
     notes: [
       ...base.notes,
       ...(missing !== undefined && settings.alone
