@@ -1,6 +1,6 @@
 /** Reports keys and Java properties that have no effect. If one of them asks for a protection, the server does not start. */
 import { shown } from "../../base/printable.ts"
-import { isLoopback } from "../../wire/address.ts"
+import { isLoopback, isWildcard } from "../../wire/address.ts"
 import { isOpenByDefault, isOpening, isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
 import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
 
@@ -28,6 +28,18 @@ export const checkKnownKeys = (settings: Settings, { refuse }: SettingsReader, w
 /** Ranks the values of a protection key. A higher rank admits less. */
 const strictness = (key: string, given: Setting): number => (/^want$/i.test(given.value) ? 0.5 : Number(isOn(given) !== isOpening(key)))
 
+const hostIn = (value: string): string => value.replace(/^\[(.*)\]$/, "$1")
+
+const schemesIn = (value: string): readonly string[] => value.split(",").map((scheme) => scheme.trim())
+
+/** True if a later address or list of schemes admits callers that the first one excludes. */
+const isWidened = (key: string, first: string, later: string): boolean => {
+  if (key === "enforce.auth.schemes") return schemesIn(later).some((scheme) => !schemesIn(first).includes(scheme))
+  const [one, other] = [hostIn(first), hostIn(later)]
+  if (!/(?:Address|Host)$/.test(key) || isWildcard(one)) return false
+  return isLoopback(one) ? !isLoopback(other) : other === "" || isWildcard(other)
+}
+
 /** Refuses the settings, among `all`, whose protection is lost because another setting of their key takes effect. */
 export const checkOverrides = (all: readonly (readonly [string, Setting])[], settings: Settings, { refuse }: SettingsReader): void => {
   for (const [key, given] of all) {
@@ -36,7 +48,7 @@ export const checkOverrides = (all: readonly (readonly [string, Setting])[], set
     const loss = strictness(key, given) - strictness(key, last)
     // Images and templates append lines that replace a value, or open a port. The key stores in Java flags can be meant for clients.
     const isReplaced = isOn(given) && isOn(last) && given.value.toLowerCase() !== last.value.toLowerCase() && !key.includes("Store.")
-    const isLostInFile = (loss > 0 && !isOpening(key)) || (isLoopback(given.value) && !isLoopback(last.value))
+    const isLostInFile = (loss > 0 && !isOpening(key)) || isWidened(key, given.value, last.value)
     const isLost = given.line === null ? loss > 0 || (loss === 0 && isReplaced) : isLostInFile
     if (isLost) refuse(given, `is overridden by ${last.file}${last.line === null ? "" : `:${last.line}`}`, "remove one of the two settings")
   }
