@@ -139,8 +139,7 @@ host=${HOSTNAME%%.*}
 if [ ! -f "$myid" ] && [ -w "$ZOO_DATA_DIR" ]; then
   own=${ZOO_MY_ID:-$(own_ids)}
   case ${ZOO_MY_ID:-}:$own in :*" "*)
-    echo "$myid: the lines of servers $own all match $HOSTNAME, so the first one counts; if that is wrong, remove this file and set ZOO_MY_ID" >&2
-    own=${own%% *}
+    refuse "$HOSTNAME: the lines of servers $own all match this host; set ZOO_MY_ID"
     ;;
   esac
   case $own:$host in :*-[0-9] | :*-[1-9][0-9])

@@ -143,12 +143,12 @@ describe("myid", () => {
     expect(await myidOf(containerWith({ ZOO_SERVERS: lines.join(" "), HOSTNAME }))).toBe(id)
   })
 
-  it("contains the first id if several lines match equally, and a warning names them", async () => {
+  it("is not guessed if several lines match equally", async () => {
     const { folder, start } = containerWith({ ZOO_SERVERS: byZone, HOSTNAME: "zookeeper-0" })
-    const file = join(folder, "data/myid")
-    const { ended, out, err } = start("cat", file)
-    const warning = `${file}: the lines of servers 1 2 3 all match zookeeper-0, so the first one counts; if that is wrong, remove this file and set ZOO_MY_ID\n`
-    expect([await ended, out(), err()]).toEqual([0, "1\n", warning])
+    const { ended, err } = start("true")
+    expect(await ended).toBeGreaterThan(0)
+    expect(err()).toContain("zookeeper-0: the lines of servers 1 2 3 all match this host; set ZOO_MY_ID")
+    expect(existsSync(join(folder, "data/myid"))).toBe(false)
   })
 
   it("is not changed if it exists, and a warning names the line of this host with another id", async () => {
