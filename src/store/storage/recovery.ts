@@ -214,15 +214,6 @@ function* epochsFrom(directories: FileNames, rules: RecoveryRules, lastEpoch: nu
   return { onDisk, epochs: decided.epochs, defect: defects.length === 0 ? undefined : defects.join("; ") }
 }
 
-/**
- * True for a former member whose configuration as a standalone server may just lack its dataLogDir. Released versions start in this case, so
- * it only causes a warning.
- */
-function* hasLeftItsLogs(directories: FileNames): FileReading<boolean> {
-  const { data, log } = directories
-  return data === log && logsIn(log.names).length === 0 && ((yield* epochIn(directories, "acceptedEpoch")).epoch ?? 0) > 0
-}
-
 /** True once a received snapshot has its final name. Until then a file of that name is an older snapshot. */
 const isInstalled = (names: readonly string[], name: string): boolean => names.includes(name) && !names.includes(temporaryName(name))
 
@@ -274,7 +265,7 @@ function* fromFiles<S>(
   }
   const newestLog = newestLogOf(logs, base.read, base.last)
   const missing = replacement === undefined ? missingLog(data.names, newestLog, base.last) : undefined
-  if (missing !== undefined && settings.alone && !(yield* hasLeftItsLogs(directories))) return missing
+  if (missing !== undefined && settings.alone) return missing
   const isEmpty = snapshot === undefined && base.replayed === 0 && present.length === 0
   if (isEmpty && !settings.alone) {
     // With the epoch of its lost data, an empty server could win an election, and the others would remove their data.
@@ -321,16 +312,6 @@ function* fromFiles<S>(
     torn: tornSnapshot(base),
     notes: [
       ...base.notes,
-      ...(missing !== undefined && settings.alone
-        ? [
-            {
-              file: missing.file.name,
-              offset: undefined,
-              what: `${missing.what}; starting without it; check dataLogDir`,
-              isAssumption: true as const,
-            },
-          ]
-        : []),
       ...(defect === undefined ? [] : [epochsNote(defect, epochs, settings.alone)]),
       ...messages.map((what) => ({ file: "the tree", offset: undefined, what })),
       ...leftOver.map((file) => ({ file, offset: undefined, what: "was left by a write that a crash interrupted" })),

@@ -138,14 +138,10 @@ describe("a missing newest log", () => {
     expect(await lossIn(dataDir)).toBeUndefined()
   })
 
-  it("is a warning for a former member that starts standalone without any log", async () => {
+  it("is refused for a former member that starts standalone without any log", async () => {
     const dataDir = await shortened()
     rmSync(pathIn(dataDir, "log.100000001"))
-    const database = await openAsFound(dataDir, { alone: true })
-    expect(database.notes).toEqual([
-      expect.stringMatching(/^log\.100000003: the newest log is missing .* starting without it; check dataLogDir$/),
-    ])
-    await database.close()
+    await expect(openAsFound(dataDir, { alone: true })).rejects.toThrow(/log\.100000003: the newest log is missing .* check dataLogDir/)
   })
 
   it.each([{ alone: true, repairs: true }, { repairs: false }])("is refused with %j, until its record is deleted", async (options) => {
