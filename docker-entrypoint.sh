@@ -116,7 +116,7 @@ fi
 # Prints N of each server.N line whose id and address match these patterns.
 ids_of() {
   dynamic=$(sed -n 's/^dynamicConfigFile *= *//p' "$config")
-  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | paste -sd ' ' -
+  sed -nE "s/^server\.($1) *= *($2).*/\1/p" "$config" ${dynamic:+"$dynamic"} | sort -un | paste -sd ' ' -
 }
 
 # Prints the ids of the lines with 0.0.0.0, or else of those that share the most labels with the name of this host. Servers in several domains can

@@ -143,6 +143,12 @@ describe("myid", () => {
     expect(await myidOf(containerWith({ ZOO_SERVERS: lines.join(" "), HOSTNAME }))).toBe(id)
   })
 
+  it("contains the id of a line that is repeated", async () => {
+    const ZOO_CFG_EXTRA = "server.2=zoo2:2889:3889;2181"
+    const lines = [1, 2, 3].map((id) => `server.${id}=zoo${id}:2888:3888;2181`)
+    expect(await myidOf(containerWith({ ZOO_SERVERS: lines.join(" "), ZOO_CFG_EXTRA, HOSTNAME: "zoo2" }))).toBe("2")
+  })
+
   it("is not guessed if several lines match equally", async () => {
     const { folder, start } = containerWith({ ZOO_SERVERS: byZone, HOSTNAME: "zookeeper-0" })
     const { ended, err } = start("true")
