@@ -2,6 +2,7 @@
 import { shown } from "../../base/printable.ts"
 import { isLoopback, isWildcard } from "../../wire/address.ts"
 import { isOpenByDefault, isOpening, isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
+import { readServerLine } from "./server-line.ts"
 import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
 
 type Settings = ReadonlyMap<string, Setting>
@@ -28,23 +29,32 @@ export const checkKnownKeys = (settings: Settings, { refuse }: SettingsReader, w
 /** Ranks the values of a protection key. A higher rank admits less. */
 const strictness = (key: string, given: Setting): number => (/^want$/i.test(given.value) ? 0.5 : Number(isOn(given) !== isOpening(key)))
 
-const hostIn = (value: string): string => value.replace(/^\[(.*)\]$/, "$1")
+/** The host at which a setting lets a port listen; undefined if it names none. */
+const hostIn = (key: string, value: string): string | undefined => {
+  if (/(?:Address|Host)$/.test(key)) return value.replace(/^\[(.*)\]$/, "$1")
+  const line = key.startsWith("server.") ? readServerLine(0, value, 0) : undefined
+  return line?._tag === "Value" ? line.value.client?.host : undefined
+}
 
-const schemesIn = (value: string): readonly string[] => value.split(",").map((scheme) => scheme.trim())
+const schemesIn = (value: string): readonly string[] => value.match(/[^\s,]+/g) ?? []
 
 /** True if a later address or list of schemes admits callers that the first one excludes. */
 const isWidened = (key: string, first: string, later: string): boolean => {
-  if (key === "enforce.auth.schemes") return schemesIn(later).some((scheme) => !schemesIn(first).includes(scheme))
-  const [one, other] = [hostIn(first), hostIn(later)]
-  if (!/(?:Address|Host)$/.test(key) || isWildcard(one)) return false
+  if (key === "enforce.auth.schemes" || key === "requireClientAuthScheme")
+    return schemesIn(later).some((scheme) => !schemesIn(first).includes(scheme))
+  const [one, other] = [hostIn(key, first), hostIn(key, later)]
+  if (one === undefined || other === undefined || isWildcard(one)) return false
   return isLoopback(one) ? !isLoopback(other) : other === "" || isWildcard(other)
 }
 
 /** Refuses the settings, among `all`, whose protection is lost because another setting of their key takes effect. */
 export const checkOverrides = (all: readonly (readonly [string, Setting])[], settings: Settings, { refuse }: SettingsReader): void => {
+  // `settings` lacks the members.
+  const lastLines = new Map(all)
   for (const [key, given] of all) {
-    const last = settings.get(key)
-    if (last === undefined || given.value === "" || supportOf(key)?._tag !== "Read" || !isProtection(key)) continue
+    const last = settings.get(key) ?? lastLines.get(key)
+    const protects = key.startsWith("server.") || (supportOf(key)?._tag === "Read" && isProtection(key))
+    if (last === undefined || given.value === "" || !protects) continue
     const loss = strictness(key, given) - strictness(key, last)
     // Images and templates append lines that replace a value, or open a port. The key stores in Java flags can be meant for clients.
     const isReplaced = isOn(given) && isOn(last) && given.value.toLowerCase() !== last.value.toLowerCase() && !key.includes("Store.")
