@@ -15,13 +15,16 @@ const afterMove = async (
   moving: readonly ServerId[],
   histories: readonly (readonly [epoch: number, length: number])[],
   more: readonly string[] = [],
+  hasClientPorts = false,
 ) => {
-  const servers = await ensemble({ participants: [1, 2, 3], lines: ["reconfigEnabled=true", ...more] })
+  const servers = await ensemble({ participants: [1, 2, 3], hasClientPorts, lines: ["reconfigEnabled=true", ...more] })
   const ports = [...(await freePorts(2 * moving.length))]
   const { settings } = servers.configs.get(1) ?? expect.fail("server 1 has a configuration")
-  const lines = settings.servers.map((line) =>
-    moving.includes(line.id) ? { ...line, quorumPort: ports.pop()!, electionPort: ports.pop()! } : line,
-  )
+  const lines = settings.servers.map((line) => {
+    const client = servers.configs.get(line.id)?.settings.service.clientPort.plain
+    if (client) return { ...line, client: { host: "0.0.0.0", port: client.port } }
+    return moving.includes(line.id) ? { ...line, quorumPort: ports.pop()!, electionPort: ports.pop()! } : line
+  })
   const data = Buffer.from(configurationText({ ...settings, servers: lines, version: 0x1_0000_0002n }))
   const payloadOf = (zxid: Zxid): Uint8Array =>
     zxid.counter === 2
@@ -87,6 +90,16 @@ it("a server whose log has a lost move of the leader finds it, although the lead
   const late = await servers.start(1)
   await servers.until(() => late.state().zab.phase === "BROADCAST")
   expect(late.state().zab).toMatchObject({ role: "FOLLOWING", leader: 3 })
+})
+
+it("a server keeps its clientPortAddress if a reconfiguration lists its client port without a host", async () => {
+  const history = [1, 2] as const
+  const servers = await afterMove([], [history, history], [], true)
+  await Promise.all([servers.start(1), servers.start(2)])
+  // These servers have no zoo.cfg, so an attempt to replace its lines would fail.
+  const outcome = () => servers.lines(1).find((line) => /so it keeps its own|cannot write the new members/.test(line))
+  await servers.until(() => outcome() !== undefined)
+  expect(outcome()).toContain("send reconfig -add with 127.0.0.1 before the client port")
 })
 
 it("a server does not listen in advance at an address that another member has had", () => {

@@ -164,6 +164,11 @@ export const reconfigurationOf = ({
       const remedy = `if it replaces that machine, send reconfig -add with the line of server ${self} in ${settings.file}`
       return log("WARN", `the members list this server at ${line.host}, where it cannot listen, so it keeps its addresses; ${remedy}`)
     }
+    // A line without a host for clients is easily written, and would remove clientPortAddress.
+    if (own.client === null && clientAddress !== null && !isWildcard(clientAddress.host) && isWildcard(line.client?.host ?? "")) {
+      const remedy = `send reconfig -add with ${clientAddress.host} before the client port, or remove clientPortAddress from ${settings.file}`
+      return log("WARN", `the members list this server's client port on all addresses, so it keeps its own; ${remedy}`)
+    }
     if (keepsTlsOnly && line.client !== null) log("WARN", closedPortWarning(file, line.client))
     try {
       await writeMembers(file, membership, line, files, keepsTlsOnly)
