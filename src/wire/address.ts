@@ -23,5 +23,9 @@ export const parseAddress = (text: string): Address | undefined => {
 /** True for the wildcard address of IPv4 or IPv6, to which no server can connect. */
 export const isWildcard = (host: string): boolean => /^0+(\.0+){3}$/.test(host) || (/^[0:]+$/.test(host) && host.includes(":"))
 
+/** True if a port at the host `later` is open to callers that cannot reach `first`. An empty host stands for all addresses. */
+export const isWider = (later: string, first: string): boolean =>
+  !isWildcard(first) && (isLoopback(first) ? !isLoopback(later) : later === "" || isWildcard(later))
+
 /** True for `localhost` and the loopback addresses. Other names are not resolved. */
 export const isLoopback = (host: string): boolean => /^(?:localhost|[0:]+:1|127(?:\.\d+){3})$/i.test(host)

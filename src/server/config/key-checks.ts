@@ -1,8 +1,8 @@
 /** Reports keys and Java properties that have no effect. If one of them asks for a protection, the server does not start. */
 import { shown } from "../../base/printable.ts"
-import { isLoopback, isWildcard } from "../../wire/address.ts"
+import { isWider } from "../../wire/address.ts"
 import { isOpenByDefault, isOpening, isProperty, isProtection, knownKeys, type ReadKey, suggestedKey, supportOf } from "./keys.ts"
-import { readServerLine } from "./server-line.ts"
+import { opensMore, readServerLine } from "./server-line.ts"
 import { isOn, type Setting, type SettingsReader, warningLine } from "./settings-reader.ts"
 
 type Settings = ReadonlyMap<string, Setting>
@@ -29,12 +29,7 @@ export const checkKnownKeys = (settings: Settings, { refuse }: SettingsReader, w
 /** Ranks the values of a protection key. A higher rank admits less. */
 const strictness = (key: string, given: Setting): number => (/^want$/i.test(given.value) ? 0.5 : Number(isOn(given) !== isOpening(key)))
 
-/** The host at which a setting lets a port listen; undefined if it names none. */
-const hostIn = (key: string, value: string): string | undefined => {
-  if (/(?:Address|Host)$/.test(key)) return value.replace(/^\[(.*)\]$/, "$1")
-  const line = key.startsWith("server.") ? readServerLine(0, value, 0) : undefined
-  return line?._tag === "Value" ? line.value.client?.host : undefined
-}
+const hostIn = (value: string): string => value.replace(/^\[(.*)\]$/, "$1")
 
 const schemesIn = (value: string): readonly string[] => value.match(/[^\s,]+/g) ?? []
 
@@ -42,9 +37,8 @@ const schemesIn = (value: string): readonly string[] => value.match(/[^\s,]+/g) 
 const isWidened = (key: string, first: string, later: string): boolean => {
   if (key === "enforce.auth.schemes" || key === "requireClientAuthScheme")
     return schemesIn(later).some((scheme) => !schemesIn(first).includes(scheme))
-  const [one, other] = [hostIn(key, first), hostIn(key, later)]
-  if (one === undefined || other === undefined || isWildcard(one)) return false
-  return isLoopback(one) ? !isLoopback(other) : other === "" || isWildcard(other)
+  if (key.startsWith("server.")) return opensMore(readServerLine(0, later, 0), readServerLine(0, first, 0))
+  return /(?:Address|Host)$/.test(key) && isWider(hostIn(later), hostIn(first))
 }
 
 /** Refuses the settings, among `all`, whose protection is lost because another setting of their key takes effect. */

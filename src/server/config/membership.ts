@@ -5,7 +5,7 @@ import type { ReadFile } from "../../platform/small-files.ts"
 import { configurationBytesMax } from "../../wire/notification.ts"
 import { supportOf } from "./keys.ts"
 import { type Entry, parseProperties } from "./properties.ts"
-import { readServerLine, type ServerLine } from "./server-line.ts"
+import { opensMore, readServerLine, type ServerLine } from "./server-line.ts"
 import { integer, maxInt, type Parsed, type Problem, serverId, warningLine } from "./settings-reader.ts"
 
 /** The members of an ensemble. */
@@ -52,6 +52,11 @@ export const readMembership = ({ file, version, entries }: MembershipEntries): R
   const refuse = ({ line, key }: Pick<Entry, "line" | "key">, wrong: string, right: string): void =>
     void problems.push({ file, line, key, wrong, right })
 
+  const repeated = (kind: string, first: Entry, later: Entry): void =>
+    kind === "server" && opensMore(readServerLine(0, later.value, 0), readServerLine(0, first.value, 0))
+      ? refuse(first, `is overridden by ${file}:${later.line}`, "remove one of the two settings")
+      : warn(first, `is set again in line ${later.line}, which takes effect`, null)
+
   /** Parses the entries of one kind, and reports those that are invalid. */
   const numbered = <A>(
     kind: string,
@@ -68,8 +73,7 @@ export const readMembership = ({ file, version, entries }: MembershipEntries): R
       else if (read._tag === "Wrong") refuse(entry, read.wrong, read.right)
       else {
         const earlier = found.get(id.value)
-        if (earlier !== undefined && earlier.entry.value !== entry.value)
-          warn(earlier.entry, `is set again in line ${entry.line}, which takes effect`, null)
+        if (earlier !== undefined && earlier.entry.value !== entry.value) repeated(kind, earlier.entry, entry)
         if (read.warning !== undefined) warn(entry, read.warning, null)
         found.set(id.value, { number: id.value, value: read.value, entry })
       }

@@ -1,5 +1,6 @@
 /** Parses the value of `server.N`: addresses for peers and clients, and the role. (Apache: QuorumPeer.QuorumServer.) */
 import { shown } from "../../base/printable.ts"
+import { isLoopback, isWider, isWildcard } from "../../wire/address.ts"
 import { host, listeningHost, type Parsed, port, value, withWarning, wrong } from "./settings-reader.ts"
 
 /** A host and a TCP port. */
@@ -92,4 +93,11 @@ export const readServerLine = (id: number, text: string, line: number): Parsed<S
     ...[named, client].flatMap(({ warning }) => warning ?? []),
   ]
   return warnings.length === 0 ? value(read) : withWarning(read, warnings.join("; "))
+}
+
+/** True if a later line for the same server opens a port more widely. Containers replace their own name by a wildcard. */
+export const opensMore = (later: Parsed<ServerLine>, first: Parsed<ServerLine>): boolean => {
+  if (later._tag !== "Value" || first._tag !== "Value") return false
+  const [one, other] = [first.value, later.value]
+  return (isLoopback(one.host) && isWildcard(other.host)) || (one.client !== null && isWider(other.client?.host ?? "", one.client.host))
 }
