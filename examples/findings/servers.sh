@@ -20,6 +20,8 @@ configure() {
   local id other quorum role
   for ((id = 1; id <= $1; id++)); do
     mkdir -p "$folder/$id"
+    # The scripts begin with two of three voters, which zoocheck allows only with this file.
+    if [ "$program" = zoocheck ] && [ ! -e "$folder/$id/myid" ]; then touch "$folder/$id/initialize"; fi
     echo "$id" > "$folder/$id/myid"
     {
       printf '%s\n' tickTime=500 initLimit=10 "syncLimit=${sync_limit:-10}" "snapCount=${snap_count:-100000}" admin.enableServer=false 4lw.commands.whitelist=srvr
