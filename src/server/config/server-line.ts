@@ -1,6 +1,6 @@
 /** Parses the value of `server.N`: addresses for peers and clients, and the role. (Apache: QuorumPeer.QuorumServer.) */
 import { shown } from "../../base/printable.ts"
-import { isLoopback, isWider, isWildcard } from "../../wire/address.ts"
+import { isLoopback, isWider } from "../../wire/address.ts"
 import { host, listeningHost, type Parsed, port, value, withWarning, wrong } from "./settings-reader.ts"
 
 /** A host and a TCP port. */
@@ -99,5 +99,5 @@ export const readServerLine = (id: number, text: string, line: number): Parsed<S
 export const opensMore = (later: Parsed<ServerLine>, first: Parsed<ServerLine>): boolean => {
   if (later._tag !== "Value" || first._tag !== "Value") return false
   const [one, other] = [first.value, later.value]
-  return (isLoopback(one.host) && isWildcard(other.host)) || (one.client !== null && isWider(other.client?.host ?? "", one.client.host))
+  return (isLoopback(one.host) && !isLoopback(other.host)) || (one.client !== null && isWider(other.client?.host ?? "", one.client.host))
 }

@@ -166,7 +166,7 @@ export const reconfigurationOf = ({
     }
     // A line without a host for clients is easily written, and would remove clientPortAddress.
     if (own.client === null && clientAddress !== null && !isWildcard(clientAddress.host) && isWildcard(line.client?.host ?? "")) {
-      const remedy = `send reconfig -add with ${clientAddress.host} before the client port, or remove clientPortAddress from ${settings.file}`
+      const remedy = `send reconfig -add with ${clientAddress.host} before the client port, or remove clientPortAddress from ${file}`
       return log("WARN", `the members list this server's client port on all addresses, so it keeps its own; ${remedy}`)
     }
     if (keepsTlsOnly && line.client !== null) log("WARN", closedPortWarning(file, line.client))

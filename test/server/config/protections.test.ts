@@ -112,6 +112,7 @@ describe("a server refuses", () => {
     ["server.4=d:1:2;127.0.0.1:2181", `server.4=d:1:2 ${ensemble}`, "overridden by zoo.cfg:2"],
     ["server.4=d:1:2;127.0.0.1:2181", `server.04=d:1:2;2181 ${ensemble}`, "overridden by zoo.cfg:2"],
     ["server.4=127.0.0.1:1:2", `server.4=0.0.0.0:1:2 ${ensemble}`, "overridden by zoo.cfg:2"],
+    ["server.4=127.0.0.1:1:2", `server.4=192.0.2.1:1:2 ${ensemble}`, "overridden by zoo.cfg:2"],
     ["metricsProvider.host=127.0.0.1", "", "is unknown"],
     ["-Dzookeeper.audit.enable=true", "audit.enable=false", "overridden by zoo.cfg:1"],
     ["-Dzookeeper.audit.enable=true", "-Dzookeeper.audit.enable=false", "overridden by JVMFLAGS"],
