@@ -177,7 +177,7 @@ const isUseless = (fields: ReadonlyMap<string, string>): boolean => {
 
 /** The refusals of protections without effect, with which ZooKeeper starts. */
 const droppedProtection =
-  /: (?:(?:secureClientPort|(?:client\.)?portUnification): needs ssl\.|client\.portUnification: .* is neither|ssl\.protocol: has no effect|clientPortAddress: is overridden|authProvider\.1: )/
+  /: (?:(?:secureClientPort|(?:client\.)?portUnification): needs ssl\.|client\.portUnification: .* is neither|ssl\.protocol: has no effect|(?:clientPortAddress|server\.\d+): is overridden|authProvider\.1: )/
 
 const load = (file: string): Promise<ServerConfig | StandaloneConfig | readonly string[]> =>
   Effect.runPromise(

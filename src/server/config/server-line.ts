@@ -95,9 +95,13 @@ export const readServerLine = (id: number, text: string, line: number): Parsed<S
   return warnings.length === 0 ? value(read) : withWarning(read, warnings.join("; "))
 }
 
-/** True if a later line for the same server opens a port more widely. Containers replace their own name by a wildcard. */
+/**
+ * True if a later line for the same server opens a port more widely. Containers replace their own name by a wildcard, and the line with
+ * `localhost` that images write by default.
+ */
 export const opensMore = (later: Parsed<ServerLine>, first: Parsed<ServerLine>): boolean => {
   if (later._tag !== "Value" || first._tag !== "Value") return false
   const [one, other] = [first.value, later.value]
-  return (isLoopback(one.host) && !isLoopback(other.host)) || (one.client !== null && isWider(other.client?.host ?? "", one.client.host))
+  const leavesLoopback = one.host !== "localhost" && isLoopback(one.host) && !isLoopback(other.host)
+  return leavesLoopback || (one.client !== null && isWider(other.client?.host ?? "", one.client.host))
 }

@@ -174,6 +174,7 @@ describe("a server starts with", () => {
     `sslQuorum=true quorum.auth.enableSasl=true admin.enableServer=false admin.needClientAuth=true`,
     `admin.portUnification=true admin.forceHttps=true admin.needClientAuth=true ${peerStores}`,
     "zookeeper.allowSaslFailedClients=false zookeeper.set.acl=true zookeeper.ssl.client.enable=true zookeeper.ssl.crl=false",
+    `server.4=localhost:2888:3888;2181 server.4=zoo4:2888:3888;2181 ${ensemble}`,
     "enforce.auth.enabled=true enforce.auth.schemes=digest enforce.auth.schemes=digest,",
     "admin.serverAddress=127.0.0.1 admin.serverAddress=[::1] clientPortAddress=0.0.0.0 clientPortAddress=127.0.0.1",
     "admin.enableServer=true admin.enableServer=false skipACL=yes skipACL=no audit.enable=true audit.enable=false audit.enable=TRUE",
