@@ -1,7 +1,7 @@
 /**
  * The file `last-commit`. After a restart, nothing else tells committed transactions from an uncommitted tail, or a log that has lost its end
- * from that of a server which has stopped earlier. It needs no sync, because an outdated record proves less, but nothing wrong. (Spec: Record in
- * module Discarding.)
+ * from that of a server which has stopped earlier. It needs no sync: an outdated record proves less, or after a truncation shows a loss
+ * that has happened. (Spec: Record in module Discarding.)
  */
 import * as Zxid from "../../base/zxid.ts"
 import { crcBegin, crcEnd, crcOfBytes } from "../tree/crc32.ts"
